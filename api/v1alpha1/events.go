@@ -13,6 +13,8 @@ const (
 	EventServerTakenBack = "ServerTakenBack"
 	// EventServerDeleted records that a Server was deleted.
 	EventServerDeleted = "ServerDeleted"
+	// EventServerCrashed records that a game crashed, froze or failed to start.
+	EventServerCrashed = "ServerCrashed"
 	// EventWorldWaking records that a world that was asleep or stopped must run again.
 	EventWorldWaking = "WorldWaking"
 	// EventWorldAsleep records that a world has fallen asleep.
@@ -59,4 +61,5 @@ const (
 	EventActionRule     = "Rule"
 	EventActionRefuse   = "Refuse"
 	EventActionSend     = "Send"
+	EventActionRecord   = "Record"
 )

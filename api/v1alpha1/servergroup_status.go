@@ -120,6 +120,15 @@ type ServerGroupStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Observed retry"
 	ObservedRetry string `json:"observedRetry,omitempty"`
 
+	// recentCrashes lists the last five crashes, freezes and failed starts of the group's games, newest
+	// first. The games' own error lines are in the ConfigMap spawnery-crashes.
+	//
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=5
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Recent crashes"
+	RecentCrashes []Crash `json:"recentCrashes,omitempty"`
+
 	// firstRegisteredAt is the time at which a server of this group was first registered with the
 	// proxies. It is never cleared.
 	//

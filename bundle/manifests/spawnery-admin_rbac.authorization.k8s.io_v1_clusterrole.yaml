@@ -79,6 +79,14 @@ rules:
   - get
 - apiGroups:
   - ""
+  resourceNames:
+  - spawnery-crashes
+  resources:
+  - configmaps
+  verbs:
+  - get
+- apiGroups:
+  - ""
   - events.k8s.io
   resources:
   - events

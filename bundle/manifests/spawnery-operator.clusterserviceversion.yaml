@@ -358,7 +358,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.5.0
-    createdAt: "2026-12-31T12:45:45Z"
+    createdAt: "2026-12-31T13:04:19Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -1119,7 +1119,8 @@ spec:
       - description: |-
           failedRetentionSeconds is the number of seconds for which a failed server is kept for
           diagnosis. In a Persistent group, the server is not replaced during this time, unless its spec
-          is corrected or its game is frozen. Defaults to 3600.
+          is corrected or its game is frozen. An Ephemeral group keeps only the server that failed last.
+          Defaults to 3600.
         displayName: Retention of failed servers in seconds
         path: failedRetentionSeconds
         x-descriptors:
@@ -1434,6 +1435,11 @@ spec:
       - description: readyReplicas is the number of servers that accept players.
         displayName: Ready servers
         path: readyReplicas
+      - description: |-
+          recentCrashes lists the last five crashes, freezes and failed starts of the group's games, newest
+          first. The games' own error lines are in the ConfigMap spawnery-crashes.
+        displayName: Recent crashes
+        path: recentCrashes
       - description: replicas is the current number of servers.
         displayName: Servers
         path: replicas
@@ -1756,6 +1762,15 @@ spec:
           - ""
           resourceNames:
           - spawnery-channel
+          resources:
+          - configmaps
+          verbs:
+          - get
+          - patch
+        - apiGroups:
+          - ""
+          resourceNames:
+          - spawnery-crashes
           resources:
           - configmaps
           verbs:

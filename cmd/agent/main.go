@@ -195,7 +195,7 @@ func run(ctx context.Context, opts options) error {
 	sidecar, err := agent.New(agent.Config{
 		Spec: spec, GameHost: "127.0.0.1", Listener: listener, LocalListener: plugins, RunDir: opts.runDir,
 		ManagementSecret: management, ForwardingSecrets: [][]byte{forwarding}, ForwardingDir: opts.forwardingDir,
-		ConfigMapsDir: opts.configMapsDir,
+		ConfigMapsDir: opts.configMapsDir, TerminationLog: opts.terminationLog,
 		Channel: channel.Config{
 			Directory: opts.channelDir, TokenFile: opts.tokenFile,
 			Version: version, Clock: clock.RealClock{},

@@ -15,6 +15,15 @@ rules:
   - patch
 - apiGroups:
   - ""
+  resourceNames:
+  - spawnery-crashes
+  resources:
+  - configmaps
+  verbs:
+  - get
+  - patch
+- apiGroups:
+  - ""
   resources:
   - configmaps
   - secrets

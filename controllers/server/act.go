@@ -40,6 +40,7 @@ const (
 func (r *Reconciler) steps() []result.Step[*reconcileState] {
 	return []result.Step[*reconcileState]{
 		{Name: "send settings to the agent", Do: r.sendSettings},
+		{Name: "record a crash", Do: r.recordCrash},
 		{Name: "release the server", Do: r.release},
 		{Name: "anchor the pod", Do: r.anchorPod},
 		{Name: "delete the pod", Do: r.deletePod},

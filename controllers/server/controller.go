@@ -6,6 +6,7 @@ package server
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -20,11 +21,13 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/expectations"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/syncmap"
 	"github.com/spawnery/spawnery-operator/internal/manager/metrics"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
+	"github.com/spawnery/spawnery-operator/internal/objects/crashes"
 )
 
 // fieldOwner is the field manager of this controller's writes.
@@ -96,6 +99,9 @@ type Reconciler struct {
 	writes   writeLimits
 	// resizeRetries limits how often a rejected claim resize is retried.
 	resizeRetries throttle.Pacer
+	// recordedCrashes holds the record that was last written for each Server.
+	recordedCrashes syncmap.Map[types.UID, crashes.Record]
+	crashWrites     sync.Mutex
 }
 
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=servers,verbs=get;list;watch;patch;delete
@@ -125,6 +131,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, server *v1alpha1.Server) (ct
 	outcome := result.Run(ctx, rs, r.steps())
 	if rs.released {
 		r.writes.forget(server.UID)
+		r.recordedCrashes.Delete(server.UID)
 		return outcome.Result(0), outcome.Err
 	}
 	due, err := r.report(ctx, rs, outcome)

@@ -97,7 +97,7 @@ func TestPodState(t *testing.T) {
 		"round finished":                   {pod(gameExits(0, "Completed")), ready, phase.PodFinished, ""},
 		"round too short":                  {pod(gameExits(0, "Completed")), now.Add(-59 * time.Second), phase.PodGameExited, "less than 1m0s"},
 		"a round of exactly a minute":      {pod(gameExits(0, "Completed")), now.Add(-time.Minute), phase.PodFinished, ""},
-		"exit 0 without ever being ready":  {pod(gameExits(0, "Completed")), time.Time{}, phase.PodGameExited, "EULA"},
+		"exit 0 without ever being ready":  {pod(gameExits(0, "Completed")), time.Time{}, phase.PodGameExited, "before it was ready. Read the log"},
 		"crashed":                          {pod(gameExits(137, "Error")), ready, phase.PodGameExited, "exited with code 137"},
 		"out of memory":                    {pod(gameExits(137, "OOMKilled")), ready, phase.PodOutOfMemory, "137"},
 		"prepare failed":                   {pod(prepareExits(1, "server.properties: server-port is not yours")), time.Time{}, phase.PodPrepareFailed, "server.properties"},

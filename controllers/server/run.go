@@ -35,6 +35,7 @@ func roundInfoOf(server *v1alpha1.Server, observed *observation) roundInfo {
 		readySince:    model.FromAPITime(server.Status.ReadySince),
 		readyRestarts: server.Status.ReadyRestartCount,
 		ended:         server.Spec.Ordinal == nil && observe.RoundEnded(observed.agent, &server.Status),
+		crashReported: observed.crashEvidence().CrashReported(),
 		claimDeleted:  observe.ClaimStateOf(server) == model.ClaimTerminating,
 	}
 }
@@ -44,7 +45,7 @@ func restartsInPlace(pod *corev1.Pod) bool {
 }
 
 // gameContainerOf judges the game's latest exit, also if the game runs again. The kubelet stops the game
-// of a deleted or evicted pod, so that exit is left out.
+// of a deleted or evicted pod, so that exit is left out, unless the game wrote a crash report.
 func gameContainerOf(pod *corev1.Pod, round roundInfo) observe.GameContainer {
 	status := podstatus.Container(pod.Status.ContainerStatuses, naming.ContainerServer)
 	if status == nil {
@@ -52,7 +53,8 @@ func gameContainerOf(pod *corev1.Pod, round roundInfo) observe.GameContainer {
 	}
 	game := observe.GameContainer{Restarts: status.RestartCount}
 	exit := podstatus.Exit{ContainerStateTerminated: cmp.Or(status.State.Terminated, status.LastTerminationState.Terminated)}
-	if exit.ContainerStateTerminated == nil || pod.DeletionTimestamp != nil || podstatus.IsTrue(pod, corev1.DisruptionTarget) {
+	stopped := pod.DeletionTimestamp != nil || podstatus.IsTrue(pod, corev1.DisruptionTarget)
+	if exit.ContainerStateTerminated == nil || stopped && !round.crashReported {
 		return game
 	}
 	restarts := status.RestartCount

@@ -102,7 +102,8 @@ func gameStateOf(server *v1alpha1.Server, pod *corev1.Pod) model.GameState {
 // reportBlocked sets the StartBlocked condition. It must run after reportAccepted.
 func reportBlocked(conditions *status.Conditions, group *v1alpha1.ServerGroup, observed observation, decided plan.Plan) {
 	problems := findStartProblems(observed)
-	problems.blocked = problems.blocked.WithStorageClass(group.Spec.Storage.StorageClassName)
+	problems.blocked = problems.blocked.WithStorageClass(group.Spec.Storage.StorageClassName).WithCrashCause(group)
+	problems.failed = problems.failed.WithCrashCause(group)
 	blocked := problems.blocked.Or(observed.blocked)
 	accepted, _ := conditions.Get(v1alpha1.ConditionAccepted)
 	previous, _ := conditions.Previous(v1alpha1.ConditionStartBlocked)

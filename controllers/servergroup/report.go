@@ -99,6 +99,8 @@ func buildStatus(group *v1alpha1.ServerGroup, observed observation, decided plan
 		ObservedRetry:       cmp.Or(plan.RequestedRetry(group), previous.ObservedRetry),
 		IdentitySource:      authentication.Record(group, observed.Network),
 	}
+	// The Server controller writes this list.
+	status.RecentCrashes = previous.RecentCrashes
 	if status.FirstRegisteredAt == nil && count.everRegistered {
 		status.FirstRegisteredAt = model.ToAPITime(observed.now)
 	}

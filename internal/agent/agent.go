@@ -60,6 +60,8 @@ type Config struct {
 	// RunDir is the directory in which the settings that plugins have overridden are saved, so that
 	// they survive a restart of the agent.
 	RunDir string
+	// TerminationLog is the file that receives the game's errors when the agent exits. It may be empty.
+	TerminationLog string
 	// Channel configures the connection to the manager. The whole agent uses its Clock.
 	Channel channel.Config
 }
@@ -157,6 +159,7 @@ func (a *Agent) Run(ctx context.Context) error {
 	loops.Go(func() { a.watchVersion(ctx) })
 	loops.Go(func() { a.watchMountedSecret(ctx) })
 	loops.Go(func() { a.watchConfigMaps(ctx) })
+	loops.Go(func() { a.watchCrashes(ctx) })
 	loops.Go(func() { a.watchDisk(ctx) })
 	loops.Go(func() { a.warnPlayers(ctx) })
 	loops.Go(func() { _ = channel.RunServer(ctx, a.cfg.Channel, a.peer()) })

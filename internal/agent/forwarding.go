@@ -4,6 +4,7 @@ package agent
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/go-logr/logr"
@@ -62,6 +63,15 @@ func (a *Agent) probeOnce(ctx context.Context, s state) time.Duration {
 	}
 	log.Info("the game's login is verified", "state", result.String())
 	return 0
+}
+
+// describeProbeError returns a text for the Server's status. It leaves out the game's own message, in
+// which a plugin may quote an error of its database.
+func describeProbeError(err error) string {
+	if _, refused := errors.AsType[*probe.RefusedError](err); refused {
+		return "the game refused a login; the log of the container agent has its message"
+	}
+	return err.Error()
 }
 
 // sleepUnlessGameExits sleeps for d. It returns early if that run of the game ends or ctx is cancelled.

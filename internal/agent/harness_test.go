@@ -152,7 +152,7 @@ func (p *pod) startAgent() {
 	sidecar, err := agent.New(agent.Config{
 		Spec: p.spec, GameHost: p.ip, Listener: listener, LocalListener: localListener, RunDir: p.runDir,
 		ManagementSecret: p.managementSecret, ForwardingSecrets: secrets, ForwardingDir: p.forwardingDir,
-		ConfigMapsDir: p.configMapsDir, Channel: p.channel,
+		ConfigMapsDir: p.configMapsDir, Channel: p.channel, TerminationLog: p.runDir + "/termination-log",
 	})
 	if err != nil {
 		p.t.Fatal(err)

@@ -3,8 +3,6 @@
 package agent
 
 import (
-	"fmt"
-
 	"github.com/google/uuid"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
@@ -35,6 +33,8 @@ type state struct {
 	version *agentv1alpha1.GameVersion
 	// disk is nil unless the file system of a persistent world has been measured.
 	disk *agentv1alpha1.DiskUsage
+	// gameErrors is nil until the game has written an error to its files.
+	gameErrors *agentv1alpha1.GameErrors
 	// stopping is set by the preStop hook and never cleared.
 	stopping bool
 	// maxPlayers and playable come from the manager's latest settings. They are 0 if unset.
@@ -232,6 +232,7 @@ func (s *state) report(pending int, admitted []seatrequest.Player) *agentv1alpha
 		Labels:       s.published.Labels,
 		Gated:        s.gated(),
 		Game:         s.version,
+		GameErrors:   s.gameErrors,
 		Disk:         s.disk,
 		Panics:       s.panics,
 	}
@@ -283,9 +284,9 @@ func (s *state) recordProbe(run, contact int, result agentv1alpha1.ForwardingSta
 	}
 	if err != nil {
 		// The result of an earlier probe in this run stays valid.
-		s.forwarding.probeError = fmt.Sprint(err)
+		s.forwarding.probeError = describeProbeError(err)
 		if s.forwarding.run != run {
-			s.forwarding = probeResult{run: run, probeError: err.Error()}
+			s.forwarding = probeResult{run: run, probeError: s.forwarding.probeError}
 		}
 		return
 	}

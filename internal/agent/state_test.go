@@ -16,6 +16,7 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/agent/occupancy"
 	"github.com/spawnery/spawnery-operator/internal/agent/players"
+	"github.com/spawnery/spawnery-operator/internal/agent/probe"
 	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 )
@@ -208,5 +209,13 @@ func TestStopLeavesTenSecondsOfGracePeriod(t *testing.T) {
 		if got := stopTimeout(spec); got != want {
 			t.Errorf("stopTimeout() with a grace period of %d s = %s, want %s", spec.GraceSeconds, got, want)
 		}
+	}
+}
+
+func TestGamesRefusalOfAProbeIsNotQuoted(t *testing.T) {
+	s := state{spec: serverspec.Spec{Forwarding: serverspec.ForwardingVelocity}, game: players.Observation{Presence: players.Answering, Run: 1}}
+	s.recordProbe(1, 1, agentv1alpha1.ForwardingState_FORWARDING_STATE_UNSPECIFIED, &probe.RefusedError{Reason: "password=hunter2"})
+	if got := s.gameStatus().detail; strings.Contains(got, "hunter2") || !strings.Contains(got, "refused a login") {
+		t.Errorf("detail = %q, want the refusal without its message", got)
 	}
 }

@@ -136,11 +136,16 @@ func supportPermissions() []Permission {
 		},
 		{
 			Scope: Cluster, Resource: "configmaps", Verbs: []string{"create"},
-			Reason: "The manager creates one ConfigMap per namespace that holds its address. RBAC cannot restrict create by name.",
+			Reason: "The manager creates the ConfigMaps spawnery-channel and spawnery-crashes in each namespace. RBAC cannot restrict create by name.",
 		},
 		{
 			Scope: Cluster, Resource: "configmaps", Names: []string{"spawnery-channel"}, Verbs: []string{"get", "patch"},
-			Reason: "The manager keeps its address and CA certificate up to date in this ConfigMap. It reads no other ConfigMaps.",
+			Reason: "The manager keeps its address and CA certificate up to date in this ConfigMap.",
+		},
+		{
+			Scope: Cluster, Resource: "configmaps", Names: []string{"spawnery-crashes"}, Verbs: []string{"get", "patch"},
+			Reason: "The manager keeps the error line of each recent crash in this ConfigMap, because a status has more readers. " +
+				"It reads no ConfigMap of yours, and no pod's log.",
 		},
 		{
 			Scope: Cluster, Resource: "secrets", Verbs: []string{"create"},

@@ -82,6 +82,10 @@ func adminPermissions() []Permission {
 			Reason: "`players`, `send`, `exec` and `console` run a program in a pod. A WebSocket request is a get, and an SPDY request is a create.",
 		},
 		{Scope: Cluster, Resource: "pods/log", Verbs: []string{"get"}, Reason: "`logs` and `report` read logs. `backup` and `restore` show their progress from them."},
+		{
+			Scope: Cluster, Resource: "configmaps", Names: []string{"spawnery-crashes"}, Verbs: []string{"get"},
+			Reason: "`why` and the web console show the error line of each recent crash. Like a log, it can contain a password.",
+		},
 		{Scope: Cluster, Resource: "events", Verbs: []string{"list", "watch"}, Reason: events},
 		{Scope: Cluster, Group: "events.k8s.io", Resource: "events", Verbs: []string{"list", "watch"}, Reason: events},
 		{

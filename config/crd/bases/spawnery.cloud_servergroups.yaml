@@ -723,7 +723,8 @@ spec:
                 description: |-
                   failedRetentionSeconds is the number of seconds for which a failed server is kept for
                   diagnosis. In a Persistent group, the server is not replaced during this time, unless its spec
-                  is corrected or its game is frozen. Defaults to 3600.
+                  is corrected or its game is frozen. An Ephemeral group keeps only the server that failed last.
+                  Defaults to 3600.
                 format: int32
                 maximum: 604800
                 minimum: 0
@@ -3816,6 +3817,53 @@ spec:
                 format: int32
                 minimum: 0
                 type: integer
+              recentCrashes:
+                description: |-
+                  recentCrashes lists the last five crashes, freezes and failed starts of the group's games, newest
+                  first. The games' own error lines are in the ConfigMap spawnery-crashes.
+                items:
+                  description: Crash is a run of a game that did not end as intended.
+                    It holds no text of the game.
+                  properties:
+                    cause:
+                      description: |-
+                        cause is OutOfMemory, WrongJava, BrokenMod, DownloadFailed, DiskFull or EULANotAccepted. It is
+                        unset if the cause is not known.
+                      maxLength: 63
+                      minLength: 1
+                      type: string
+                    exitCode:
+                      description: exitCode is the exit code of the game's container.
+                        It is unset if the game had not exited.
+                      format: int32
+                      type: integer
+                    outcome:
+                      description: outcome says how the run ended. It is never Stop.
+                      enum:
+                      - FailedStart
+                      - Crash
+                      - Freeze
+                      - Stop
+                      - Unready
+                      type: string
+                    server:
+                      description: server is the name of the Server, which may no
+                        longer exist.
+                      maxLength: 253
+                      minLength: 1
+                      type: string
+                    time:
+                      description: time is when the run ended.
+                      format: date-time
+                      type: string
+                  required:
+                  - outcome
+                  - server
+                  - time
+                  type: object
+                maxItems: 5
+                type: array
+                x-kubernetes-list-type: atomic
               replicas:
                 description: replicas is the current number of servers.
                 format: int32

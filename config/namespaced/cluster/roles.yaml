@@ -48,6 +48,15 @@ rules:
   - patch
 - apiGroups:
   - ""
+  resourceNames:
+  - spawnery-crashes
+  resources:
+  - configmaps
+  verbs:
+  - get
+  - patch
+- apiGroups:
+  - ""
   resources:
   - configmaps
   verbs:

@@ -51,6 +51,7 @@ type console struct {
 	// These have no watch, or one that would cost too much. They are read only while a page shows them.
 	allowed *polled[permission, bool]
 	events  *polled[types.UID, []why.Event]
+	crashes *polled[string, map[string]string]
 	claims  *polled[string, claim]
 	online  *polled[struct{}, []players.Player]
 
@@ -83,6 +84,7 @@ func startConsole(ctx context.Context, api *cluster.Client, hints cluster.Hints,
 	c.runs = sync.OnceValue(func() *mirror.Mirror { return c.followRuns(ctx) })
 	c.allowed = newPolled[permission, bool](ctx, 30*time.Second, c.notify)
 	c.allowed.keepsValue = true
+	c.crashes = newPolled[string, map[string]string](ctx, 3*time.Second, c.notify)
 	c.events = newPolled[types.UID, []why.Event](ctx, 3*time.Second, c.notify)
 	c.claims = newPolled[string, claim](ctx, 10*time.Second, c.notify)
 	c.online = newPolled[struct{}, []players.Player](ctx, 5*time.Second, c.notify)

@@ -41,12 +41,15 @@ type subject struct {
 	// Events holds the newest first.
 	Events      answer[[]why.Event]
 	EventAccess access
+	// CrashAccess is the access to the games' own lines in Why.Crashes.
+	CrashAccess access
 }
 
 // explainObject fills in Why, Problems and Events. It returns more events than Events holds.
 func (c *console) explainObject(s *snapshot, about *subject, kind cluster.Kind, object client.Object) []why.Event {
 	if about.Why = why.Explain(&s.objects, kind, object, c.hints); about.Why != nil {
 		about.Problems = problemsOf(about.Why.Problems)
+		c.addCrashLines(about)
 	}
 	if about.EventAccess = c.check("", mayListEvents); !about.EventAccess.Granted() {
 		return nil
@@ -63,6 +66,18 @@ func (c *console) explainObject(s *snapshot, about *subject, kind cluster.Kind, 
 	all := about.Events.Value
 	about.Events.Value = all[:min(len(all), listedEvents)]
 	return all
+}
+
+func (c *console) addCrashLines(about *subject) {
+	if len(about.Why.Crashes) == 0 {
+		return
+	}
+	if about.CrashAccess = c.check("", mayReadCrashes); about.CrashAccess.Granted() {
+		lines := c.crashes.get(c.api.Namespace, func(ctx context.Context) (map[string]string, error) {
+			return why.ReadCrashLines(ctx, c.api, c.api.Namespace)
+		})
+		about.Why.AddCrashLines(lines.Value, lines.Err)
+	}
 }
 
 type groupData struct {

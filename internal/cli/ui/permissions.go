@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/objects/crashes"
 )
 
 // permission is a verb on a resource in the console's namespace. The name is optional.
@@ -26,6 +27,8 @@ var (
 	mayReadLogs   = permission{verb: "get", resource: "pods/log"}
 	mayListEvents = permission{verb: "list", resource: "events"}
 	mayGetClaims  = permission{verb: "get", resource: "persistentvolumeclaims"}
+
+	mayReadCrashes = permission{verb: "get", resource: "configmaps", name: crashes.ConfigMap}
 )
 
 // String returns the arguments of kubectl auth can-i.

@@ -39,6 +39,8 @@ type explanation struct {
 	Reasons  []string     `json:"reasons"`
 	Changes  []change     `json:"changes"`
 	Events   []event      `json:"events"`
+	// Crashes holds the newest first.
+	Crashes []crash `json:"crashes,omitempty"`
 	// Omitted says what the caller could not read.
 	Omitted []string `json:"omitted"`
 }
@@ -80,6 +82,7 @@ func explain(objects *overview.Objects, about target, now time.Time, hints clust
 	if e.Summary == "" {
 		return nil
 	}
+	e.explainCrashes()
 	return &e.explanation
 }
 
@@ -173,6 +176,16 @@ func (e *explanation) text(colours terminal.Colours) string {
 	for i := range e.Problems {
 		text.WriteString("  " + e.Problems[i].Title(colours) + "\n")
 		line("    ", e.Problems[i].Message)
+	}
+	title("Recent crashes", len(e.Crashes))
+	for _, crash := range e.Crashes {
+		line("  ", crash.when+": "+crash.Summary)
+		if crash.Line != "" {
+			line("    > ", crash.Line)
+		}
+		if crash.Remedy != "" {
+			line("    ", crash.Remedy)
+		}
 	}
 	title("Why", len(e.Reasons))
 	for _, reason := range e.Reasons {

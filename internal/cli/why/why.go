@@ -28,8 +28,9 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 		Long: "For a group, it explains the manager's last decision with its numbers. For a server,\n" +
 			"it explains the phase, what the server waits for, and its deadline. It then says\n" +
 			"what would change that. For a world, it also says why it sleeps, is awake or is stopped.\n" +
-			"If two kinds share a name, write KIND/NAME.\n" +
-			"The role spawnery-viewer is enough. Recent events are shown if you may list them.",
+			"It lists a group's last five crashes. If two kinds share a name, write KIND/NAME.\n" +
+			"The role spawnery-viewer is enough. Recent events are shown if you may list them,\n" +
+			"and the games' error lines if you may read the ConfigMap spawnery-crashes.",
 		Example: "  kubectl spawnery why lobby\n" +
 			"  kubectl spawnery why survival-0\n" +
 			"  kubectl spawnery why proxygroup/edge -o json",
@@ -75,6 +76,9 @@ func ask(ctx context.Context, client *cluster.Client, argument string, hints clu
 	answer := explain(objects, target{kind, client.Namespace, object.GetName()}, time.Now(), hints)
 	if answer == nil {
 		return nil, fmt.Errorf("%s %s has just been deleted", kind, object.GetName())
+	}
+	if len(answer.Crashes) > 0 {
+		answer.AddCrashLines(ReadCrashLines(ctx, client, client.Namespace))
 	}
 	answer.Events, err = ReadEvents(ctx, client, object, maxEvents)
 	if err != nil {

@@ -258,12 +258,18 @@ func (s *Store) triggerForChanges(srv *server, before *agentv1alpha1.ServerRepor
 		s.triggers.forSeats(namespace, srv.pod.Group, wasOnline, online)
 	}
 	s.triggers.forLabels(srv, before)
-	if before.GetDisk().GetUsedPercent() != srv.report.GetDisk().GetUsedPercent() || before.GetSilentSeconds() != srv.report.GetSilentSeconds() {
+	if changesOnlyTheServer(before, srv.report) {
 		s.triggers.add(Server, namespace, srv.pod.Server.Name)
 	}
 	if before.GetSeatsPending() != srv.report.GetSeatsPending() {
 		s.checks.soon(srv)
 	}
+}
+
+// changesOnlyTheServer reports whether a field has changed that only the Server's controller reads.
+func changesOnlyTheServer(before, after *agentv1alpha1.ServerReport) bool {
+	return before.GetDisk().GetUsedPercent() != after.GetDisk().GetUsedPercent() || before.GetSilentSeconds() != after.GetSilentSeconds() ||
+		!proto.Equal(before.GetGameErrors(), after.GetGameErrors())
 }
 
 func changesDecisions(before, after *agentv1alpha1.ServerReport) bool {

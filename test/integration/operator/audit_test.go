@@ -86,13 +86,15 @@ func coveredByWatch(grant rbacaudit.Grant, used []rbacaudit.Grant) bool {
 // for leader election, certificate renewal, secure metrics and a changed endpoint. The list also has
 // the verb get on each status subresource, which is granted together with the write verbs. These specs
 // delete no Service or budget. The API server also checks that verb when the manager adopts one.
-// They have no schedule of backups or drills and no ban from the game, which other tests cover.
+// They have no schedule of backups or drills, no crash with an error line and no ban from the game, which other tests cover.
 func unusedGrants() []string {
 	return []string{
 		"ClusterRole: create events",
 		"ClusterRole: patch events",
 		"ClusterRole: create subjectaccessreviews.authorization.k8s.io",
 		"ClusterRole: patch configmaps spawnery-channel",
+		"ClusterRole: get configmaps spawnery-crashes",
+		"ClusterRole: patch configmaps spawnery-crashes",
 		"ClusterRole: delete services",
 		"ClusterRole: delete poddisruptionbudgets.policy",
 		"ClusterRole: create backups.spawnery.cloud",

@@ -348,6 +348,26 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: valueFrom
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.EnvVarSource
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.Crash
+  map:
+    fields:
+    - name: cause
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.CrashCause
+    - name: exitCode
+      type:
+        scalar: numeric
+    - name: outcome
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.RunOutcome
+    - name: server
+      type:
+        scalar: string
+    - name: time
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.CrashCause
+  scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.DeferUpdate
   map:
     fields:
@@ -1934,6 +1954,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: readyReplicas
       type:
         scalar: numeric
+    - name: recentCrashes
+      type:
+        list:
+          elementType:
+            namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.Crash
+          elementRelationship: atomic
     - name: replicas
       type:
         scalar: numeric

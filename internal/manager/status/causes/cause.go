@@ -36,6 +36,9 @@ type Cause struct {
 	problem, quote, remedy string
 	// crashLoop is true if a proxy has exited often, and last ran only briefly.
 	crashLoop bool
+	// crash identifies the exit of a game in its group's record. neverReady is true if it ended a first start.
+	crash      v1alpha1.Crash
+	neverReady bool
 }
 
 // Found reports whether there is a cause.

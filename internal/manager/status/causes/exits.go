@@ -8,8 +8,11 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/gamelog"
+	"github.com/spawnery/spawnery-operator/internal/objects/crashes"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
@@ -72,9 +75,25 @@ func OfEarlyGameExit(exit podstatus.Exit) Cause {
 	cause := OfExit(exit)
 	if cause.Reason == v1alpha1.ReasonGameExited {
 		cause.problem += " before it was ready"
-		cause.remedy = "Check that the EULA is accepted (spec.server.acceptEula). " + cause.remedy
+		cause.neverReady = true
 	}
 	return cause
+}
+
+// WithCrashCause adds the remedy from the group's record if c is about the exit of a game. Without a
+// known cause, it suggests the EULA, unless the spec accepts it.
+func (c Cause) WithCrashCause(group *v1alpha1.ServerGroup) Cause {
+	remedy, recent := "", group.Status.RecentCrashes
+	if i := crashes.Index(recent, c.crash); i >= 0 {
+		remedy = crashes.Remedy(recent[i].Cause, group)
+	}
+	if remedy == "" && c.neverReady && !ptr.Deref(group.Spec.Server.AcceptEULA, false) {
+		remedy = "Check that the EULA is accepted (spec.server.acceptEula)."
+	}
+	if remedy != "" {
+		c.remedy = remedy + " " + c.remedy
+	}
+	return c
 }
 
 // ofSidecars returns the cause if a user's sidecar keeps the game from starting. The kubelet starts
@@ -110,9 +129,12 @@ func OfExit(exit podstatus.Exit) Cause {
 	case exit.NeverStarted():
 		return containerNotStarted(exit.Pod, exit.Container, exit.Message)
 	case exit.Role == podstatus.RoleGame:
-		cause.Reason = v1alpha1.ReasonGameExited
+		cause.Reason, cause.crash = v1alpha1.ReasonGameExited, v1alpha1.Crash{Time: exit.FinishedAt, Server: exit.Pod.Name}
 	case exit.Role == podstatus.RolePreparation:
 		cause.Reason, cause.quote, cause.remedy = v1alpha1.ReasonPrepareFailed, exit.Message, "Correct the file, key or layer"
+		if gamelog.CauseOf(exit.Message) == gamelog.DiskFull {
+			cause.remedy = "The disk is full. Expand it, or delete files from it"
+		}
 	case exit.Role == podstatus.RoleUserInit:
 		cause.Reason = v1alpha1.ReasonPrepareFailed
 	}

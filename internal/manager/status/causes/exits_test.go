@@ -3,6 +3,7 @@
 package causes
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -11,6 +12,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
 func degrading(proxy corev1.ContainerStatus) Cause {
@@ -45,5 +47,13 @@ func TestUnavailableRegistryIsPullFailureBetweenBackOffs(t *testing.T) {
 		if got := degrading(status); got.Reason != v1alpha1.ReasonImagePullFailed {
 			t.Errorf("%s: failure = %v, want ImagePullFailed", reason, got)
 		}
+	}
+}
+
+func TestPreparationOnAFullDiskDoesNotBlameTheFile(t *testing.T) {
+	ended := &corev1.ContainerStateTerminated{ExitCode: 1, Message: "write server.properties: no space left on device"}
+	got := OfExit(podstatus.Exit{ContainerStateTerminated: ended, Pod: &corev1.Pod{}, Role: podstatus.RolePreparation}).Message()
+	if !strings.Contains(got, "The disk is full") {
+		t.Errorf("message = %q, want the remedy for a full disk", got)
 	}
 }

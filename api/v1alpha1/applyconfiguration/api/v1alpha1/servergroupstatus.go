@@ -52,6 +52,9 @@ type ServerGroupStatusApplyConfiguration struct {
 	// observedRetry is the last value of the annotation spawnery.cloud/retry that the operator has
 	// handled, truncated to 253 characters.
 	ObservedRetry *string `json:"observedRetry,omitempty"`
+	// recentCrashes lists the last five crashes, freezes and failed starts of the group's games, newest
+	// first. The games' own error lines are in the ConfigMap spawnery-crashes.
+	RecentCrashes []CrashApplyConfiguration `json:"recentCrashes,omitempty"`
 	// firstRegisteredAt is the time at which a server of this group was first registered with the
 	// proxies. It is never cleared.
 	FirstRegisteredAt *metav1.Time `json:"firstRegisteredAt,omitempty"`
@@ -214,6 +217,19 @@ func (b *ServerGroupStatusApplyConfiguration) WithLastFailureAt(value metav1.Tim
 // If called multiple times, the ObservedRetry field is set to the value of the last call.
 func (b *ServerGroupStatusApplyConfiguration) WithObservedRetry(value string) *ServerGroupStatusApplyConfiguration {
 	b.ObservedRetry = &value
+	return b
+}
+
+// WithRecentCrashes adds the given value to the RecentCrashes field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the RecentCrashes field.
+func (b *ServerGroupStatusApplyConfiguration) WithRecentCrashes(values ...*CrashApplyConfiguration) *ServerGroupStatusApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithRecentCrashes")
+		}
+		b.RecentCrashes = append(b.RecentCrashes, *values[i])
+	}
 	return b
 }
 

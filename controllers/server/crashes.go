@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package server
+
+import (
+	"context"
+	"fmt"
+	"maps"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/client-go/util/retry"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
+	"github.com/spawnery/spawnery-operator/internal/objects/crashes"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+)
+
+// +kubebuilder:rbac:groups=spawnery.cloud,resources=servergroups/status,verbs=patch
+// +kubebuilder:rbac:groups="",resources=configmaps,verbs=create
+// +kubebuilder:rbac:groups="",resources=configmaps,resourceNames=spawnery-crashes,verbs=get;patch
+
+func (o observation) crashEvidence() crashes.Evidence {
+	return crashes.Evidence{Pod: o.pod, Report: o.agent.Report}
+}
+
+// recordCrash adds the game's latest crash to the group's record. This controller does so, because it
+// sees each pod before it deletes it. A failure does not delay the other steps.
+func (r *Reconciler) recordCrash(ctx context.Context, rs *reconcileState) result.Outcome {
+	group, run := rs.observed.group, rs.lifecycle.LastRun(&rs.server.Status, rs.decision)
+	if group == nil || group.DeletionTimestamp != nil {
+		return result.Continue()
+	}
+	if run.ExitCode == nil {
+		// Without an exit, the time is final only when it is in the status.
+		run = rs.server.Status.LastRun
+	}
+	record, crashed := rs.observed.crashEvidence().Record(group, rs.server.Name, run)
+	earlier, _ := r.recordedCrashes.Get(rs.server.UID)
+	if !crashed || !record.Improves(earlier) || crashes.Index(crashes.Add(group.Status.RecentCrashes, record.Crash), record.Crash) < 0 {
+		return result.Continue()
+	}
+	if err := r.writeCrash(ctx, group, record, earlier); err != nil {
+		ctrl.LoggerFrom(ctx).Error(err, "Could not record a crash")
+		rs.recheckIn(kube.RejectedRetryDelay)
+		return result.Continue()
+	}
+	r.recordedCrashes.Set(rs.server.UID, record)
+	return result.Continue()
+}
+
+// writeCrash runs for one server at a time. Servers often crash together, and their writes would conflict.
+func (r *Reconciler) writeCrash(ctx context.Context, group *v1alpha1.ServerGroup, record, earlier crashes.Record) error {
+	r.crashWrites.Lock()
+	defer r.crashWrites.Unlock()
+	err := retry.RetryOnConflict(retry.DefaultRetry, func() error { return r.listCrash(ctx, group, record.Crash) })
+	if err != nil || record.Line == "" {
+		return kube.Wrap(client.IgnoreNotFound(err), "write the status of group %s", group.Name)
+	}
+	return kube.Wrap(r.storeCrashLine(ctx, group, record, earlier), "write config map %s", crashes.ConfigMap)
+}
+
+// listCrash adds a crash to status.recentCrashes, and records an event if it is new there.
+func (r *Reconciler) listCrash(ctx context.Context, cached *v1alpha1.ServerGroup, crash v1alpha1.Crash) error {
+	var group v1alpha1.ServerGroup
+	if err := r.Live.Get(ctx, client.ObjectKeyFromObject(cached), &group); err != nil {
+		return err
+	}
+	recent, isNew := crashes.Add(group.Status.RecentCrashes, crash), crashes.Index(group.Status.RecentCrashes, crash) < 0
+	if group.UID != cached.UID || equality.Semantic.DeepEqual(recent, group.Status.RecentCrashes) {
+		return nil
+	}
+	patch := kube.MergePatch{"metadata": map[string]any{"resourceVersion": group.ResourceVersion}, "status": map[string]any{"recentCrashes": recent}}
+	if err := r.Client.Status().Patch(ctx, &group, patch, fieldOwner); err != nil {
+		return err
+	}
+	if isNew {
+		server := &corev1.ObjectReference{APIVersion: v1alpha1.GroupVersion.String(), Kind: "Server", Namespace: group.Namespace, Name: crash.Server}
+		r.Events.Eventf(&group, server, corev1.EventTypeWarning, v1alpha1.EventServerCrashed, v1alpha1.EventActionRecord, "%s", crashes.Describe(crash))
+	}
+	return nil
+}
+
+// storeCrashLine writes the game's line, and removes the lines that have expired.
+func (r *Reconciler) storeCrashLine(ctx context.Context, group *v1alpha1.ServerGroup, record, earlier crashes.Record) error {
+	key := crashes.Key(group.Name, record.Crash)
+	lines := map[string]string{key: record.Line}
+	stored := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: group.Namespace, Name: crashes.ConfigMap}}
+	switch err := r.Live.Get(ctx, client.ObjectKeyFromObject(stored), stored); {
+	case apierrors.IsNotFound(err):
+		stored.Labels, stored.Data = naming.ManagedLabels(), lines
+		return r.Client.Create(ctx, stored, fieldOwner)
+	case err != nil:
+		return err
+	case !labels.SelectorFromSet(naming.ManagedLabels()).Matches(labels.Set(stored.Labels)):
+		return fmt.Errorf("it lacks the operator's label %s; rename or delete it", naming.LabelManagedBy)
+	case stored.Data[key] != "" && !earlier.Time.Equal(&record.Time):
+		// The previous manager may have had evidence that is gone now.
+		return nil
+	}
+	var groups v1alpha1.ServerGroupList
+	if err := r.Client.List(ctx, &groups, client.InNamespace(group.Namespace), client.UnsafeDisableDeepCopy); err != nil {
+		return err
+	}
+	maps.Copy(lines, stored.Data)
+	changes := map[string]any{key: record.Line}
+	for _, expired := range crashes.ExpiredKeys(lines, groups.Items) {
+		changes[expired] = nil
+	}
+	return r.Client.Patch(ctx, stored, kube.MergePatch{"data": changes}, fieldOwner)
+}

@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package crashfiles reads the errors that a game leaves in its data directory. The pod's status is not
+// enough: it has no output after exit code 0, and otherwise often only the end of a stack trace.
+package crashfiles
+
+import (
+	"cmp"
+	"io"
+	"io/fs"
+	"os"
+	"path"
+	"strings"
+	"syscall"
+	"time"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/gamelog"
+)
+
+const (
+	reportsDir = "crash-reports"
+	logPath    = "logs/latest.log"
+	// maxRead is how much is read of the start of a report, and of the end of the log.
+	maxRead = 64 << 10
+	// maxReports limits the names that are kept in memory.
+	maxReports = 20_000
+)
+
+// Reader follows the files of one game. It is not safe for concurrent use.
+type Reader struct {
+	dataDir string
+	// reports holds the names in reportsDir at the last scan. newest is the path of the last new one.
+	reports map[string]bool
+	newest  string
+	// report and log are the files as they were last read.
+	report, log fs.FileInfo
+	scannedAt   time.Time
+	found       *agentv1alpha1.GameErrors
+}
+
+// NewReader returns a Reader that ignores what the directory already holds, because that comes from
+// an earlier pod, a backup or a template.
+func NewReader(dataDir string, now time.Time) *Reader {
+	r := &Reader{dataDir: dataDir}
+	r.Scan(now)
+	r.found = nil
+	return r
+}
+
+// Scan returns the latest errors, or nil if there has been none. It returns the same pointer until
+// they change. A file that cannot be read counts as unchanged.
+func (r *Reader) Scan(now time.Time) *agentv1alpha1.GameErrors {
+	// The game controls the directory. A link must not lead to the agent's token.
+	root, err := os.OpenRoot(r.dataDir)
+	if err != nil {
+		return r.found
+	}
+	defer func() { _ = root.Close() }()
+	r.listReports(root)
+	if text, info := readChanged(root, r.newest, r.report, head); info != nil {
+		// An empty report still shows a crash, for example on a full disk.
+		text, _, _ = strings.Cut(text, "-- System Details --")
+		report := r.dated(cmp.Or(gamelog.ErrorLine(text), gamelog.LastLine(text)), info, now)
+		r.report, r.found = info, &agentv1alpha1.GameErrors{CrashReport: report, Log: r.found.GetLog()}
+	}
+	if text, info := readChanged(root, logPath, r.log, tail); info != nil {
+		r.log = info
+		if line := gamelog.ErrorLine(text); line != "" || r.found.GetLog() != nil {
+			r.found = &agentv1alpha1.GameErrors{CrashReport: r.found.GetCrashReport(), Log: r.dated(line, info, now)}
+			if line == "" {
+				r.found.Log = nil
+			}
+		}
+	}
+	r.scannedAt = now
+	return r.found
+}
+
+// dated keeps the time of a change between the two scans, because a file server has its own clock.
+func (r *Reader) dated(line string, file fs.FileInfo, now time.Time) *agentv1alpha1.GameError {
+	written := file.ModTime()
+	if written.Before(r.scannedAt) {
+		written = r.scannedAt
+	} else if written.After(now) {
+		written = now
+	}
+	return &agentv1alpha1.GameError{WrittenAt: timestamppb.New(written), Line: line}
+}
+
+func (r *Reader) listReports(root *os.Root) {
+	dir, err := open(root, reportsDir)
+	if err != nil {
+		return
+	}
+	defer func() { _ = dir.Close() }()
+	names, err := dir.Readdirnames(maxReports)
+	if err != nil {
+		return
+	}
+	reports, added := make(map[string]bool, len(names)), ""
+	for _, name := range names {
+		reports[name] = true
+		if !r.reports[name] && strings.HasPrefix(name, "crash-") && strings.HasSuffix(name, ".txt") {
+			// The names contain the date.
+			added = max(added, name)
+		}
+	}
+	if r.reports = reports; added != "" {
+		r.newest, r.report = path.Join(reportsDir, added), nil
+	}
+}
+
+// open does not wait for the writer of a named pipe.
+func open(root *os.Root, name string) (*os.File, error) {
+	return root.OpenFile(name, os.O_RDONLY|syscall.O_NONBLOCK, 0)
+}
+
+func head(int64) int64      { return 0 }
+func tail(size int64) int64 { return max(0, size-maxRead) }
+
+// readChanged reads a part of a regular file. The FileInfo is nil if the file is as before.
+func readChanged(root *os.Root, name string, before fs.FileInfo, offsetFor func(size int64) int64) (string, fs.FileInfo) {
+	file, err := open(root, name)
+	if err != nil {
+		return "", nil
+	}
+	defer func() { _ = file.Close() }()
+	info, err := file.Stat()
+	if err != nil || !info.Mode().IsRegular() || before != nil && info.Size() == before.Size() && info.ModTime().Equal(before.ModTime()) {
+		return "", nil
+	}
+	offset := offsetFor(info.Size())
+	content, err := io.ReadAll(io.NewSectionReader(file, offset, maxRead))
+	if err != nil {
+		return "", nil
+	}
+	text := string(content)
+	if offset > 0 {
+		// The first line has lost its level, so it could be chat.
+		_, text, _ = strings.Cut(text, "\n")
+	}
+	return text, info
+}

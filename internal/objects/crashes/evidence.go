@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package crashes builds the record of a group's latest crashes. The record has two parts: the facts
+// in the group's status, and the games' own lines in a ConfigMap. A line can contain a password, so it
+// must never get into a status, an event or the manager's log.
+package crashes
+
+import (
+	"cmp"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/encoding/protojson"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/gamelog"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
+)
+
+// maxShutdown is how long a game may take to exit after its error. It has survived an older one.
+const maxShutdown = 5 * time.Minute
+
+// maxOutput is the number of bytes to which the kubelet cuts the output in a container's status
+// (kubernetes/api, core/v1, TerminationMessagePolicy).
+const maxOutput = 2048
+
+// Evidence is what is known about the runs of a server's game. Both fields may be nil.
+type Evidence struct {
+	Pod    *corev1.Pod
+	Report *agentv1alpha1.ServerReport
+}
+
+// Record is one crash with the game's own line, which may be empty.
+type Record struct {
+	v1alpha1.Crash
+	Line string
+	// weight is higher for a better source of the line.
+	weight int
+}
+
+// Improves reports whether r is news after an earlier record of its server. Evidence can arrive late,
+// and it disappears with the pod.
+func (r Record) Improves(earlier Record) bool {
+	return !r.Time.Equal(&earlier.Time) || r.weight >= earlier.weight && r.Line != earlier.Line
+}
+
+// CrashReported reports whether the run that exited last wrote a crash report.
+func (e Evidence) CrashReported() bool {
+	exit := e.lastExit()
+	return exit != nil && e.ofExit(exit).report != nil
+}
+
+// Record returns the record for a run. It returns false for an intended stop, and for a failure that
+// was not the game's, such as a missing image or a lost node.
+func (e Evidence) Record(group *v1alpha1.ServerGroup, server string, run v1alpha1.GameRun) (Record, bool) {
+	if run.EndedAt == nil {
+		return Record{}, false
+	}
+	found := e.ofRun(run)
+	if !found.showsCrash(run) {
+		return Record{}, false
+	}
+	record := Record{Crash: v1alpha1.Crash{Time: run.EndedAt.Rfc3339Copy(), Server: server, Outcome: run.Outcome, ExitCode: run.ExitCode}}
+	record.Line, record.weight = found.bestLine()
+	switch cause := v1alpha1.CrashCause(gamelog.CauseOf(record.Line)); {
+	case found.killedForMemory:
+		record.Cause = v1alpha1.CrashOutOfMemory
+	case !ruledOut(cause, group, run):
+		record.Cause = cause
+	}
+	return record, true
+}
+
+// ruledOut reports whether the spec or the run contradicts a cause.
+func ruledOut(cause v1alpha1.CrashCause, group *v1alpha1.ServerGroup, run v1alpha1.GameRun) bool {
+	started := run.Outcome != v1alpha1.RunFailedStart
+	return cause == v1alpha1.CrashDownloadFailed && started ||
+		cause == v1alpha1.CrashEULANotAccepted && (started || ptr.Deref(group.Spec.Server.AcceptEULA, false))
+}
+
+// traces is the evidence about one run.
+type traces struct {
+	report, log *agentv1alpha1.GameError
+	// output is the end of the container's output. The kubelet keeps none after exit code 0.
+	output                   string
+	running, killedForMemory bool
+	// lost is true if the container ended with its node.
+	lost bool
+}
+
+func (t traces) showsCrash(run v1alpha1.GameRun) bool {
+	switch run.Outcome {
+	case v1alpha1.RunCrash, v1alpha1.RunFreeze:
+		return true
+	case v1alpha1.RunFailedStart:
+		return run.ExitCode != nil && !t.lost || t.running
+	case v1alpha1.RunUnready:
+		// A thread of a mod can keep Java alive after a crash.
+		return t.report != nil
+	case v1alpha1.RunStop:
+	}
+	return false
+}
+
+// bestLine returns the line from the best source, and the weight of that source.
+func (t traces) bestLine() (string, int) {
+	withCause := func(line string) string {
+		if gamelog.CauseOf(line) == "" {
+			return ""
+		}
+		return line
+	}
+	logged, printed := gamelog.Clean(t.log.GetLine()), gamelog.ErrorLine(t.output)
+	lines := []string{gamelog.Clean(t.report.GetLine()), withCause(logged), withCause(printed), printed, logged, gamelog.LastLine(t.output)}
+	for i, line := range lines {
+		if line != "" {
+			return line, len(lines) - i
+		}
+	}
+	return "", 0
+}
+
+func (e Evidence) ofRun(run v1alpha1.GameRun) traces {
+	switch game, exit := e.game(), e.lastExit(); {
+	case run.ExitCode != nil && exit != nil && exit.FinishedAt.Unix() == run.EndedAt.Unix():
+		return e.ofExit(exit)
+	case run.ExitCode == nil && game.State.Running != nil:
+		found := e.between(game.State.Running.StartedAt.Time, run.EndedAt.Time)
+		found.running = true
+		return found
+	}
+	return traces{}
+}
+
+func (e Evidence) ofExit(exit *corev1.ContainerStateTerminated) traces {
+	from := exit.FinishedAt.Add(-maxShutdown)
+	if exit.StartedAt.After(from) {
+		from = exit.StartedAt.Time
+	}
+	found := e.between(from, exit.FinishedAt.Time)
+	ended := podstatus.Exit{ContainerStateTerminated: exit}
+	found.output, found.killedForMemory, found.lost = exit.Message, ended.OutOfMemory(), ended.Lost()
+	if _, rest, _ := strings.Cut(found.output, "\n"); len(found.output) >= maxOutput && rest != "" {
+		// The first line has lost its level, so it could be chat.
+		found.output = rest
+	}
+	return found
+}
+
+// between returns what the agent has found in a period. A pod's status has whole seconds, and the second
+// in which a run starts may be the last of the run before it.
+func (e Evidence) between(from, to time.Time) traces {
+	within := func(found *agentv1alpha1.GameError) *agentv1alpha1.GameError {
+		if written := found.GetWrittenAt().GetSeconds(); written <= from.Unix() || written > to.Unix() {
+			return nil
+		}
+		return found
+	}
+	all := e.gameErrors()
+	return traces{report: within(all.GetCrashReport()), log: within(all.GetLog())}
+}
+
+// gameErrors prefers the termination message of an agent that has exited to its last report.
+func (e Evidence) gameErrors() *agentv1alpha1.GameErrors {
+	if agent := podstatus.Container(e.Pod.Status.InitContainerStatuses, naming.ContainerAgent); agent != nil && agent.State.Terminated != nil {
+		var last agentv1alpha1.GameErrors
+		err := protojson.UnmarshalOptions{DiscardUnknown: true}.Unmarshal([]byte(agent.State.Terminated.Message), &last)
+		if err == nil && agent.State.Terminated.ExitCode == 0 {
+			return &last
+		}
+	}
+	return e.Report.GetGameErrors()
+}
+
+func (e Evidence) game() corev1.ContainerStatus {
+	if e.Pod == nil {
+		return corev1.ContainerStatus{}
+	}
+	return ptr.Deref(podstatus.Container(e.Pod.Status.ContainerStatuses, naming.ContainerServer), corev1.ContainerStatus{})
+}
+
+func (e Evidence) lastExit() *corev1.ContainerStateTerminated {
+	game := e.game()
+	return cmp.Or(game.State.Terminated, game.LastTerminationState.Terminated)
+}

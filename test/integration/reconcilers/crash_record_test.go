@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build envtest
+
+package reconcilers
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"time"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	"google.golang.org/protobuf/encoding/protojson"
+	"google.golang.org/protobuf/types/known/timestamppb"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/objects/crashes"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+)
+
+var _ = Describe("The record of a group's crashes", Label("server"), func() {
+	const world, line = "survival-0", "java.sql.SQLException: password=hunter2"
+
+	recorded := func(group string) []string {
+		GinkgoHelper()
+		var texts []string
+		for _, crash := range f.get.groupStatus(group).RecentCrashes {
+			texts = append(texts, crashes.Describe(crash)+": "+get[corev1.ConfigMap](crashes.ConfigMap).Data[crashes.Key(group, crash)])
+		}
+		return texts
+	}
+	exit := func(server string, code int32, output string) {
+		GinkgoHelper()
+		f.kubelet.setExited(server, naming.ContainerServer, corev1.ContainerStateTerminated{ExitCode: code, Message: output})
+		f.reconcileUntilStable(serverKind, server)
+	}
+	// restartWorld shows the manager only the pod that already runs again.
+	restartWorld := func(code int32, output string) {
+		GinkgoHelper()
+		f.clock.Step(time.Minute)
+		f.kubelet.setPodStatus(world, func(pod *corev1.Pod) {
+			game := &pod.Status.ContainerStatuses[0]
+			game.RestartCount++
+			game.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{ExitCode: code, Message: output, FinishedAt: metav1.NewTime(f.clock.Now())}
+		})
+		f.reportAndReconcile(world, 0)
+	}
+	crashReport := func() *agentv1alpha1.GameErrors {
+		return &agentv1alpha1.GameErrors{CrashReport: &agentv1alpha1.GameError{WrittenAt: timestamppb.New(f.clock.Now()), Line: line}}
+	}
+
+	It("outlives the first server when a second one crashes, and keeps the game's text out of statuses and events", func() {
+		names := f.startEmptyHub(2)
+		exit(names[0], 1, line)
+		f.resyncHub()
+		Expect(json.Marshal([]any{f.get.servers(), get[v1alpha1.ServerGroup]("hub")})).NotTo(ContainSubstring("hunter2"))
+		exit(names[1], 2, "another error")
+		f.resyncHub()
+		f.removeServerPod(names[0])
+		Expect(recorded("hub")).To(HaveExactElements(names[1]+" crashed with exit code 2: another error", names[0]+" crashed with exit code 1: "+line))
+		events := f.takeEvents()
+		Expect(events).NotTo(ContainSubstring("hunter2"))
+		Expect(strings.Count(events, "Warning ServerCrashed")).To(Equal(2))
+	})
+
+	DescribeTable("has a crash in a late phase", func(phase v1alpha1.ServerPhase, enter func(name string)) {
+		name := f.startHub(newEphemeralGroup(), 1)[0]
+		enter(name)
+		Expect(f.get.serverStatus(name).Phase).To(Equal(phase))
+		exit(name, 1, line)
+		f.removeServerPod(name)
+		Expect(recorded("hub")).To(ConsistOf(name + " crashed with exit code 1: " + line))
+	},
+		Entry("Retiring", v1alpha1.ServerRetiring, func(name string) {
+			editAndReconcile(name, func(server *v1alpha1.Server) { server.Spec.RetireReason = v1alpha1.RetireRequested })
+		}),
+		Entry("Draining", v1alpha1.ServerDraining, func(name string) { f.deleteServer(name) }),
+	)
+
+	It("has a crash with exit code 0, also for the next manager", func() {
+		name := f.startHub(newEphemeralGroup(), 1)[0]
+		f.clock.Step(65 * time.Second)
+		f.agents.send(name, &agentv1alpha1.ServerReport{GameErrors: crashReport()})
+		exit(name, 0, "a worse line")
+		Expect(f.get.serverStatus(name).Phase).To(Equal(v1alpha1.ServerFailed))
+		f.restartManager()
+		f.reconcileUntilStable(serverKind, name)
+		Expect(recorded("hub")).To(ConsistOf(name + " crashed with exit code 0: " + line))
+		Expect(f.takeEvents()).NotTo(ContainSubstring("ServerCrashed"))
+	})
+
+	It("takes a late crash report from the agent's termination message", func() {
+		name := f.startHub(newEphemeralGroup(), 1)[0]
+		edit(name, func(pod *corev1.Pod) { pod.Finalizers = []string{"example.org/kubelet"} })
+		f.clock.Step(65 * time.Second)
+		exit(name, 0, "")
+		f.delete(get[corev1.Pod](name))
+		Expect(recorded("hub")).To(BeEmpty())
+		f.kubelet.setExited(name, naming.ContainerAgent, corev1.ContainerStateTerminated{Message: protojson.Format(crashReport())})
+		f.reconcileUntilStable(serverKind, name)
+		Expect(recorded("hub")).To(ConsistOf(name + " crashed with exit code 0: " + line))
+	})
+
+	It("has the last five crashes of a world in one pod, and none of its stops", func() {
+		f.startSurvival(0)
+		var want []string
+		for i := range 7 {
+			restartWorld(1, fmt.Sprint("error ", i))
+			want = append([]string{fmt.Sprint(world, " crashed with exit code 1: error ", i)}, want...)
+			restartWorld(0, "")
+			f.reconcileUntilStable(serverGroupKind, "survival")
+		}
+		Expect(recorded("survival")).To(Equal(want[:5]))
+		Expect(get[corev1.ConfigMap](crashes.ConfigMap).Data).To(HaveLen(5))
+	})
+
+	DescribeTable("does not blame an accepted EULA", func(output, want string) {
+		group := newPersistentGroup(1)
+		group.Spec.Server.AcceptEULA = new(true)
+		f.createNetworkWith(group)
+		f.reconcileUntilStable(serverKind, world)
+		exit(world, 1, output)
+		f.reconcileUntilStable(serverGroupKind, "survival")
+		blocked := f.get.groupCondition("survival", "StartBlocked")
+		Expect(blocked).To(ContainSubstring("before it was ready. " + want))
+		Expect(blocked + f.get.serverCondition(world, "Ready") + f.takeEvents()).NotTo(ContainSubstring("EULA"))
+	},
+		Entry("for old Java", "java.lang.UnsupportedClassVersionError", "The image's Java does not fit"),
+		Entry("for an unknown error", line, "Read the log"),
+	)
+
+	It("leaves a user's ConfigMap of its name alone, and writes the line when that is gone", func() {
+		name := f.startEmptyHub(1)[0]
+		foreign := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: f.key(name).Namespace, Name: crashes.ConfigMap}}
+		f.create(foreign)
+		exit(name, 1, line)
+		Expect(f.get.serverStatus(name).Phase).To(Equal(v1alpha1.ServerFailed))
+		Expect(recorded("hub")).To(ConsistOf(HaveSuffix("code 1: ")))
+		f.delete(foreign)
+		f.reconcileUntilStable(serverKind, name)
+		Expect(recorded("hub")).To(ConsistOf(HaveSuffix(line)))
+	})
+})
