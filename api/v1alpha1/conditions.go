@@ -22,8 +22,11 @@ const (
 	// ConditionFieldsIgnored is True while the spec of a ServerGroup has a field that has no effect,
 	// and is absent otherwise.
 	ConditionFieldsIgnored = "FieldsIgnored"
-	// ConditionBackingOff indicates whether a failed start delays the next start.
+	// ConditionBackingOff indicates whether failed starts or repeated crashes delay the next start.
 	ConditionBackingOff = "BackingOff"
+	// ConditionCrashing is True while the servers of a group keep crashing or freezing after they were
+	// Ready, and is absent otherwise.
+	ConditionCrashing = "Crashing"
 	// ConditionDegraded indicates whether the servers or proxies of a group keep failing to start.
 	ConditionDegraded = "Degraded"
 	// ConditionStartBlocked indicates whether something keeps a server or a proxy of a group from
@@ -219,6 +222,7 @@ const (
 	ReasonCrashLoopBackoff       = "CrashLoopBackoff"
 	ReasonNoRecentFailures       = "NoRecentFailures"
 	ReasonGaveUp                 = "GaveUp"
+	ReasonRepeatedCrashes        = "RepeatedCrashes"
 	ReasonNodeDraining           = "NodeDraining"
 	ReasonNoNodesDraining        = "NoNodesDraining"
 	ReasonStorageResized         = "StorageResized"

@@ -78,6 +78,12 @@ func maximumRows() map[string]admissionRow {
 			reject: `spec: {scaling: {playersPerProxy: 1, maxReplicas: 1000, minReplicas: 1001}}`,
 			want:   aboveMaximum("scaling.minReplicas", 1000) + "\nspec.scaling: Invalid value: minReplicas must not exceed maxReplicas",
 		},
+		"a ServerGroup's minReadySeconds is at most a day": {
+			base:   "ephemeral",
+			accept: `spec: {update: {minReadySeconds: 86400}}`,
+			reject: `spec: {update: {minReadySeconds: 86401}}`,
+			want:   aboveMaximum("update.minReadySeconds", 86400),
+		},
 		"minAvailable is at most 1000": {
 			base:   "ephemeral",
 			accept: `spec: {scaling: {maxReplicas: 1000}, update: {minAvailable: 999}}`,

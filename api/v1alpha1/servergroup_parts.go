@@ -124,6 +124,15 @@ type ServerUpdate struct {
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1000
 	MinAvailable int32 `json:"minAvailable,omitempty"`
+
+	// minReadySeconds is the number of seconds for which a server with the new spec must stay Ready
+	// before a rollout retires an old server, and before new players prefer the new servers. If
+	// unset or 0, the rollout continues as soon as a new server is Ready.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=0
+	// +kubebuilder:validation:Maximum=86400
+	MinReadySeconds *int32 `json:"minReadySeconds,omitempty"`
 }
 
 // ServerDrain limits how long a server waits for its players to be moved before it is deleted.

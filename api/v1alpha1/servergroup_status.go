@@ -129,6 +129,30 @@ type ServerGroupStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Recent crashes"
 	RecentCrashes []Crash `json:"recentCrashes,omitempty"`
 
+	// observedPodHash is the digest of the pod that this status is based on. A restart changes it
+	// too. A change resets consecutiveFailures and crashSeries.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=64
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Observed pod digest"
+	ObservedPodHash string `json:"observedPodHash,omitempty"`
+
+	// crashSeries counts the recent crashes and freezes of servers that had the current spec and had
+	// been Ready. It is removed after ten minutes without one.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Series of crashes"
+	CrashSeries CrashSeries `json:"crashSeries,omitzero"`
+
+	// preferredServers says which servers new players get first during a RollingUpdate. It is Current
+	// once a server with the new spec has stayed up, and Outdated while those servers crash.
+	// Otherwise it is unset.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Preferred servers"
+	PreferredServers ServerPreference `json:"preferredServers,omitempty"`
+
 	// firstRegisteredAt is the time at which a server of this group was first registered with the
 	// proxies. It is never cleared.
 	//

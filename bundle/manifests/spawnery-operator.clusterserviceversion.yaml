@@ -267,7 +267,10 @@ metadata:
             },
             "slowRetrySeconds": 600,
             "startupDeadlineSeconds": 600,
-            "type": "Ephemeral"
+            "type": "Ephemeral",
+            "update": {
+              "minReadySeconds": 30
+            }
           },
           "status": {
             "freeSlots": 65,
@@ -358,7 +361,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.5.0
-    createdAt: "2026-12-31T13:04:19Z"
+    createdAt: "2026-12-31T13:19:58Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -1367,6 +1370,11 @@ spec:
         displayName: Consecutive failed starts
         path: consecutiveFailures
       - description: |-
+          crashSeries counts the recent crashes and freezes of servers that had the current spec and had
+          been Ready. It is removed after ten minutes without one.
+        displayName: Series of crashes
+        path: crashSeries
+      - description: |-
           decision is lastDecision of an Ephemeral group as data, with the reason for each server that
           a scale-down keeps. It is written only when another field of the status changes. The reasons
           CountUnknown, Occupied, Consolidating and Stabilizing can therefore be older than the status
@@ -1409,6 +1417,11 @@ spec:
         displayName: Observed generation
         path: observedGeneration
       - description: |-
+          observedPodHash is the digest of the pod that this status is based on. A restart changes it
+          too. A change resets consecutiveFailures and crashSeries.
+        displayName: Observed pod digest
+        path: observedPodHash
+      - description: |-
           observedRetry is the last value of the annotation spawnery.cloud/retry that the operator has
           handled, truncated to 253 characters.
         displayName: Observed retry
@@ -1432,6 +1445,12 @@ spec:
           the group is not pinned or the boost never expires.
         displayName: Pinned until
         path: pinnedUntil
+      - description: |-
+          preferredServers says which servers new players get first during a RollingUpdate. It is Current
+          once a server with the new spec has stayed up, and Outdated while those servers crash.
+          Otherwise it is unset.
+        displayName: Preferred servers
+        path: preferredServers
       - description: readyReplicas is the number of servers that accept players.
         displayName: Ready servers
         path: readyReplicas

@@ -3022,6 +3022,15 @@ spec:
                     maximum: 1000
                     minimum: 1
                     type: integer
+                  minReadySeconds:
+                    description: |-
+                      minReadySeconds is the number of seconds for which a server with the new spec must stay Ready
+                      before a rollout retires an old server, and before new players prefer the new servers. If
+                      unset or 0, the rollout continues as soon as a new server is Ready.
+                    format: int32
+                    maximum: 86400
+                    minimum: 0
+                    type: integer
                   strategy:
                     default: RollingUpdate
                     description: |-
@@ -3589,6 +3598,37 @@ spec:
                 format: int32
                 minimum: 0
                 type: integer
+              crashSeries:
+                description: |-
+                  crashSeries counts the recent crashes and freezes of servers that had the current spec and had
+                  been Ready. It is removed after ten minutes without one.
+                minProperties: 1
+                properties:
+                  crashes:
+                    description: crashes is the number of crashes. It is unset after
+                      a retry or a change of the pod.
+                    format: int32
+                    minimum: 1
+                    type: integer
+                  lastCrashAt:
+                    description: lastCrashAt is the time of the latest crash. Earlier
+                      crashes are not counted again.
+                    format: date-time
+                    type: string
+                  lastReadySeconds:
+                    description: lastReadySeconds is the number of seconds for which
+                      the server of the latest crash was Ready.
+                    format: int32
+                    minimum: 1
+                    type: integer
+                  replacements:
+                    description: |-
+                      replacements is the number of crashed servers that became Ready after the previous crash. Each
+                      doubles the delay before an Ephemeral group creates its next server.
+                    format: int32
+                    minimum: 1
+                    type: integer
+                type: object
               decision:
                 description: |-
                   decision is lastDecision of an Ephemeral group as data, with the reason for each server that
@@ -3777,6 +3817,13 @@ spec:
                 format: int64
                 minimum: 0
                 type: integer
+              observedPodHash:
+                description: |-
+                  observedPodHash is the digest of the pod that this status is based on. A restart changes it
+                  too. A change resets consecutiveFailures and crashSeries.
+                maxLength: 64
+                minLength: 1
+                type: string
               observedRetry:
                 description: |-
                   observedRetry is the last value of the annotation spawnery.cloud/retry that the operator has
@@ -3810,6 +3857,15 @@ spec:
                   pinnedUntil is the time at which the Exact boost that pins the group expires. It is unset if
                   the group is not pinned or the boost never expires.
                 format: date-time
+                type: string
+              preferredServers:
+                description: |-
+                  preferredServers says which servers new players get first during a RollingUpdate. It is Current
+                  once a server with the new spec has stayed up, and Outdated while those servers crash.
+                  Otherwise it is unset.
+                enum:
+                - Current
+                - Outdated
                 type: string
               readyReplicas:
                 description: readyReplicas is the number of servers that accept players.

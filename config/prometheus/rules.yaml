@@ -48,6 +48,17 @@ spec:
           Servers of the {{ $labels.type }} group {{ $labels.group }} in namespace {{ $labels.namespace }} have failed to start
           six times in a row. Unless it has slowRetrySeconds, the group creates no servers until you edit or retry it. Running servers are kept.
         runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawnerygroupdegraded
+    - alert: SpawneryServersCrash
+      expr: spawnery_servergroup_crashing == 1
+      for: 1m
+      labels:
+        severity: warning
+      annotations:
+        summary: Servers of {{ $labels.group }} in {{ $labels.namespace }} keep crashing
+        description: >-
+          Servers of {{ $labels.group }} in namespace {{ $labels.namespace }} have crashed or frozen repeatedly after they were Ready.
+          They are still started again. The command kubectl spawnery why lists the causes.
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawneryserverscrash
     - alert: SpawneryPlayersCannotJoin
       expr: spawnery_servergroup_unjoinable == 1
       for: 2m

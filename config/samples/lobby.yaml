@@ -21,6 +21,9 @@ spec:
   # After six failed starts, for example in a registry outage, try again every ten minutes.
   slowRetrySeconds: 600
   maxPlayers: 40
+  update:
+    # A rollout keeps the old servers until a new one has stayed up for this long.
+    minReadySeconds: 30
   scaling:
     minReplicas: 1
     maxReplicas: 8

@@ -24,6 +24,9 @@ spec:
   maxPlayers: 50
   drain:
     timeoutSeconds: 60
+  update:
+    # A rollout keeps the old servers until a new one has stayed up for this long.
+    minReadySeconds: 30
   scaling:
     minReplicas: 2
     maxReplicas: 8

@@ -21,6 +21,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/listing"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
@@ -65,7 +66,8 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 // boost or a scaling problem.
 func directoryEntryChanged() predicate.Predicate {
 	return kube.Changed(func(before, after *v1alpha1.ServerGroup) bool {
-		return !proto.Equal(listing.Group(before), listing.Group(after)) || gameAuthenticates(before, nil) != gameAuthenticates(after, nil)
+		return !proto.Equal(listing.Group(before), listing.Group(after)) || gameAuthenticates(before, nil) != gameAuthenticates(after, nil) ||
+			!observe.SamePreference(before, after)
 	})
 }
 

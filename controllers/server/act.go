@@ -70,6 +70,8 @@ func (r *Reconciler) sendSettings(_ context.Context, rs *reconcileState) result.
 	if group := rs.observed.group; group != nil {
 		settings := buildSettings(rs.server, group)
 		settings.PrivateWorld = rs.observed.privateWorld
+		standing := observe.StandingOf(rs.server, group, rs.observed.podHash)
+		settings.Outdated, settings.Superseded, settings.Retiring = standing.Outdated, standing.Superseded, standing.Retiring
 		r.Sessions.SetServerSettings(uid, settings)
 	}
 	return result.Continue()

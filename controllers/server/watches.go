@@ -21,6 +21,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
@@ -51,7 +52,7 @@ func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager, wak
 		Watches(&corev1.Pod{}, r.proxies.watch()).
 		Watches(&corev1.PersistentVolumeClaim{}, handler.EnqueueRequestsFromMapFunc(serverForClaim)).
 		Watches(&corev1.PersistentVolumeClaim{}, handler.EnqueueRequestsFromMapFunc(r.serversForExistingClaim)).
-		Watches(&v1alpha1.ServerGroup{}, handler.EnqueueRequestsFromMapFunc(r.serversForGroup), builder.WithPredicates(predicate.Or(kube.SpecChanged(), restartAnnounced()))).
+		Watches(&v1alpha1.ServerGroup{}, handler.EnqueueRequestsFromMapFunc(r.serversForGroup), builder.WithPredicates(predicate.Or(kube.SpecChanged(), restartAnnounced(), preferenceChanged()))).
 		Watches(&v1alpha1.Network{}, handler.EnqueueRequestsFromMapFunc(r.serversForNetwork), builder.WithPredicates(kube.NetworkChanged())).
 		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.startingWorlds), builder.WithPredicates(outageChanged())).
 		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.serversWithCrashedSidecars), builder.WithPredicates(outageChanged())).
@@ -68,6 +69,11 @@ func restartAnnounced() predicate.Predicate {
 	return kube.Changed(func(before, after *v1alpha1.ServerGroup) bool {
 		return ptr.Deref(after.Status.Replicas, 0) == 1 && !before.Status.ScheduledRestart.AnnouncedTime.Equal(after.Status.ScheduledRestart.AnnouncedTime)
 	})
+}
+
+// preferenceChanged accepts a change of the servers that a rollout prefers, of which the games learn.
+func preferenceChanged() predicate.Predicate {
+	return kube.Changed(func(before, after *v1alpha1.ServerGroup) bool { return !observe.SamePreference(before, after) })
 }
 
 // serverForPod enqueues the Server with the pod's name. That Server owns the pod or waits for the name

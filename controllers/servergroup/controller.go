@@ -141,10 +141,11 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ServerGroup)
 		return ctrl.Result{}, err
 	}
 	observed.mode = modeOf(scope{r, group, &observed})
-	decided, err := observed.mode.decide(ctx)
+	in, err := observed.mode.observe(ctx)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
+	decided := observed.mode.decide(in)
 	r.recordHeadroom(key, observed.seats, decided.Summary)
 	r.Metrics.RecordPlan(key, metrics.Plan{Floor: decided.Floor, Limit: decided.Limit, Waiting: observed.seats.Waiting})
 	r.Metrics.RecordWorlds(group, decided.Worlds.Status, observed.now)

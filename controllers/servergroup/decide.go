@@ -11,7 +11,7 @@ import (
 func (r *Reconciler) inputOf(group *v1alpha1.ServerGroup, observed observation) plan.Input {
 	in := plan.Input{
 		Now: observed.now, Group: group, Servers: observed.servers, Pending: observed.pending.Creates,
-		Channel: observed.channel, LeaderSince: r.LeaderSince(),
+		PodHash: observed.podHash, Channel: observed.channel, LeaderSince: r.LeaderSince(),
 	}
 	if observed.invalidSpec != nil {
 		in.InvalidSpec = observed.invalidSpec.message

@@ -106,7 +106,12 @@ func (f *fixture) plannedCreates() (int, string) {
 	}
 	reconciler := &Reconciler{Sessions: f.store, LeaderSince: func() time.Time { return now.Add(-time.Hour) }}
 	reconciler.countPlayers(client.ObjectKeyFromObject(f.group), &observed)
-	plan := reconciler.size(f.group, observed)
+	mode := &ephemeral{scope{reconciler, f.group, &observed}}
+	in, err := mode.observe(f.Context())
+	if err != nil {
+		f.Fatal(err)
+	}
+	plan := mode.decide(in)
 	return len(plan.Create), plan.Note
 }
 

@@ -19,38 +19,37 @@ import (
 // ephemeral sizes a group by its free seats and its boosts.
 type ephemeral struct{ scope }
 
-func (e *ephemeral) decide(ctx context.Context) (plan.Plan, error) {
+func (e *ephemeral) observe(ctx context.Context) (plan.Input, error) {
 	e.observed.poll = e.r.resyncs.untilNext(client.ObjectKeyFromObject(e.group), e.observed.now)
-	return e.r.decideInTurn(ctx, e.group, *e.observed)
-}
-
-// size computes the plan of an Ephemeral group.
-func (r *Reconciler) size(group *v1alpha1.ServerGroup, observed observation) plan.Plan {
+	r, group, observed := e.r, e.group, *e.observed
 	in := r.inputOf(group, observed)
 	in.Trigger, in.Boosts, in.Waiting, in.Parties = scaling.OnEvent, observed.boosts.Effect, observed.seats.Waiting, observed.seats.Parties
-	in.Stranded, in.Standby, in.RolloutsAhead = observed.stranded, observed.standbyServers(), observed.rolloutsAhead
+	in.Stranded, in.Standby = observed.stranded, observed.standbyServers()
 	in.ConsolidationTimers, _ = r.consolidation.Get(group.UID)
 	if observed.isResync {
 		in.Trigger = scaling.OnResync
 	}
-	decided := decidePossible(in, observed)
-	if len(decided.ConsolidationTimers) == 0 {
-		r.consolidation.Delete(group.UID)
-	} else {
-		r.consolidation.Set(group.UID, decided.ConsolidationTimers)
-	}
-	return decided
+	var err error
+	in.RolloutsAhead, err = r.rolloutsAhead(ctx, in, observed)
+	return in, err
 }
 
+func (e *ephemeral) decide(in plan.Input) plan.Plan { return decidePossible(in, *e.observed) }
+
 func (e *ephemeral) act(ctx context.Context, decided *plan.Plan) result.Outcome {
+	if len(decided.ConsolidationTimers) == 0 {
+		e.r.consolidation.Delete(e.group.UID)
+	} else {
+		e.r.consolidation.Set(e.group.UID, decided.ConsolidationTimers)
+	}
 	return e.actOnServers(ctx, *decided, e.create)
 }
 
-// report counts a rollout as in progress only until one new server is Ready, because it can wait for
-// players for hours.
+// report counts a rollout as in progress only until one new server has stayed up, because it can wait
+// for players for hours.
 func (e *ephemeral) report(conditions *status.Conditions, _ *v1alpha1.ServerGroupStatus, decided plan.Plan, _ result.Outcome) {
 	reportLimit(conditions, decided)
-	awaitsRollout := decided.Rollout.Progress.Old > 0 && !slices.ContainsFunc(e.observed.servers, func(s model.Server) bool {
+	awaitsRollout := decided.Rollout.OnTrial || decided.Rollout.Progress.Old > 0 && !slices.ContainsFunc(e.observed.servers, func(s model.Server) bool {
 		return s.Spec == model.SpecCurrent && s.Phase == v1alpha1.ServerReady
 	})
 	conditions.SummarizeGroup(status.GroupProgress{SpecIsNew: specIsNew(e.group), AwaitsRollout: awaitsRollout})

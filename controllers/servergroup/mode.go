@@ -13,8 +13,10 @@ import (
 
 // mode holds what differs between an Ephemeral and a Persistent group, for one reconcile.
 type mode interface {
-	// decide completes the observation, and computes the plan.
-	decide(ctx context.Context) (plan.Plan, error)
+	// observe reads what only this mode needs, and returns the input of the plan.
+	observe(ctx context.Context) (plan.Input, error)
+	// decide computes the plan. It reads nothing, and changes nothing.
+	decide(in plan.Input) plan.Plan
 	// act carries out the plan for the Servers, and what else the plan has for this mode.
 	act(ctx context.Context, decided *plan.Plan) result.Outcome
 	// report adds this mode's conditions and fields to a status.

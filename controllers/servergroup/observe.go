@@ -51,9 +51,7 @@ type observation struct {
 	leavingServers []leavingServer
 	// stranded names the servers on leaving nodes whose replacement pod would stay Pending.
 	stranded []string
-	// rolloutsAhead names the groups that keep the rollout from its turn. decideInTurn sets it.
-	rolloutsAhead []string
-	// mode sets the next three fields when it decides.
+	// mode sets the next three fields when it observes.
 	mode mode
 	// awaited names the servers that players wait for.
 	awaited []string

@@ -29,28 +29,31 @@ type persistent struct {
 	backups *worldbackups.State
 }
 
-func (p *persistent) decide(ctx context.Context) (plan.Plan, error) {
+func (p *persistent) observe(ctx context.Context) (plan.Input, error) {
 	r, observed := p.r, p.observed
 	var err error
 	p.worlds, err = worlds.Observer{Client: r.Client, Live: r.Live, Sessions: r.Sessions, Assignments: r.Assignments}.Observe(ctx, worlds.Members{
 		Now: observed.now, Group: p.group, HasNetwork: observed.Network != nil, Objects: observed.objects, Servers: observed.servers, Pods: observed.pods,
 	})
 	if err != nil {
-		return plan.Plan{}, err
+		return plan.Input{}, err
 	}
 	if p.backups, err = worldbackups.Observe(ctx, r.Client, p.worlds); err != nil {
-		return plan.Plan{}, err
+		return plan.Input{}, err
 	}
 	r.spacer.SetInterval(client.ObjectKeyFromObject(p.group), runInterval(p.backups.Runs()))
 	in := r.inputOf(p.group, *observed)
 	p.worlds.Fill(&in)
 	p.backups.Fill(&in.Schedules)
 	observed.awaited, observed.blocked, observed.poll = in.Sleep.Awaited, p.worlds.Blocked(), p.worlds.Poll()
+	return in, nil
+}
 
-	decided := decidePossible(in, *observed)
-	recordProtocols(decided.Worlds.Status, p.group, *observed)
+func (p *persistent) decide(in plan.Input) plan.Plan {
+	decided := decidePossible(in, *p.observed)
+	recordProtocols(decided.Worlds.Status, p.group, *p.observed)
 	p.worlds.RecordClaims(decided.Worlds.Status)
-	return decided, nil
+	return decided
 }
 
 func (p *persistent) act(ctx context.Context, decided *plan.Plan) result.Outcome {

@@ -71,6 +71,7 @@ func nextStatus(
 	reportSize(conditions, observed, decided)
 	reportBlocked(conditions, group, observed, decided)
 	reportFailures(conditions, decided)
+	reportCrashing(conditions, group, decided)
 	reportNodes(conditions, observed, decided)
 	status := buildStatus(group, observed, decided)
 	status.Game, status.AllowedVersion = reportJoinable(conditions, group, observed), observed.version.allowed
@@ -97,6 +98,9 @@ func buildStatus(group *v1alpha1.ServerGroup, observed observation, decided plan
 		LastDecision:        status.EventNote(decided.Note),
 		Decision:            decisionOf(decided),
 		ObservedRetry:       cmp.Or(plan.RequestedRetry(group), previous.ObservedRetry),
+		ObservedPodHash:     cmp.Or(observed.podHash, previous.ObservedPodHash),
+		CrashSeries:         decided.CrashSeries(),
+		PreferredServers:    decided.Rollout.Preferred,
 		IdentitySource:      authentication.Record(group, observed.Network),
 	}
 	// The Server controller writes this list.
@@ -254,6 +258,15 @@ func withUnready(message string, decided plan.Plan) string {
 	return strings.Join(append([]string{message}, shorten.List(decided.Unready, maxListedServers)...), "; ")
 }
 
+// reportCrashing sets the condition Crashing during a series of crashes.
+func reportCrashing(conditions *status.Conditions, group *v1alpha1.ServerGroup, decided plan.Plan) {
+	if crashes := decided.Crashes; crashes.Repeated() {
+		conditions.True(v1alpha1.ConditionCrashing, v1alpha1.ReasonRepeatedCrashes, fmt.Sprintf(
+			"servers have crashed or frozen %d times after they were Ready, the last at %s. To see the causes, run: kubectl spawnery why servergroup/%s -n %s",
+			crashes.Count, model.FormatTime(crashes.LastAt), group.Name, group.Namespace))
+	}
+}
+
 func reportFailures(conditions *status.Conditions, decided plan.Plan) {
 	failures := decided.Failures
 	note := failures.Note
@@ -266,7 +279,11 @@ func reportFailures(conditions *status.Conditions, decided plan.Plan) {
 	case backoff.GaveUp:
 		conditions.False(v1alpha1.ConditionBackingOff, v1alpha1.ReasonGaveUp, note)
 	case backoff.NoFailures, backoff.Retrying:
-		conditions.False(v1alpha1.ConditionBackingOff, v1alpha1.ReasonNoRecentFailures, note)
+		if decided.Gate.State() == model.GateWaiting {
+			conditions.True(v1alpha1.ConditionBackingOff, v1alpha1.ReasonRepeatedCrashes, decided.Gate.WaitNote())
+		} else {
+			conditions.False(v1alpha1.ConditionBackingOff, v1alpha1.ReasonNoRecentFailures, note)
+		}
 	}
 	if failures.SlowRetry != backoff.SlowRetryOff {
 		conditions.True(v1alpha1.ConditionDegraded, v1alpha1.ReasonCrashLoopBackoff, note)

@@ -45,21 +45,17 @@ type turnRequest struct {
 	granted bool
 }
 
-// decideInTurn computes the group's plan. If the rollout must wait for its turn, it plans again without
-// the rollout's step, so that scaling and node drains go on.
-func (r *Reconciler) decideInTurn(ctx context.Context, group *v1alpha1.ServerGroup, observed observation) (plan.Plan, error) {
-	timers, _ := r.consolidation.Get(group.UID)
-	decided := r.size(group, observed)
+// rolloutsAhead returns the groups that keep a rollout from its turn. A group asks for a turn only if a
+// plan without that limit has a step that needs one.
+func (r *Reconciler) rolloutsAhead(ctx context.Context, in plan.Input, observed observation) ([]string, error) {
 	if observed.Network == nil || observed.Network.Spec.MaxConcurrentRollouts == 0 {
-		return decided, nil
+		return nil, nil
 	}
-	var err error
-	observed.rolloutsAhead, err = r.updateTurn(ctx, group, observed, decided)
-	if len(observed.rolloutsAhead) == 0 {
-		return decided, err
+	var unlimited plan.Plan
+	if slices.ContainsFunc(in.Servers, func(s model.Server) bool { return !s.Current() }) {
+		unlimited = plan.Decide(in)
 	}
-	r.consolidation.Set(group.UID, timers)
-	return r.size(group, observed), nil
+	return r.updateTurn(ctx, in.Group, observed, unlimited)
 }
 
 // updateTurn makes, renews or withdraws the group's request, and returns the groups that it must wait for.
@@ -145,6 +141,10 @@ func (r *Reconciler) observeTurns(ctx context.Context, observed observation) ([]
 
 // holdsTurn reports whether the cached Servers of any group of the observed Network show a turn.
 func (r *Reconciler) holdsTurn(ctx context.Context, group *v1alpha1.ServerGroup, observed observation) (bool, error) {
+	if plan.CrashesOf(group).Repeated() {
+		// Such a group starts new servers without end, which is no progress.
+		return false, nil
+	}
 	objects, err := kube.ListGroupServers(ctx, r.Client, group.Namespace, group.Name)
 	if err != nil {
 		return false, err

@@ -910,6 +910,23 @@ components:
             type: string
         wishes:
           $ref: "#/components/schemas/Wishes"
+        standing:
+          $ref: "#/components/schemas/Standing"
+    Standing:
+      type: object
+      description: >-
+        Says whether the server is about to be replaced. A field that is false is
+        unset, and so is the object if all are. An undo can take each of them back.
+      properties:
+        outdated:
+          type: boolean
+          description: The server's pod no longer matches its group's spec.
+        superseded:
+          type: boolean
+          description: The server is outdated, and new players get the group's current servers first.
+        retiring:
+          type: boolean
+          description: The server gets no new players, and stops once it is empty.
     Wishes:
       type: object
       description: Settings that plugins have overridden.

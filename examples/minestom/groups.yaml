@@ -22,6 +22,8 @@ spec:
       memory: 512Mi
   maxPlayers: 50
   slowRetrySeconds: 600
+  update:
+    minReadySeconds: 30
   scaling:
     minReplicas: 1
     maxReplicas: 4
@@ -56,6 +58,8 @@ spec:
   # The game tells the agent that ROUND_PLAYERS of these seats count. The others are for spectators.
   maxPlayers: 10
   slowRetrySeconds: 600
+  update:
+    minReadySeconds: 30
   scaling:
     minReplicas: 1
     maxReplicas: 8

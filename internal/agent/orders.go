@@ -64,6 +64,7 @@ func (a *Agent) applySettings(settings *agentv1alpha1.ServerSettings) {
 		}
 		s.displayName, s.privateWorld = settings.GetDisplayName(), settings.GetPrivateWorld()
 		s.closing = settings.GetClosing()
+		s.standing.Outdated, s.standing.Superseded, s.standing.Retiring = settings.GetOutdated(), settings.GetSuperseded(), settings.GetRetiring()
 		s.stopsAt = nextStop(settings)
 	})
 }

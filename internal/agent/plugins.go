@@ -153,7 +153,7 @@ func (s *state) self() pluginapi.Self {
 		State: stateNames[status.state], Detail: status.detail,
 		Slots: limits.Slots, PlayableSlots: limits.Playable,
 		Joins: s.overrides.Door(), Overrides: s.overrides,
-		Labels: s.published.Labels, ReadinessGates: s.gates(),
+		Labels: s.published.Labels, ReadinessGates: s.gates(), Standing: s.standing,
 	}
 	if s.game.Counted {
 		self.Players = &s.game.Sample.Online

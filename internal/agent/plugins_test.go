@@ -62,6 +62,22 @@ func TestOverridesAreReportedAndReset(t *testing.T) {
 	manager.waitForReport("the overrides are reset", func(r *agentv1alpha1.ServerReport) bool { return r.PlayableSlots == nil && r.GetJoinsOpen() })
 }
 
+func TestGameLearnsItsStanding(t *testing.T) {
+	p := newPod(t)
+	manager := p.startManager()
+	p.startGame(p.gameSettings())
+	p.startAgent()
+	p.waitForReady()
+	for i, want := range []pluginapi.Standing{{Outdated: true}, {Outdated: true, Superseded: true}, {Retiring: true}, {}} {
+		slots := int32(11 + i)
+		manager.orders <- settingsOrder(&agentv1alpha1.ServerSettings{MaxPlayers: slots, Outdated: want.Outdated, Superseded: want.Superseded, Retiring: want.Retiring})
+		manager.waitForReport("the settings apply", func(r *agentv1alpha1.ServerReport) bool { return r.GetSlots() == slots })
+		if got := p.mustCallPluginAPI("GET", pluginapi.SelfPath, "").Standing; got != want {
+			t.Errorf("standing = %+v, want %+v", got, want)
+		}
+	}
+}
+
 func TestOverridesSurviveAgentRestartButNotGameExit(t *testing.T) {
 	p := newPod(t)
 	game := p.startGame(p.gameSettings())

@@ -43,6 +43,8 @@ type state struct {
 	playableRule occupancy.PlayableRule
 	// displayName is the group's display name from the manager's latest settings.
 	displayName string
+	// standing comes from the manager's latest settings.
+	standing pluginapi.Standing
 	// privateWorld comes from the manager's latest settings. It is nil unless the world is private.
 	privateWorld *agentv1alpha1.PrivateWorld
 	// closing is not 0 while the world is about to fall asleep. The report repeats it, which tells the

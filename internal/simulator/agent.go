@@ -171,7 +171,11 @@ func (p *pod) reportValues() reportValues {
 }
 
 // sessionState returns the manager's view of the agent.
-func (a *agent) sessionState() sessions.ServerState {
+func (a *agent) sessionState(now time.Time) sessions.ServerState {
+	if a.connected && a.lastReport.GetGameState() == notAnswering {
+		// Periodic reports are not simulated, so compute the silence that the last one would have.
+		a.lastReport.SilentSeconds = int32(now.Sub(a.stateSince) / time.Second)
+	}
 	state := sessions.ServerState{
 		Connected: a.connected, SampledAt: a.sampledAt, GameStateSince: a.stateSince, Report: a.lastReport,
 	}

@@ -29,7 +29,7 @@ func (w *World) randomServer(match func(*pod) bool) *server {
 // Crash makes the game of a random server exit.
 func (w *World) Crash() {
 	if s := w.randomServer((*pod).up); s != nil {
-		s.pod.end(phase.PodGameExited, "its game crashes")
+		s.pod.crash()
 	}
 }
 

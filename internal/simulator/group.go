@@ -15,6 +15,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/expectations"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/forecast"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/scaling"
@@ -65,6 +66,8 @@ type Image struct {
 	Boot Range
 	// Outcome is the result of a start. The zero value is a successful start.
 	Outcome StartOutcome
+	// CrashAfter is how long a game is ready before it crashes. The zero value means no crash.
+	CrashAfter Range
 }
 
 // StartOutcome is the result of a pod's start.
@@ -126,7 +129,13 @@ func (g *group) write(change func(*v1alpha1.ServerGroup)) {
 			return
 		}
 		specChanged := g.cached.Generation != changed.Generation
+		samePreference := observe.SamePreference(g.cached, &changed)
 		g.cached = &changed
+		if !samePreference {
+			for _, s := range g.servers {
+				g.w.proxy.scheduleDirectoryUpdate(s)
+			}
+		}
 		if specChanged {
 			g.podHash = podDigest(g.cached)
 			g.invalidateViews()

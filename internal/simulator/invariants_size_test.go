@@ -79,6 +79,10 @@ func (g *group) displaced() int {
 	for _, s := range g.servers {
 		if s.stored != nil && s.departing() {
 			most = max(most, len(s.pod.players)+s.pod.incoming)
+			if s.pod.state == notAnswering {
+				// The last count of a hung game still includes the players who have timed out.
+				most = max(most, int(s.pod.agent.lastReport.GetOnline()))
+			}
 		}
 	}
 	return most
@@ -248,7 +252,7 @@ func (c *groupChecker) idleServer() string {
 		return ""
 	}
 	for _, s := range c.g.servers {
-		needed := c.actual.outdated+c.actual.retiring > 0 && s.stored != nil && !s.outdated() // a rollout needs this server
+		needed := c.actual.outdated+c.actual.retiring > 0 && s.stored != nil && (!s.outdated() || c.onTrial) // a rollout needs this server
 		if !needed && s.idle(c.limits.stabilization) &&
 			c.actual.free-s.pod.seats().Playable >= c.limits.spare+min(c.g.waiting, c.limits.capacity) {
 			return s.name

@@ -37,6 +37,9 @@ var invariants = []invariant{
 	{"missing servers are created within one resync", checkScaleUpDelay},
 	{"spareSlots are free again after a boot and a resync", checkSpareRestored},
 	{"failed starts back off", checkBackoff},
+	{"crashes never make a group give up", checkCrashesAreNoFailedStarts},
+	{"crashes delay a server by 160 seconds at most", checkCrashDelay},
+	{"a rollout retires no server before a new one has stayed up", checkStayedUp},
 	{"a lost pod does not count as a failure", checkLostPodIsNoFailure},
 	{"at constant load no scale-up follows a scale-down", checkScaleUpJustified},
 	{"at constant load no scale-down follows a scale-up", checkScaleDownJustified},
@@ -105,6 +108,13 @@ type groupChecker struct {
 	failedServer               *server
 	failedGeneration           int64
 	lastScaleUp, lastScaleDown scaleAction
+	// failedStarts counts the servers that have failed without having been Ready.
+	failedStarts int
+	// podChangedAt is the last time at which the manager found a new spec for the pods.
+	podChangedAt time.Time
+	// gate and onTrial come from the last plan.
+	gate    model.Gate
+	onTrial bool
 	// disruptions counts events that justify a scale-up or a scale-down at any load.
 	disruptions int
 }
@@ -171,17 +181,13 @@ func (c *invariantChecker) checkGroup(checker *groupChecker, e *event) {
 func (c *groupChecker) update(e *event) {
 	switch e.kind {
 	case planDecided:
-		c.before = c.g.actualState()
-		c.limits, c.cachedLimits = c.g.limits()
-		c.created = 0
+		c.recordPlan(e)
 	case serverCreated:
 		c.created++
 	case faultInjected, playerLostServer, podChanged:
 		c.disruptions++
 	case serverDeleted:
-		if e.server.departing() {
-			c.disruptions++
-		}
+		c.recordDeletion(e.server)
 	case serverRetired:
 		if e.server.stored.Spec.RetireReason != v1alpha1.RetireConsolidation {
 			c.disruptions++
@@ -196,6 +202,30 @@ func (c *groupChecker) update(e *event) {
 			c.createdWhileSilent = 0
 		}
 	case planApplied, serverUnretired, podDeleted, serverGone, playerSeated, playerJoined, playerLeft, playerHeld, playerRefused:
+	}
+}
+
+func (c *groupChecker) recordPlan(e *event) {
+	c.before = c.g.actualState()
+	c.limits, c.cachedLimits = c.g.limits()
+	c.created = 0
+	c.gate, c.onTrial = e.reconcile.plan.Gate, e.reconcile.plan.Rollout.OnTrial
+	if c.g.cached.Status.ObservedPodHash != c.g.podHash {
+		c.podChangedAt = c.w.now
+	}
+}
+
+func (c *groupChecker) recordDeletion(s *server) {
+	if s.firstStart() && (s.outdated() || s.departing()) {
+		// Its replacement is no additional server.
+		c.createdWhileSilent = max(0, c.createdWhileSilent-1)
+	}
+	if s.firstStart() && s.outdated() {
+		// Its replacement needs a whole boot.
+		c.belowSpareSince = time.Time{}
+	}
+	if s.departing() {
+		c.disruptions++
 	}
 }
 
@@ -225,6 +255,10 @@ func (c *groupChecker) recordPhase(s *server) {
 // recordFailure counts a failed attempt. A failure during the backoff belongs to the previous
 // attempt.
 func (c *groupChecker) recordFailure(s *server) {
+	if s.stored.Status.ReadySince != nil {
+		return
+	}
+	c.failedStarts++
 	if c.failedGeneration != c.g.stored.Generation {
 		c.failed, c.failedGeneration = 0, c.g.stored.Generation
 	}
@@ -262,8 +296,11 @@ func (c *groupChecker) mayDelayScaleUp() bool {
 	return !c.undisturbed() || c.inBackoff() || c.actual.noneReporting() || c.w.manager.cachedChannel == model.ChannelDegraded
 }
 
-// inBackoff returns true while failed starts block the creation of servers.
+// inBackoff returns true while failed starts or crashes block the creation of servers.
 func (c *groupChecker) inBackoff() bool {
+	if c.w.now.Before(c.gate.OpensAt()) {
+		return true
+	}
 	status := &c.g.stored.Status
 	if status.ConsecutiveFailures == nil {
 		return false

@@ -81,7 +81,7 @@ func (m *manager) syncServer(s *server) {
 // Server returns the session state of a pod's agent.
 func (m *manager) Server(uid types.UID) sessions.ServerState {
 	if p := m.w.pods[uid]; p != nil {
-		return p.agent.sessionState()
+		return p.agent.sessionState(m.w.now)
 	}
 	return sessions.ServerState{}
 }

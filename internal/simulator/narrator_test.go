@@ -130,8 +130,17 @@ func (n *narrator) printDecision(w *World, rec *groupReconcile) {
 		n.printCondition(w, v1alpha1.ConditionDegraded, "", false)
 	case backoff.Retrying:
 	}
+	n.printCrashing(w, plan.Crashes)
 	n.printCondition(w, v1alpha1.ConditionNodeDraining, nodes, nodes != "")
 	n.printRollout(w, rec)
+}
+
+func (n *narrator) printCrashing(w *World, series backoff.Crashes) {
+	var crashes string
+	if series.Repeated() {
+		crashes = "servers keep crashing"
+	}
+	n.printCondition(w, v1alpha1.ConditionCrashing, crashes, crashes != "")
 }
 
 // printCondition prints a condition when it is set, changed or cleared. A message that differs only
@@ -158,7 +167,7 @@ func (n *narrator) printRollout(w *World, rec *groupReconcile) {
 	}
 	note := rollout.Note
 	switch {
-	case strings.HasPrefix(note, "servers failed to start"), n.printed[note]:
+	case strings.HasPrefix(note, "servers failed to start"), strings.HasPrefix(note, "servers with the new spec have crashed"), n.printed[note]:
 		return
 	case note == "":
 		note = "done"

@@ -129,10 +129,20 @@ func (p *pod) boot(image Image) {
 			p.state, p.emptySince = ready, w.now
 			p.setStatus(phase.PodReady, "its game accepts players")
 			p.scheduleReport()
+			if image.CrashAfter.Max > 0 {
+				w.after(image.CrashAfter.draw(w.rng), p.crash)
+			}
 		case image.Outcome == StartExits:
 			p.end(phase.PodGameExited, "its game exits")
 		}
 	})
+}
+
+// crash makes a game that is ready exit with an error.
+func (p *pod) crash() {
+	if p.up() {
+		p.end(phase.PodGameExited, "its game crashes")
+	}
 }
 
 // run starts the game and the agent's reports.

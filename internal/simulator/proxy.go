@@ -39,10 +39,11 @@ type proxy struct {
 
 // directoryEntry is one server in the directory.
 type directoryEntry struct {
-	listed bool
-	door   agentv1alpha1.DoorState
-	seats  model.Seats
-	counts model.CountState
+	listed       bool
+	door         agentv1alpha1.DoorState
+	seats        model.Seats
+	counts       model.CountState
+	secondChoice bool
 }
 
 // player is the state of a visit in progress.
@@ -128,6 +129,7 @@ func (p *proxy) updateEntry(s *server) {
 	s.listedPlayers = view.Counts.Players()
 	s.entry = directoryEntry{
 		listed: true, door: observe.DoorOf(&s.cached.Status), seats: view.Seats, counts: view.Counts.State(),
+		secondChoice: observe.SecondChoice(s.cached, s.group.cached),
 	}
 	if s.entry == previous {
 		return
@@ -172,6 +174,7 @@ func (p *proxy) routingServer(s *server) (routing.Server, bool) {
 	}
 	described := routing.Server{
 		Name: s.name, Seats: s.entry.seats, Players: len(s.pod.players), InFlight: s.pod.incoming, Counts: s.entry.counts,
+		SecondChoice: s.entry.secondChoice,
 	}
 	if s.entry.door == agentv1alpha1.DoorState_DOOR_STATE_BY_NAME {
 		described.Door = model.DoorClosed

@@ -26,7 +26,7 @@ var (
 		timedFault((*World).PartitionAllAgents, 5*time.Minute),
 		slowCache, killNode,
 	}
-	userActions = []faultGenerator{addBoost, addBoost, addPin, editScaling, editScaling, newImage, newImage, badImage}
+	userActions = []faultGenerator{addBoost, addBoost, addPin, editScaling, editScaling, newImage, newImage, badImage, crashingImage}
 )
 
 // randomFaults generates several faults per day between from and to.
@@ -120,7 +120,7 @@ func newImage(rng *rand.Rand, groups, _ int) func(*World) {
 	group := rng.IntN(groups)
 	return func(w *World) {
 		g := w.groups[group]
-		if g.images["bad"].Outcome != StartSucceeds {
+		if _, bad := g.images["bad"]; bad {
 			return
 		}
 		w.lastID++
@@ -132,15 +132,25 @@ func newImage(rng *rand.Rand, groups, _ int) func(*World) {
 // badImage rolls out an image that does not start, and later reverts it.
 func badImage(rng *rand.Rand, groups, _ int) func(*World) {
 	group, outcome := rng.IntN(groups), []StartOutcome{StartExits, StartHangs, PrepareFails, ImageMissing}[rng.IntN(4)]
-	length := time.Duration(5+rng.IntN(400)) * time.Minute
+	return revertedImage(group, Image{Outcome: outcome}, "does not start", time.Duration(5+rng.IntN(400))*time.Minute)
+}
+
+// crashingImage rolls out an image whose games crash after they were ready, and later reverts it.
+func crashingImage(rng *rand.Rand, groups, _ int) func(*World) {
+	group, uptime := rng.IntN(groups), time.Duration(5<<rng.IntN(7))*time.Second
+	return revertedImage(group, Image{CrashAfter: Range{uptime, 2 * uptime}}, "crashes", time.Duration(5+rng.IntN(120))*time.Minute)
+}
+
+func revertedImage(group int, image Image, fault string, length time.Duration) func(*World) {
 	return func(w *World) {
 		g := w.groups[group]
 		good := g.stored.Spec.Image
-		if g.images["bad"].Outcome != StartSucceeds {
+		if _, bad := g.images["bad"]; bad {
 			return
 		}
-		w.SetImage(group, "bad", Image{Boot: g.config.Boot, Outcome: outcome})
-		w.Edit(group, "the user rolls out an image that does not start", func(spec *v1alpha1.ServerGroupSpec) { spec.Image = "bad" })
+		image.Boot = g.config.Boot
+		w.SetImage(group, "bad", image)
+		w.Edit(group, "the user rolls out an image that "+fault, func(spec *v1alpha1.ServerGroupSpec) { spec.Image = "bad" })
 		w.after(length, func() {
 			delete(g.images, "bad")
 			w.Edit(group, "the user reverts to the previous image", func(spec *v1alpha1.ServerGroupSpec) { spec.Image = good })

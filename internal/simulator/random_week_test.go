@@ -147,6 +147,7 @@ func randomLobby(rng *rand.Rand) Group {
 	case 1:
 		g.Spec.Update.MinAvailable = 1 + rng.Int32N(2)
 	}
+	g.Spec.Update.MinReadySeconds = new(30 * rng.Int32N(3))
 	g.Spec.StartupDeadlineSeconds = 900
 	return g
 }

@@ -72,6 +72,7 @@ func (m *manager) observeGroup(g *group) (plan.Input, expectations.Pending) {
 		Now:                 m.w.now,
 		Trigger:             m.trigger(),
 		Group:               g.cached,
+		PodHash:             g.podHash,
 		Boosts:              boosts.EffectAt(m.w.now, g.cached.Spec.Type, g.cachedBoosts),
 		Waiting:             g.waitingKnown,
 		Channel:             m.cachedChannel,
@@ -201,6 +202,7 @@ func (m *manager) updateGroupStatus(g *group, rec *groupReconcile) {
 	status.ConsecutiveFailures = new(int32(streak.Failures))
 	status.LastFailureAt = model.ToAPITime(streak.LastFailureAt)
 	status.ObservedGeneration = new(g.cached.Generation)
+	status.ObservedPodHash, status.CrashSeries, status.PreferredServers = g.podHash, rec.plan.CrashSeries(), rec.plan.Rollout.Preferred
 	if sameGroupStatus(&g.cached.Status, &status) {
 		return
 	}
@@ -213,5 +215,7 @@ func (m *manager) updateGroupStatus(g *group, rec *groupReconcile) {
 
 func sameGroupStatus(a, b *v1alpha1.ServerGroupStatus) bool {
 	return ptr.Equal(a.ConsecutiveFailures, b.ConsecutiveFailures) && ptr.Equal(a.ObservedGeneration, b.ObservedGeneration) &&
-		a.LastFailureAt.Equal(b.LastFailureAt) && a.FirstRegisteredAt.Equal(b.FirstRegisteredAt)
+		a.LastFailureAt.Equal(b.LastFailureAt) && a.FirstRegisteredAt.Equal(b.FirstRegisteredAt) &&
+		a.ObservedPodHash == b.ObservedPodHash && a.CrashSeries.Crashes == b.CrashSeries.Crashes &&
+		a.CrashSeries.LastCrashAt.Equal(b.CrashSeries.LastCrashAt) && a.PreferredServers == b.PreferredServers
 }

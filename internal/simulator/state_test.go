@@ -43,7 +43,9 @@ func (g *group) actualState() actualState {
 }
 
 func (t *actualState) add(s *server) {
-	if s.stored.Spec.RetireReason == v1alpha1.RetireChangeover {
+	// After an undo, a server can be back in service before its retire reason is removed.
+	returned := s.stored.Status.Phase == v1alpha1.ServerReady && !s.outdated()
+	if s.stored.Spec.RetireReason == v1alpha1.RetireChangeover && !returned && !s.failed() {
 		t.retiring++
 	}
 	if s.unretiring() {

@@ -115,6 +115,11 @@ servers. The server fails and is replaced.`,
 					t.Errorf("%d servers failed, want one cut-off server and no failure", n.failed)
 				}
 			}},
+			{fridayAt(21, 21), func(t *testing.T, n *narrator) {
+				if status := &n.g.stored.Status; status.CrashSeries.Crashes != 1 || *status.ConsecutiveFailures != 0 {
+					t.Errorf("%d crashes and %d failed starts, want the freeze counted as a crash", status.CrashSeries.Crashes, *status.ConsecutiveFailures)
+				}
+			}},
 		},
 		verify: func(t *testing.T, n *narrator) {
 			if n.failed != 1 || n.losses == 0 || n.refusals > 0 {
@@ -125,4 +130,28 @@ servers. The server fails and is replaced.`,
 			}
 		},
 	}.run(t, "hung-and-cut-off")
+}
+
+func TestCrashingBuild(t *testing.T) {
+	lobby := lobbyGroup()
+	lobby.Spec.Update.MinReadySeconds = new(int32(30))
+	story{
+		title: `The games of a new image crash five seconds after they are ready.
+
+No old server is retired. The replacements come more and more slowly, but the group does
+not give up. New players get the old servers first. After 13 minutes, the user restores
+the previous image.`,
+		scenario: newScenario(lobby, fridayAt(20, 30), fridayAt(21, 14), busyEvening(60, 60),
+			Fault{fridayAt(20, 59), func(w *World) {
+				w.SetImage(0, "v2", Image{Boot: lobby.Boot, CrashAfter: Range{5 * time.Second, 5 * time.Second}})
+			}},
+			rolloutAt(fridayAt(21, 0), "v2"), rolloutAt(fridayAt(21, 13), lobby.Spec.Image)),
+		statusInterval: 15 * time.Minute,
+		checkpoints: []checkpoint{{fridayAt(21, 13).Add(-time.Second), func(t *testing.T, n *narrator) {
+			if now := n.g.actualState(); now.retiring > 0 || now.outdated < 2 || n.failed != maxAttempts+1 {
+				t.Errorf("%d servers are old, %d retire and %d crashed; want at least 2, none, and 7", now.outdated, now.retiring, n.failed)
+			}
+		}}},
+		verify: expectAll(expectLine("Crashing is cleared"), expectUpdated),
+	}.run(t, "crashing-build")
 }

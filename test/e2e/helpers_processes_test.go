@@ -67,6 +67,12 @@ func managerFaults() []TableEntry {
 	}
 }
 
+// forgetCrashes ends the series of crashes that earlier specs have caused, which lasts ten minutes.
+func forgetCrashes(ctx context.Context) {
+	GinkgoHelper()
+	kubectl(ctx, "annotate", "servergroups", "--all", inNetwork, "--overwrite", "spawnery.cloud/retry="+CurrentSpecReport().StartTime.String())
+}
+
 // killProcess sends SIGKILL to a program in a pod, like the kernel's out-of-memory killer.
 func killProcess(podUID, program string) {
 	GinkgoHelper()

@@ -64,6 +64,7 @@ var _ = Describe("The Minestom minigame", Label("agent"), orderMinigame, func() 
 			return len(ready) > 0 && !slices.ContainsFunc(all, func(server v1alpha1.Server) bool { return server.Name == first })
 		})
 		Expect(ptr.Deref(getGroup(ctx, sumo).Status.ConsecutiveFailures, 0)).To(BeZero(), "consecutiveFailures")
+		Expect(getGroup(ctx, sumo).Status.CrashSeries).To(BeZero(), "crashSeries")
 
 		By("checking that two empty servers do not split the players of a round")
 		patchGroup(ctx, sumo, `{"spec":{"scaling":{"minReplicas":2}}}`)
@@ -73,6 +74,22 @@ var _ = Describe("The Minestom minigame", Label("agent"), orderMinigame, func() 
 		Expect(players.Bot("Otto").Command("play")).To(Succeed())
 		Expect(players.WaitUntilOn(ctx, timeout, []string{"Nora", "Otto"}, games)).To(Succeed())
 		Expect(players.ServerOf("Otto")).To(Equal(players.ServerOf("Nora")))
+		players.Leave()
+	})
+
+	It("sends a waiting player on during a rollout", func(ctx SpecContext) {
+		players := startScenario(ctx)
+		players.Version = framework.MinestomVersion
+		_, first := startMinestomExamples(ctx)
+		Expect(errorOf(players.JoinGroup(ctx, timeout, "Rita", minestomLobby))).To(Succeed())
+		Expect(players.Bot("Rita").Command("play")).To(Succeed())
+		waitForPlayerCount(ctx, first, 1)
+
+		patchGroup(ctx, sumo, `{"spec":{"maxPlayers":11,"update":{"minReadySeconds":5}}}`)
+		games := waitForServers(ctx, sumo, "a replacement for "+first, func(ready []string, _ []v1alpha1.Server) bool {
+			return len(ready) > 0 && !slices.Contains(ready, first)
+		})
+		Expect(players.WaitUntilOn(ctx, timeout, []string{"Rita"}, games)).To(Succeed())
 		players.Leave()
 	})
 })

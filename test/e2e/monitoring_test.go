@@ -20,6 +20,7 @@ import (
 var _ = Describe("Prometheus", Label("monitoring", slowLabel), orderManager, func() {
 	It("scrapes the network, and every query of the dashboards returns data", func(ctx SpecContext) {
 		turnOnMetrics(ctx)
+		forgetCrashes(ctx)
 		// This runs after the players have left.
 		DeferCleanup(resetNetwork)
 		players := startScenario(ctx)

@@ -79,6 +79,7 @@ var _ = Describe("A plugin", Label("agent"), orderPlugins, func() {
 		attachToConsole(ctx, second, "stop")
 		waitForDeletion(ctx, second)
 		Expect(ptr.Deref(getGroup(ctx, group).Status.ConsecutiveFailures, 0)).To(BeZero(), "consecutiveFailures")
+		Expect(getGroup(ctx, group).Status.CrashSeries).To(BeZero(), "crashSeries")
 
 		By("moving the player to a lobby")
 		Expect(sendRequest(ctx, http.MethodPost, api+pluginapi.ConnectPath, `{"player": "Rita", "to": "`+hub+`"}`)).To(HaveHTTPStatus(http.StatusOK))

@@ -118,6 +118,7 @@ var _ = Describe("Enforced NetworkPolicies", Label("policies", slowLabel, ownTar
 
 	It("are named by status while one blocks the proxies", func(ctx SpecContext) {
 		resetNetwork(ctx)
+		forgetCrashes(ctx)
 		DeferCleanup(kubectl, "delete", "networkpolicy", "block-games", inNetwork, "--ignore-not-found")
 		apply(ctx, blockGames)
 		Eventually(ctx, spawnery).WithArguments("status", survival).WithPolling(resyncPeriod).Should(

@@ -26,6 +26,25 @@ tests:
   - {eval_time: 75m, alertname: SpawneryWorldDoesNotStart}
   - {eval_time: 75m, alertname: SpawneryGroupDegraded}
 
+- name: repeated crashes alert until their series ends
+  interval: 1m
+  input_series:
+  - series: spawnery_servergroup_crashing{namespace="minecraft",group="hub"}
+    values: 0x4 1x9 0x5
+  alert_rule_test:
+  - {eval_time: 4m, alertname: SpawneryServersCrash}
+  - eval_time: 7m
+    alertname: SpawneryServersCrash
+    exp_alerts:
+    - exp_labels: {severity: warning, namespace: minecraft, group: hub}
+      exp_annotations:
+        summary: Servers of hub in minecraft keep crashing
+        description: >-
+          Servers of hub in namespace minecraft have crashed or frozen repeatedly after they were Ready.
+          They are still started again. The command kubectl spawnery why lists the causes.
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawneryserverscrash
+  - {eval_time: 16m, alertname: SpawneryServersCrash}
+
 - name: an unsupported version alerts, and a short loss of connections does not
   interval: 1m
   input_series:

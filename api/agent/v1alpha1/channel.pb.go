@@ -2791,7 +2791,13 @@ type ServerSettings struct {
 	// for a game that logs its players in, whose agent warns them.
 	DrainDeadline *timestamppb.Timestamp `protobuf:"bytes,170,opt,name=drain_deadline,json=drainDeadline,proto3" json:"drain_deadline,omitempty"`
 	// The time of the server's announced restart.
-	RestartTime   *timestamppb.Timestamp `protobuf:"bytes,171,opt,name=restart_time,json=restartTime,proto3" json:"restart_time,omitempty"`
+	RestartTime *timestamppb.Timestamp `protobuf:"bytes,171,opt,name=restart_time,json=restartTime,proto3" json:"restart_time,omitempty"`
+	// True if the server's pod no longer matches its group's spec.
+	Outdated bool `protobuf:"varint,190,opt,name=outdated,proto3" json:"outdated,omitempty"`
+	// True if the server is outdated, and new players get the group's current servers first.
+	Superseded bool `protobuf:"varint,191,opt,name=superseded,proto3" json:"superseded,omitempty"`
+	// True if the server is retired or being deleted.
+	Retiring      bool `protobuf:"varint,192,opt,name=retiring,proto3" json:"retiring,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2894,6 +2900,27 @@ func (x *ServerSettings) GetRestartTime() *timestamppb.Timestamp {
 		return x.RestartTime
 	}
 	return nil
+}
+
+func (x *ServerSettings) GetOutdated() bool {
+	if x != nil {
+		return x.Outdated
+	}
+	return false
+}
+
+func (x *ServerSettings) GetSuperseded() bool {
+	if x != nil {
+		return x.Superseded
+	}
+	return false
+}
+
+func (x *ServerSettings) GetRetiring() bool {
+	if x != nil {
+		return x.Retiring
+	}
+	return false
 }
 
 // Watchers lists the spectators on the server, as reported by all proxies. A spectator is a player
@@ -8781,8 +8808,11 @@ type DirectoryServer struct {
 	// True if the game logs its players in. A proxy without the capability "pass-through" gets the server
 	// without addresses.
 	GameAuthenticates bool `protobuf:"varint,170,opt,name=game_authenticates,json=gameAuthenticates,proto3" json:"game_authenticates,omitempty"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	// True if a rollout prefers other servers of the group. The server gets a player only if those have
+	// no playable seat. An older proxy ignores this field.
+	SecondChoice  bool `protobuf:"varint,190,opt,name=second_choice,json=secondChoice,proto3" json:"second_choice,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *DirectoryServer) Reset() {
@@ -8902,6 +8932,13 @@ func (x *DirectoryServer) GetDrainDeadline() *timestamppb.Timestamp {
 func (x *DirectoryServer) GetGameAuthenticates() bool {
 	if x != nil {
 		return x.GameAuthenticates
+	}
+	return false
+}
+
+func (x *DirectoryServer) GetSecondChoice() bool {
+	if x != nil {
+		return x.SecondChoice
 	}
 	return false
 }
@@ -9164,7 +9201,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\bwatchers\x18\x04 \x01(\v2!.spawnery.agent.v1alpha1.WatchersH\x00R\bwatchers\x12>\n" +
 	"\anetwork\x18\x05 \x01(\v2\".spawnery.agent.v1alpha1.DirectoryH\x00R\anetwork\x129\n" +
 	"\x06answer\x18\x06 \x01(\v2\x1f.spawnery.agent.v1alpha1.AnswerH\x00R\x06answerB\a\n" +
-	"\x05order\"\xe2\x03\n" +
+	"\x05order\"\xbd\x04\n" +
 	"\x0eServerSettings\x12\x16\n" +
 	"\x06server\x18\x01 \x01(\tR\x06server\x12\x14\n" +
 	"\x05group\x18\x02 \x01(\tR\x05group\x12!\n" +
@@ -9176,7 +9213,12 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\rprivate_world\x18\x8c\x01 \x01(\v2%.spawnery.agent.v1alpha1.PrivateWorldR\fprivateWorld\x12\x18\n" +
 	"\aclosing\x18n \x01(\x03R\aclosing\x12B\n" +
 	"\x0edrain_deadline\x18\xaa\x01 \x01(\v2\x1a.google.protobuf.TimestampR\rdrainDeadline\x12>\n" +
-	"\frestart_time\x18\xab\x01 \x01(\v2\x1a.google.protobuf.TimestampR\vrestartTimeB\x11\n" +
+	"\frestart_time\x18\xab\x01 \x01(\v2\x1a.google.protobuf.TimestampR\vrestartTime\x12\x1b\n" +
+	"\boutdated\x18\xbe\x01 \x01(\bR\boutdated\x12\x1f\n" +
+	"\n" +
+	"superseded\x18\xbf\x01 \x01(\bR\n" +
+	"superseded\x12\x1b\n" +
+	"\bretiring\x18\xc0\x01 \x01(\bR\bretiringB\x11\n" +
 	"\x0f_playable_slots\"E\n" +
 	"\bWatchers\x129\n" +
 	"\aplayers\x18\x01 \x03(\v2\x1f.spawnery.agent.v1alpha1.PlayerR\aplayers\"\x1b\n" +
@@ -9606,7 +9648,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x05delay\x18\x02 \x01(\x0e2\".spawnery.agent.v1alpha1.WakeDelayR\x05delay\"[\n" +
 	"\x0eJoinPermission\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x125\n" +
-	"\x04mode\x18\x02 \x01(\x0e2!.spawnery.agent.v1alpha1.JoinModeR\x04mode\"\xcb\x04\n" +
+	"\x04mode\x18\x02 \x01(\x0e2!.spawnery.agent.v1alpha1.JoinModeR\x04mode\"\xf1\x04\n" +
 	"\x0fDirectoryServer\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
 	"\x05group\x18\x02 \x01(\tR\x05group\x12\x18\n" +
@@ -9623,7 +9665,8 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	" \x01(\tR\x05phase\x12M\n" +
 	"\x06labels\x18\x82\x01 \x03(\v24.spawnery.agent.v1alpha1.DirectoryServer.LabelsEntryR\x06labels\x12A\n" +
 	"\x0edrain_deadline\x18\v \x01(\v2\x1a.google.protobuf.TimestampR\rdrainDeadline\x12.\n" +
-	"\x12game_authenticates\x18\xaa\x01 \x01(\bR\x11gameAuthenticates\x1a9\n" +
+	"\x12game_authenticates\x18\xaa\x01 \x01(\bR\x11gameAuthenticates\x12$\n" +
+	"\rsecond_choice\x18\xbe\x01 \x01(\bR\fsecondChoice\x1a9\n" +
 	"\vLabelsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\n" +

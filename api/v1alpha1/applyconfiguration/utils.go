@@ -48,6 +48,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.ContainerEnvVarApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Crash"):
 		return &apiv1alpha1.CrashApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("CrashSeries"):
+		return &apiv1alpha1.CrashSeriesApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("DeferUpdate"):
 		return &apiv1alpha1.DeferUpdateApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("DiskUsage"):

@@ -145,6 +145,9 @@ func (f *FakeAgent) Ask(_ context.Context, request *agentv1alpha1.Ask) (*agentv1
 			f.boostResponses[response.GetId()] = response
 		}
 		return f.boostResponses[response.GetId()], nil
+	case *agentv1alpha1.Ask_Retire:
+		f.self.Standing.Retiring = true
+		f.notify()
 	case *agentv1alpha1.Ask_AssignWorld:
 		f.worlds.assign(response, request.AssignWorld)
 	case *agentv1alpha1.Ask_EndBoost:

@@ -96,6 +96,19 @@ type Self struct {
 	ReadinessGates []string `json:"readinessGates,omitempty"`
 	// Overrides are the settings that plugins have changed.
 	Overrides Overrides `json:"wishes"`
+	// Standing is unset unless the server is about to be replaced.
+	Standing Standing `json:"standing,omitzero"`
+}
+
+// Standing says whether the server is about to be replaced. Each field can become false again, for
+// example after an undo.
+type Standing struct {
+	// Outdated is true if the server's pod no longer matches its group's spec.
+	Outdated bool `json:"outdated,omitempty"`
+	// Superseded is true if the server is outdated, and new players get the current servers first.
+	Superseded bool `json:"superseded,omitempty"`
+	// Retiring is true if the server gets no new players, and stops once it is empty.
+	Retiring bool `json:"retiring,omitempty"`
 }
 
 // Overrides are the settings that the server's plugins have changed. They are reset when the game

@@ -20,6 +20,7 @@ func TestRolloutProgress(t *testing.T) {
 		{Type: v1alpha1.ConditionScalingLimited, Status: metav1.ConditionTrue, Message: "no room"},
 	}
 	deferred := []metav1.Condition{{Type: v1alpha1.ConditionProgressing, Reason: v1alpha1.ReasonUpdateDeferred, Message: "until it is empty"}}
+	refused := []metav1.Condition{{Type: v1alpha1.ConditionAccepted, Status: metav1.ConditionFalse, Message: "no Network"}}
 	queued := []metav1.Condition{{Type: v1alpha1.ConditionProgressing, Reason: v1alpha1.ReasonRolloutQueued, Message: "its turn after arena"}}
 	for name, tt := range map[string]struct {
 		annotation, version string
@@ -28,6 +29,7 @@ func TestRolloutProgress(t *testing.T) {
 		want                progress
 	}{
 		"the manager has not reacted": {"now", "1", []member{old}, nil, progress{stage: requested}},
+		"the group is not accepted":   {"now", "1", []member{old}, refused, progress{running, "no Network"}},
 		"the rollout is blocked":      {"now", "1", []member{old}, blocked, progress{running, "0 of 1; no room"}},
 		"the update is deferred":      {"now", "2", []member{old}, deferred, progress{running, "until it is empty"}},
 		"the rollout is queued":       {"now", "2", []member{old}, queued, progress{running, "its turn after arena"}},

@@ -149,6 +149,9 @@ func rolloutProgress(before, current groupState, version string) progress {
 	rollout := apimeta.FindStatusCondition(current.conditions, v1alpha1.ConditionProgressing)
 	if rollout != nil && slices.Contains(rolloutReasons, rollout.Reason) {
 		text = rollout.Message
+	} else if apimeta.IsStatusConditionFalse(current.conditions, v1alpha1.ConditionAccepted) {
+		// The status of such a group may not change, even if a manager runs.
+		return progress{running, text + "; " + apimeta.FindStatusCondition(current.conditions, v1alpha1.ConditionAccepted).Message}
 	} else if current.object.GetResourceVersion() == version {
 		return progress{stage: requested}
 	}

@@ -132,6 +132,9 @@ func (e *explainer) describeKept(group *v1alpha1.ServerGroup, kept v1alpha1.Kept
 	if least := group.Spec.Update.MinAvailable; least > 0 {
 		rollout += ", and " + english.Plural(int(least), "joinable server", "") + " (spec.update.minAvailable)"
 	}
+	if group.Status.CrashSeries.Crashes > 0 || ptr.Deref(group.Spec.Update.MinReadySeconds, 0) > 0 {
+		rollout += ", and enough old servers until a new one has stayed up"
+	}
 	texts := map[v1alpha1.KeepReason]keptText{
 		v1alpha1.KeepChannelDegraded: {because: "most agents are unreachable"},
 		v1alpha1.KeepLeaderSyncing:   {"a new manager waits for the player counts", "That takes a minute at most."},

@@ -101,6 +101,12 @@ func (g groupExplainer) explainProgress() {
 	default:
 		g.reason("A rollout is in progress: %d of %d servers are up to date.", *status.UpdatedReplicas, *status.Replicas)
 	}
+	switch g.object.Status.PreferredServers {
+	case v1alpha1.PreferCurrent:
+		g.reason("New players get the up-to-date servers first.")
+	case v1alpha1.PreferOutdated:
+		g.reason("New players get the old servers first, because a new one has crashed.")
+	}
 	if failures := ptr.Deref(g.object.Status.ConsecutiveFailures, 0); failures > 0 && g.object.Status.LastFailureAt != nil {
 		g.reason("%s failed in a row, the last at %s.",
 			english.Plural(int(failures), "attempt to start a server has", "attempts to start a server have"), g.at(g.object.Status.LastFailureAt.Time))
@@ -126,9 +132,12 @@ func (g groupExplainer) suggestRetry() {
 	if apimeta.IsStatusConditionTrue(g.object.Status.Conditions, v1alpha1.ConditionStartBlocked) {
 		g.suggest("Its servers cannot start until the cause above is fixed. Check the images, quotas and storage classes.", "spawnery doctor")
 	}
-	if !g.mayCreate() {
-		g.suggest("Failed starts hold back new servers. Fix the cause. A change of the spec then ends the wait, and so does this command.",
-			fmt.Sprintf(`annotate servergroup/%s --overwrite %s="$(date +%%s)"`, g.object.Name, v1alpha1.AnnotationRetry))
+	retry := fmt.Sprintf(`annotate servergroup/%s --overwrite %s="$(date +%%s)"`, g.object.Name, v1alpha1.AnnotationRetry)
+	switch {
+	case !g.mayCreate() && conditionOf(g.object.Status.Conditions, v1alpha1.ConditionBackingOff).Reason != v1alpha1.ReasonRepeatedCrashes:
+		g.suggest("Failed starts hold back new servers. Fix the cause. A change of the spec then ends the wait, and so does this command.", retry)
+	case g.object.IsEphemeral() && apimeta.IsStatusConditionTrue(g.object.Status.Conditions, v1alpha1.ConditionCrashing):
+		g.suggest("Repeated crashes delay new servers and hold a rollout. Fix the cause, or undo the last change. This command ends the wait without a change.", retry)
 	}
 }
 

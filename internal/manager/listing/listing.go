@@ -136,6 +136,7 @@ func Server(server *v1alpha1.Server, group *v1alpha1.ServerGroup) *agentv1alpha1
 		figures.Group = int(group.Spec.PlayableSlots)
 		figures.Slots = cmp.Or(figures.Slots, int(group.Spec.MaxPlayers))
 		entry.Forwarding = group.Spec.Server.Forwarding != v1alpha1.ForwardingNone
+		entry.SecondChoice = observe.SecondChoice(server, group)
 	}
 	figures.Plugin = int(ptr.Deref(server.Status.PlayableSlots, 0))
 	seats := model.NewSeats(figures)

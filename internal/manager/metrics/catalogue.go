@@ -138,6 +138,8 @@ var (
 		"Number of failed starts since the group's last successful start, from its status.", typeLabel)
 	degradedMetric = perGroup(Gauge, "spawnery_servergroup_degraded",
 		"1 if the group has stopped retrying failed starts and needs a user's action, otherwise 0.", typeLabel)
+	crashingMetric = perGroup(Gauge, "spawnery_servergroup_crashing",
+		"1 while the group's servers keep crashing or freezing after they were Ready, from its condition Crashing, otherwise 0.")
 	unjoinableMetric = perGroup(Gauge, "spawnery_servergroup_unjoinable",
 		"1 for the reason why players cannot join a Ready server of the group, from its condition Joinable, otherwise 0.",
 		enum("reason", v1alpha1.ReasonVersionUnsupported, v1alpha1.ReasonUnreachable))
@@ -159,7 +161,7 @@ func All() []*Metric {
 		proxyPlayersMetric, proxiesMetric, readyProxiesMetric,
 		playersMetric, waitingPlayersMetric, queueLengthMetric, freeSeatsMetric, playableSeatsMetric, spareSeatsMetric,
 		serversMetric, floorMetric, ceilingMetric, withheldMetric, boostedMetric, pinnedMetric,
-		overdueMetric, readyMetric, failedServersMetric, failuresMetric, degradedMetric, unjoinableMetric,
+		overdueMetric, readyMetric, failedServersMetric, failuresMetric, degradedMetric, crashingMetric, unjoinableMetric,
 		worldsMetric, wakesMetric, longestWakeMetric, diskMetric, waitingOrdinalsMetric, orphansMetric, orphanBytesMetric,
 		backupSuccessMetric, backupFailureMetric, backupDueMetric, drillSuccessMetric, drillFailedMetric, drillDueMetric, invalidScheduleMetric,
 	}

@@ -87,3 +87,12 @@ func TestEmptyPersistentGroupExportsZeros(t *testing.T) {
 		`spawnery_waiting_ordinals{group="survival",namespace="minecraft"} 0`,
 	)
 }
+
+func TestCrashingGroupIsExported(t *testing.T) {
+	crashing := persistent("modded", 0)
+	crashing.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionCrashing, Status: metav1.ConditionTrue}}
+	expect(t, newCollector(t, builder(t).WithObjects(crashing, persistent("survival", 0)).Build()), "_crashing",
+		`spawnery_servergroup_crashing{group="modded",namespace="minecraft"} 1`,
+		`spawnery_servergroup_crashing{group="survival",namespace="minecraft"} 0`,
+	)
+}

@@ -249,7 +249,7 @@ func TestWithheldServersHaveOneCause(t *testing.T) {
 
 // docs/reference/metrics.md gives these numbers.
 func TestNumberOfSeriesDependsOnlyOnGroups(t *testing.T) {
-	const want = 3 + 3 + 9 + 4 + 56 + 60 + 3 + 6 + 9 // the manager, the Network, edge, modded, hub, survival, its schedules, its backups and its sleep
+	const want = 3 + 3 + 9 + 4 + 57 + 61 + 3 + 6 + 9 // the manager, the Network, edge, modded, hub, survival, its schedules, its backups and its sleep
 	for _, servers := range []int{0, 1, 100} {
 		survival := withSchedules()
 		survival.Status.Worlds = worldsIn(v1alpha1.WorldAsleep)

@@ -62,6 +62,7 @@ func (t *serverTotals) collect(out output, past record) {
 	out.set(agentPanicsMetric, t.panics, string(naming.RoleServer))
 	out.set(failuresMetric, valueOf(status.ConsecutiveFailures), string(spec.Type))
 	out.set(degradedMetric, oneIf(apimeta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionDegraded)), string(spec.Type))
+	out.set(crashingMetric, oneIf(apimeta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionCrashing)))
 	unjoinable := map[string]int{}
 	if condition := apimeta.FindStatusCondition(status.Conditions, v1alpha1.ConditionJoinable); condition != nil {
 		unjoinable[condition.Reason] = 1

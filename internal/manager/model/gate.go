@@ -17,15 +17,21 @@ const (
 	GateGivenUp
 )
 
-// Gate blocks the creation of servers after failed starts. It does not affect deletions,
-// retirements or drains. The zero value is open.
+// Gate blocks the creation of servers after failed starts or repeated crashes. It does not affect
+// deletions, retirements or drains. The zero value is open.
 type Gate struct {
-	state GateState
-	until time.Time
+	state        GateState
+	until        time.Time
+	afterCrashes bool
 }
 
 // WaitUntil returns a gate that opens at the given time.
 func WaitUntil(until time.Time) Gate { return Gate{state: GateWaiting, until: until} }
+
+// WaitAfterCrashes is WaitUntil for a group whose servers start, but then crash.
+func WaitAfterCrashes(until time.Time) Gate {
+	return Gate{state: GateWaiting, until: until, afterCrashes: true}
+}
 
 // GivenUp returns a closed gate that does not open after a delay.
 func GivenUp() Gate { return Gate{state: GateGivenUp} }
@@ -35,3 +41,11 @@ func (g Gate) State() GateState { return g.state }
 
 // OpensAt returns the time at which a waiting gate opens, or the zero time for other gates.
 func (g Gate) OpensAt() time.Time { return g.until }
+
+// WaitNote says why a waiting gate is closed, and until when.
+func (g Gate) WaitNote() string {
+	if g.afterCrashes {
+		return "servers keep crashing, next start at " + FormatTime(g.until)
+	}
+	return "servers failed to start, next attempt at " + FormatTime(g.until)
+}

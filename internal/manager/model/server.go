@@ -199,6 +199,8 @@ type Server struct {
 	CreatedAt time.Time
 	// EmptySince is the start of the current period without players.
 	EmptySince time.Time
+	// RoundEndedAt is the time at which a plugin reported the end of the round.
+	RoundEndedAt time.Time
 	// ServedAt is the time at which the first player joined the server.
 	ServedAt time.Time
 	// AwakeUntil is the time until which a plugin keeps the server's world awake.

@@ -129,6 +129,7 @@ func ServerOf(server *v1alpha1.Server, group Group, pod model.PodState, presence
 
 		MissedStartup: server.Status.Phase == v1alpha1.ServerFailed && hasReadyReason(&server.Status, v1alpha1.ReasonStartupTimeout),
 	}
+	observed.RoundEndedAt = model.FromAPITime(server.Status.RoundEndedAt)
 	if server.Spec.Ordinal != nil {
 		observed.Ordinal = int(*server.Spec.Ordinal)
 	}

@@ -32,6 +32,8 @@ type Input struct {
 	Trigger scaling.Trigger
 	Group   *v1alpha1.ServerGroup
 	Servers []model.Server
+	// PodHash is the digest of a new pod. It is empty without an accepted Network.
+	PodHash string
 	// Pending lists the created Servers that the cache does not show yet.
 	Pending []string
 	Boosts  boosts.Effect
@@ -78,6 +80,9 @@ type Plan struct {
 	Retire     []model.Action
 	Unretire   []model.Action
 	Failures   backoff.Decision
+	Crashes    backoff.Crashes
+	// Gate says whether failed starts or crashes block the creation of servers.
+	Gate model.Gate
 	// Limit describes how the ceiling limits an ephemeral group.
 	Limit scaling.Limit
 	// ConsolidationTimers must be passed back in the Input of the next reconcile.
@@ -114,19 +119,20 @@ type Plan struct {
 	Recheck time.Time
 }
 
-// Decide computes the plan for a group. It counts failed starts first, because they can block the
-// creation of servers.
+// Decide computes the plan for a group. It counts failed starts and crashes first, because they can
+// block the creation of servers.
 func Decide(in Input) Plan {
 	slowRetry := time.Duration(in.Group.Spec.SlowRetrySeconds) * time.Second
 	failures := backoff.DecideBackoff(countFailures(in), in.Now).WithSlowRetry(slowRetry, in.Now)
-	result := Plan{Failures: failures}
+	result := Plan{Failures: failures, Gate: backoff.MayCreate(failures)}
+	result.planCrashes(in)
 	if in.Group.IsEphemeral() {
 		result.planWithStandby(in)
 	} else {
 		result.planPersistent(in)
 	}
 	result.nameConfigChanges(in.Servers)
-	result.Recheck = model.Earliest(result.Recheck, failures.Recheck)
+	result.Recheck = model.Earliest(result.Recheck, failures.Recheck, result.Crashes.EndsAt(in.Servers))
 	return result
 }
 
@@ -134,6 +140,7 @@ func Decide(in Input) Plan {
 // count the servers that the rollout removes. Only scaling decides how many servers are created.
 func (p *Plan) planEphemeral(in Input) {
 	p.Unretire, in.Servers = nodedrain.Unretire(in.Servers)
+	in.Servers = p.removeEndedRounds(in)
 	p.planRollout(in)
 	sizePlan := scaling.Decide(scaling.Input{
 		Now:                 in.Now,
@@ -145,9 +152,10 @@ func (p *Plan) planEphemeral(in Input) {
 		Waiting:             in.Waiting,
 		Parties:             in.Parties,
 		Surge:               p.Rollout.Surge,
+		KeepOld:             p.Rollout.OnTrial,
 		MinAvailable:        int(in.Group.Spec.Update.MinAvailable),
 		Displaced:           nodedrain.Displaced(in.Servers, in.Now),
-		Gate:                backoff.MayCreate(p.Failures),
+		Gate:                p.Gate,
 		Channel:             in.Channel,
 		LeaderSince:         in.LeaderSince,
 		FirstRegisteredAt:   model.FromAPITime(in.Group.Status.FirstRegisteredAt),
@@ -169,7 +177,7 @@ func (p *Plan) planEphemeral(in Input) {
 		p.Summary.Outcome += "; rollout: " + note
 	}
 	p.Note = p.Summary.String()
-	p.Recheck = model.Earliest(sizePlan.Recheck, p.Rollout.Recheck)
+	p.Recheck = model.Earliest(p.Recheck, sizePlan.Recheck, p.Rollout.Recheck)
 	p.Floor = min(sizePlan.Floor, sizePlan.Ceiling)
 	p.planNodeDrain(in)
 	p.dropOverriddenUnretirements()
@@ -196,7 +204,7 @@ func (p *Plan) planPersistent(in Input) {
 		Replicas:       replicas,
 		Servers:        in.Servers,
 		PendingCreates: pendingOrdinals(in),
-		Gate:           backoff.MayCreate(p.Failures),
+		Gate:           p.Gate,
 		Channel:        in.Channel,
 		LeaderSince:    in.LeaderSince,
 		Retention:      time.Duration(ptr.Deref(in.Group.Spec.FailedRetentionSeconds, 0)) * time.Second,
@@ -304,6 +312,9 @@ func historyOf(in Input) backoff.History {
 		Generation:         in.Group.Generation,
 		ObservedRetry:      status.ObservedRetry,
 		Retry:              RequestedRetry(in.Group),
+		ObservedPodHash:    status.ObservedPodHash,
+		PodHash:            in.PodHash,
+		Crashes:            CrashesOf(in.Group),
 		ResetRule:          backoff.AnyCurrentReady,
 		Servers:            in.Servers,
 	}

@@ -54,6 +54,11 @@ func anyServer(t *rapid.T) model.Server {
 	}
 	if rapid.Bool().Draw(t, "firstStart") {
 		s.ReadySince = time.Time{}
+	} else if rapid.Bool().Draw(t, "young") {
+		s.ReadySince = earlier(t, "readyFor", 200)
+	}
+	if s.Door == model.DoorClosed && rapid.Bool().Draw(t, "roundEnded") {
+		s.RoundEndedAt = earlier(t, "endedFor", 600)
 	}
 	return s
 }
@@ -73,6 +78,10 @@ func anyInput(t *rapid.T) Input {
 	spec.Update.Strategy = oneOf(t, "strategy", v1alpha1.UpdateRolling, v1alpha1.UpdateWhenEmpty)
 	spec.Update.MaxUnavailable = rapid.Int32Range(1, 3).Draw(t, "maxUnavailable")
 	spec.Update.MinAvailable = rapid.Int32Range(0, 2).Draw(t, "minAvailable")
+	spec.Update.MinReadySeconds = new(oneOf[int32](t, "minReady", 0, 0, 120))
+	if crashes := oneOf[int32](t, "crashes", 0, 0, 1, 4); crashes > 0 {
+		in.Group.Status.CrashSeries = v1alpha1.CrashSeries{Crashes: crashes, Replacements: crashes - 1, LastCrashAt: model.ToAPITime(earlier(t, "crashed", 700))}
+	}
 	if rapid.Bool().Draw(t, "consolidates") {
 		spec.Scaling.Consolidation = rapid.SampledFrom([]v1alpha1.Consolidation{v1alpha1.ConsolidationEnabled, v1alpha1.ConsolidationReversible}).Draw(t, "mode")
 		in.ConsolidationTimers = scaling.ConsolidationTimers{}
@@ -127,6 +136,7 @@ func applyPlan(in Input, plan Plan) Input {
 	group := *in.Group
 	group.Status.ConsecutiveFailures = new(int32(plan.Failures.Streak.Failures))
 	group.Status.LastFailureAt = model.ToAPITime(plan.Failures.Streak.LastFailureAt)
+	group.Status.CrashSeries = plan.CrashSeries()
 	in.Group, in.ConsolidationTimers = &group, plan.ConsolidationTimers
 	return in
 }
@@ -144,7 +154,7 @@ func TestPlanIgnoresServerOrder(t *testing.T) {
 		in := anyInput(t)
 		want := sorted(Decide(in))
 		in.Servers = rapid.Permutation(in.Servers).Draw(t, "shuffled")
-		if diff := gocmp.Diff(want, sorted(Decide(in))); diff != "" {
+		if diff := gocmp.Diff(want, sorted(Decide(in)), gocmp.AllowUnexported(model.Gate{})); diff != "" {
 			t.Fatalf("the plan changed with the order:\n%s", diff)
 		}
 	})
@@ -239,7 +249,7 @@ func TestPlanIsConstantUntilRecheck(t *testing.T) {
 		}
 		in.ConsolidationTimers = plan.ConsolidationTimers
 		in.Now = now.Add(time.Duration(rapid.Int64Range(0, int64(until.Sub(now))-1).Draw(t, "wait")))
-		if diff := gocmp.Diff(plan, Decide(in)); diff != "" {
+		if diff := gocmp.Diff(plan, Decide(in), gocmp.AllowUnexported(model.Gate{})); diff != "" {
 			t.Fatalf("the plan changed after %v, before the recheck at %v:\n%s", in.Now.Sub(now), until.Sub(now), diff)
 		}
 	})

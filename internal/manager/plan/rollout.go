@@ -5,23 +5,28 @@ package plan
 import (
 	"cmp"
 	"slices"
+	"time"
+
+	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
-	"github.com/spawnery/spawnery-operator/internal/manager/plan/backoff"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/rollout"
 )
 
 func (p *Plan) planRollout(in Input) {
-	sizes := sizesOf(&in.Group.Spec)
+	sizes, update := sizesOf(&in.Group.Spec), updateOf(in.Group.Spec.Update)
 	p.Rollout = rollout.Decide(rollout.Input{
 		Now:            in.Now,
-		Update:         updateOf(in.Group.Spec.Update),
+		Update:         update,
 		Servers:        in.Servers,
 		Ceiling:        sizes.Ceiling(in.Boosts.Pin),
 		MinFreeSeats:   sizes.SeatsToKeepFree(in.Waiting),
 		PendingCreates: len(in.Pending),
-		Gate:           backoff.MayCreate(p.Failures),
+		Gate:           p.Gate,
+		Crashes:        p.Crashes.Count,
+		TrustedAt:      p.Crashes.TrustedAt(in.Servers, update.MinReady),
+		SpecInvalid:    in.InvalidSpec != "",
 		Channel:        in.Channel,
 		LeaderSince:    in.LeaderSince,
 		Ahead:          in.RolloutsAhead,
@@ -39,6 +44,7 @@ func updateOf(update v1alpha1.ServerUpdate) rollout.Update {
 		Strategy:       update.Strategy,
 		MaxUnavailable: int(cmp.Or(update.MaxUnavailable, 1)),
 		MinAvailable:   int(update.MinAvailable),
+		MinReady:       time.Duration(ptr.Deref(update.MinReadySeconds, 0)) * time.Second,
 	}
 }
 

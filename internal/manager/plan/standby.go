@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
-	"github.com/spawnery/spawnery-operator/internal/manager/plan/backoff"
 )
 
 // planWithStandby plans an ephemeral group and its standby server. A server is stranded if its node
@@ -49,7 +48,7 @@ func (p *Plan) planStandby(in Input, standby []model.Server) {
 			p.Remove = append(p.Remove, model.Action{Name: s.Name, Note: s.Name + " is a standby server with an old spec"})
 		}
 	}
-	if wanted && len(standby)+len(p.Create) == 0 && !hasNewServer(in) && backoff.MayCreate(p.Failures).State() == model.GateOpen {
+	if wanted && len(standby)+len(p.Create) == 0 && !hasNewServer(in) && p.Gate.State() == model.GateOpen {
 		p.Create, p.CreateNote = []Creation{{Standby: true}}, "creating a standby server, because no node can run a replacement"
 		p.Summary.Outcome += "; " + p.CreateNote
 		p.Note = p.Summary.String()

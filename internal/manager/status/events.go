@@ -49,7 +49,7 @@ var failureReasons = map[string]bool{
 // IsProblem reports whether a condition needs a user's attention.
 func IsProblem(condition metav1.Condition) bool {
 	switch condition.Type {
-	case v1alpha1.ConditionBackingOff, v1alpha1.ConditionDegraded, v1alpha1.ConditionScalingLimited, v1alpha1.ConditionStartBlocked,
+	case v1alpha1.ConditionBackingOff, v1alpha1.ConditionCrashing, v1alpha1.ConditionDegraded, v1alpha1.ConditionScalingLimited, v1alpha1.ConditionStartBlocked,
 		v1alpha1.ConditionChannelDegraded, v1alpha1.ConditionClientAddressHidden, v1alpha1.ConditionNodeDraining, v1alpha1.ConditionFieldsIgnored:
 		return condition.Status == metav1.ConditionTrue
 	case v1alpha1.ConditionProgressing, v1alpha1.ConditionAvailable:

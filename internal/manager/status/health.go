@@ -45,7 +45,7 @@ func IsHold(reason string) bool {
 type GroupProgress struct {
 	// SpecIsNew is true in the first reconcile of a generation.
 	SpecIsNew bool
-	// AwaitsRollout is true during a rollout until one pod with the current spec is ready. For a
+	// AwaitsRollout is true during a rollout until one pod with the current spec has stayed up. For a
 	// Persistent group, it is true until the last ordinal is updated.
 	AwaitsRollout bool
 }
@@ -58,6 +58,7 @@ func (s *Conditions) SummarizeGroup(progress GroupProgress) {
 	blocked, _ := s.Get(v1alpha1.ConditionStartBlocked)
 	degraded, _ := s.Get(v1alpha1.ConditionDegraded)
 	progressing, _ := s.Get(v1alpha1.ConditionProgressing)
+	crashing, _ := s.Get(v1alpha1.ConditionCrashing)
 	joinable, _ := s.Get(v1alpha1.ConditionJoinable)
 	switch {
 	case accepted.Status == metav1.ConditionFalse:
@@ -69,6 +70,8 @@ func (s *Conditions) SummarizeGroup(progress GroupProgress) {
 		s.Stalled(degraded)
 	case IsHold(progressing.Reason):
 		s.Stalled(progressing)
+	case crashing.Status == metav1.ConditionTrue && progress.AwaitsRollout:
+		s.Stalled(crashing)
 	case joinable.Status == metav1.ConditionFalse && !progress.AwaitsRollout:
 		s.SummarizeProblem(joinable)
 	default:

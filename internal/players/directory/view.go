@@ -107,7 +107,7 @@ func Joinable(s *agentv1alpha1.DirectoryServer) bool {
 func ForRouting(s *agentv1alpha1.DirectoryServer) routing.Server {
 	server := routing.Server{
 		Name: s.GetName(), Seats: seats.Seats{Slots: int(s.GetSlots()), Playable: int(s.GetPlayableSlots())},
-		Players: int(s.GetPlayers()), Counts: seats.CountsFresh,
+		Players: int(s.GetPlayers()), Counts: seats.CountsFresh, SecondChoice: s.GetSecondChoice(),
 	}
 	if s.Players == nil {
 		server.Counts = seats.CountsUnknown

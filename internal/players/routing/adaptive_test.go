@@ -45,3 +45,18 @@ func TestAdaptiveOrder(t *testing.T) {
 		})
 	}
 }
+
+func TestSecondChoiceFollowsThePlayableSeatsOfOtherServers(t *testing.T) {
+	second := func(s *routing.Server) { s.SecondChoice = true }
+	for strategy, want := range map[routing.Strategy]string{routing.Spread: "a b x y full", routing.Fill: "b a y x full", routing.Adaptive: "a b y x full"} {
+		request := byNeed(group("g", server("x", 0, second), server("y", 9, second), server("a", 1), server("b", 2), server("full", 12)))
+		request.Strategy, request.Groups[0].Staying = strategy, 9
+		var names []string
+		for _, c := range routing.Rank(request).Candidates {
+			names = append(names, c.Server)
+		}
+		if got := strings.Join(names, " "); got != want {
+			t.Errorf("strategy %d: candidates = %q, want %q", strategy, got, want)
+		}
+	}
+}

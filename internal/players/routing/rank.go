@@ -63,6 +63,8 @@ type Server struct {
 	// seat, so it is ranked last.
 	Counts seats.CountState
 	Door   seats.Door
+	// SecondChoice is true if a rollout prefers the playable seats of the other servers.
+	SecondChoice bool
 }
 
 // load returns the number of players who are on the server or connecting to it.
@@ -115,8 +117,8 @@ type Ranking struct {
 	Shortage   Shortage
 }
 
-// Rank orders the servers that have a seat: by the order of their groups, then by the strategy,
-// then by name. It is deterministic, so proxies with the same view make the same choice.
+// Rank orders the servers that have a seat: by the order of their groups, then by their tier, then by
+// the strategy, then by name. It is deterministic, so proxies with the same view choose alike.
 func Rank(r Request) Ranking {
 	ranking := Ranking{Shortage: NoServers}
 	var available []rankedServer // reused for each group
@@ -218,7 +220,7 @@ func (r *Request) appendAvailable(group *Group, found []rankedServer) ([]rankedS
 
 func (r *Request) rank(s *Server) rankedServer {
 	found := rankedServer{server: s.Name, tier: s.tier(), order: s.load()}
-	if r.Strategy != Spread && found.tier == tierPlayable {
+	if r.Strategy != Spread && found.tier <= tierSecondChoice {
 		found.order = -found.order
 	}
 	return found
@@ -236,9 +238,10 @@ func (r *Request) seatLimit(group *Group, s *Server) int {
 type tier uint8
 
 const (
-	tierPlayable  tier = iota // a playable seat is free
-	tierSpectator             // only spectator seats are free
-	tierUnknown               // the player count is stale or unknown
+	tierPlayable     tier = iota // a playable seat is free
+	tierSecondChoice             // a playable seat is free, but a rollout prefers other servers
+	tierSpectator                // only spectator seats are free
+	tierUnknown                  // the player count is stale or unknown
 )
 
 func (s *Server) tier() tier {
@@ -247,6 +250,8 @@ func (s *Server) tier() tier {
 		return tierUnknown
 	case s.load() >= s.Seats.Playable:
 		return tierSpectator
+	case s.SecondChoice:
+		return tierSecondChoice
 	}
 	return tierPlayable
 }

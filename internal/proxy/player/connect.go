@@ -39,7 +39,7 @@ func (c *coordinator) connect(ctx context.Context, place *placement.Place) {
 	if err != nil {
 		c.search.recordFailure(place.Server.GetName(), err, c.deps.Clock.Now())
 		if name := place.Server.GetName(); name == c.search.returningTo {
-			c.client.ChatInNextWorld(messages.Text(messages.Fallback, protocol.Plain(name), refusalText(protocol.Plain(name), err)))
+			c.client.ChatInNextWorld(messages.Text(messages.Fallback, protocol.Plain(name), refusalText(c.deps.Store.View(), name, err)))
 		}
 		return
 	}

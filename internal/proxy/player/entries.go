@@ -203,7 +203,7 @@ func (e *upstreamEntries) reserve(ctx context.Context, group string) *protocol.T
 	c := e.c
 	if group == "" || group == c.current.Place().Server.GetGroup() {
 		if err := e.beginRejoin(ctx); err != nil {
-			return new(refusalText(protocol.Plain(c.current.Name()), err))
+			return new(refusalText(c.deps.Store.View(), c.current.Name(), err))
 		}
 		return nil
 	}

@@ -120,7 +120,7 @@ func (c *coordinator) findPreviousServer(ctx context.Context) *placement.Place {
 	request.Server = name
 	place, err := c.deps.Finder.Rejoin(ctx, request)
 	if err != nil && ctx.Err() == nil {
-		c.client.ChatInNextWorld(messages.Text(messages.Fallback, protocol.Plain(name), refusalText(protocol.Plain(name), err)))
+		c.client.ChatInNextWorld(messages.Text(messages.Fallback, protocol.Plain(name), refusalText(c.deps.Store.View(), name, err)))
 	}
 	if _, closed := errors.AsType[*placement.NoPlaceError](err); closed || isShut(err) {
 		c.stops.onLeft(name, 0)

@@ -41,7 +41,7 @@ func (c *coordinator) handleMove(ctx context.Context, req moveRequest) {
 	}
 	if err != nil {
 		c.log.V(1).Info("could not move player", "target", req.target, "cause", err.Error())
-		err = &SwitchError{Reason: refusalText(c.groups.groupName(req.target), err), Cause: err}
+		err = &SwitchError{Reason: refusalText(view, req.target, err), Cause: err}
 	}
 	if req.done != nil {
 		req.done <- err

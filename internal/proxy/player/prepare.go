@@ -37,7 +37,7 @@ func (p *Player) Prepare(ctx context.Context) *protocol.Text {
 	}
 	if err != nil {
 		p.deps.Metrics.Switched(p.deps.Clock.Since(p.joinedAt), err)
-		return new(refusalText(protocol.Plain(t.Server), err))
+		return new(refusalText(p.deps.Store.View(), t.Server, err))
 	}
 	c.entries.prepared = &preparedSeat{place, conn}
 	c.stops.returnedTo, c.stops.returnedAt, c.stops.wokeAgain = t.Switch.ReturnedTo, t.Switch.ReturnedAt, t.Switch.WokeAgain

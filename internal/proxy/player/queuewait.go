@@ -195,7 +195,7 @@ func (w *queueWait) turnFailure(err error) *protocol.Text {
 	if w.failures++; w.failures < maxQueueFailures && (!refused || reason.Translate == serverFull) {
 		return nil
 	}
-	return new(refusalText(w.c.groups.groupName(w.group()), err))
+	return new(refusalText(w.c.deps.Store.View(), w.group(), err))
 }
 
 // positionText shows a player whose position is not known yet as the last.

@@ -113,7 +113,7 @@ func (w *returnWait) Try(ctx context.Context) wait.Outcome {
 	req.cause = byProxy
 	err := c.moveOrEnter(ctx, req)
 	if isFinal(err) {
-		return wait.Fail(refusalText(protocol.Plain(w.world), err))
+		return wait.Fail(refusalText(w.c.deps.Store.View(), w.world, err))
 	}
 	// A move that has succeeded has ended the wait.
 	return w.waiting(world)

@@ -3,6 +3,7 @@
 package player
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"slices"
@@ -212,7 +213,9 @@ func (s *search) holdFullMessage(group protocol.Text) protocol.Text {
 }
 
 // refusalText returns the message for a player who could not join the requested server or group.
-func refusalText(name protocol.Text, err error) protocol.Text {
+// A full round is named by its group, even if the player asked for a server.
+func refusalText(view *directory.View, target string, err error) protocol.Text {
+	name, group := protocol.Plain(view.DisplayName(target)), protocol.Plain(view.DisplayName(cmp.Or(view.GroupOf(target), target)))
 	if reason, ok := backend.RefusalReason(err); ok {
 		return messages.Text(messages.JoinFailed, name, reason)
 	}
@@ -223,9 +226,12 @@ func refusalText(name protocol.Text, err error) protocol.Text {
 		return messages.Text(messages.WakeFailed, name)
 	}
 	if _, refused := errors.AsType[*seatrequest.Refusal](err); refused {
-		return messages.Text(messages.JoinFull, name)
+		return messages.Text(messages.JoinFull, group)
 	}
 	if noPlace, ok := errors.AsType[*placement.NoPlaceError](err); ok {
+		if noPlace.Reason == placement.NoSeats {
+			name = group
+		}
 		return noPlaceText(name, noPlace)
 	}
 	return messages.Text(messages.JoinFailed, name, messages.Text(messages.JoinUnreachable))

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/players/directory"
 	"github.com/spawnery/spawnery-operator/internal/players/routing"
@@ -123,5 +124,24 @@ func TestSearchFailureMessage(t *testing.T) {
 				t.Errorf("failureMessage() = %q, want %q", got, tt.want)
 			}
 		})
+	}
+}
+
+func TestRefusalOfAFullRoundNamesTheGroup(t *testing.T) {
+	store := directory.NewStore()
+	store.Apply(&agentv1alpha1.Directory{
+		Full:    true,
+		Groups:  []*agentv1alpha1.DirectoryGroup{{Name: "duel", DisplayName: "Sky Duel"}},
+		Servers: []*agentv1alpha1.DirectoryServer{{Name: "duel-ppkd", Group: "duel"}},
+	})
+	for _, target := range []string{"duel", "duel-ppkd"} {
+		for _, err := range []error{&placement.NoPlaceError{Reason: placement.NoSeats}, &seatrequest.Refusal{}} {
+			if got := refusalText(store.View(), target, err); got.Translate != "spawnery.join.full" || got.With[0].Text != "Sky Duel" {
+				t.Errorf("refusalText(%s, %T) = %#v, want spawnery.join.full with Sky Duel", target, err, got)
+			}
+		}
+	}
+	if got := refusalText(store.View(), "duel-ppkd", errors.New("timeout")).With[0].Text; got != "duel-ppkd" {
+		t.Errorf("a failed connection names %q, want the server", got)
 	}
 }

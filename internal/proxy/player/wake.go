@@ -3,6 +3,7 @@
 package player
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"math"
@@ -103,12 +104,10 @@ func (w *wakeWait) report(group string) {
 }
 
 // name returns what the player has asked for.
-func (w *wakeWait) name() protocol.Text {
-	if server := w.request.placement.Server; server != "" {
-		return protocol.Plain(server)
-	}
-	return w.c.groups.groupName(w.group)
-}
+func (w *wakeWait) name() protocol.Text { return w.c.groups.groupName(w.target()) }
+
+// target returns the server or the group that the player asked for.
+func (w *wakeWait) target() string { return cmp.Or(w.request.placement.Server, w.group) }
 
 // Try implements wait.Case. Full servers do not end the wait for an Ephemeral group, because the group
 // may start another one.
@@ -130,7 +129,7 @@ func (w *wakeWait) Try(ctx context.Context) wait.Outcome {
 	case w.err == nil:
 		return wait.Outcome{State: wait.Done}
 	case !noSeat:
-		return wait.Fail(refusalText(w.name(), w.err))
+		return wait.Fail(refusalText(w.c.deps.Store.View(), w.target(), w.err))
 	case !view.HasGroup(w.group) || view.ScaledToZero(w.group):
 		return wait.Fail(messages.Text(messages.JoinClosed, w.name()))
 	case w.world != "":

@@ -51,7 +51,7 @@ func (w *wakeWait) continueForWorld(view *directory.View, noPlace *placement.NoP
 	world := view.World(noPlace.World)
 	switch {
 	case noPlace.Reason == placement.NotMember:
-		return wait.Fail(refusalText(w.name(), noPlace))
+		return wait.Fail(refusalText(view, w.target(), noPlace))
 	case world.Name == "" && w.isRestarting(view):
 		world = view.World(w.world)
 	case world.Name == "":
@@ -98,7 +98,7 @@ func (w *wakeWait) endWithoutWorld(view *directory.View, noPlace *placement.NoPl
 		c.search.waking.Except = append(c.search.waking.Except, w.group)
 		return wait.Outcome{State: wait.Done}
 	}
-	return wait.Fail(refusalText(w.name(), noPlace))
+	return wait.Fail(refusalText(view, w.target(), noPlace))
 }
 
 func (w *wakeWait) display(world directory.World) wait.Display {

@@ -44,6 +44,9 @@ func TestReadGroupAppliesDefaults(t *testing.T) {
 			MinReplicas: new(int32(1)), MaxReplicas: 8, SpareSlots: new(int32(20)),
 			ScaleDownStabilizationSeconds: new(int32(300)), Consolidation: v1alpha1.ConsolidationEnabled,
 		},
+		Update: v1alpha1.ServerUpdate{
+			Strategy: v1alpha1.UpdateRolling, MaxUnavailable: 1, MaxStaleSeconds: new(int32(0)), MinReadySeconds: new(int32(30)),
+		},
 		Drain:                         v1alpha1.ServerDrain{TimeoutSeconds: 60},
 		TerminationGracePeriodSeconds: 60,
 		FailedRetentionSeconds:        new(int32(3600)),
@@ -115,7 +118,7 @@ func TestInvalidManifestErrorNamesFileAndField(t *testing.T) {
 		"no scaling":          {string(sampleManifest(t, scaling, "")), "", "lobby.yaml: spec: scaling is required for type Ephemeral and forbidden for Persistent"},
 		"too many playable":   {string(sampleManifest(t, "maxPlayers: 40", "maxPlayers: 40\n  playableSlots: 41")), "", "lobby.yaml: spec: playableSlots must not exceed maxPlayers"},
 		"minAvailable too large": {
-			string(sampleManifest(t, "maxPlayers: 40", "maxPlayers: 40\n  update: {minAvailable: 8}")), "",
+			string(sampleManifest(t, "minReadySeconds: 30", "minAvailable: 8")), "",
 			"lobby.yaml: spec: update.minAvailable must be less than scaling.maxReplicas",
 		},
 		"a rule that does not affect scaling": {
@@ -123,7 +126,7 @@ func TestInvalidManifestErrorNamesFileAndField(t *testing.T) {
 			"lobby.yaml: spec.env[0]: names beginning SPAWNERY_ belong to the operator",
 		},
 		"a persistent group": {
-			string(sampleManifest(t, "Ephemeral", "Persistent", scaling, "  replicas: 1\n  storage: {size: 1Gi}\n")), "",
+			string(sampleManifest(t, "Ephemeral", "Persistent", "  update:\n", "", "    minReadySeconds: 30\n", "", scaling, "  replicas: 1\n  storage: {size: 1Gi}\n")), "",
 			"lobby.yaml: spec.type is Persistent: only Ephemeral groups are sized by minReplicas, maxReplicas and spareSlots",
 		},
 	} {

@@ -23,6 +23,8 @@ var _ = Describe("docs/guides/server-files.md", Label("docs"), func() {
 	It("merges an overlay into the files of a server", func() {
 		c := startDocsCluster()
 		c.shell.applySamples("network.yaml", "servergroup_hub.yaml")
+		// The sample's minReadySeconds would delay both rollouts.
+		c.shell.run(`kubectl patch servergroup hub -n minecraft --type merge -p '{"spec":{"update":{"minReadySeconds":1}}}'`)
 		c.shell.waitForRow(getHub, row{"PHASE": "Ready", "READY": "2"})
 		page := c.page("docs/guides/server-files.md")
 		c.shell.writeFile("hub-files.yaml", page.block("kind: ConfigMap"))

@@ -35,7 +35,7 @@ var _ = Describe(alertsPage, Label("docs"), func() {
 
 		By("recovering")
 		failures := func() string { return c.gaugeSeries("spawnery_servergroup_consecutive_failures") }
-		const why, retry, noOrphans = "spawnery why", "spawnery.cloud/retry", "no orphans in namespace minecraft\n"
+		const why, retry, noOrphans = "spawnery why survival", "spawnery.cloud/retry", "no orphans in namespace minecraft\n"
 		c.shell.run(runbookCommand("delete server"))
 		Eventually(func() v1alpha1.ServerPhase { return c.server("survival-1").Status.Phase }).Should(Equal(v1alpha1.ServerReady))
 		Eventually(failures).Should(HaveSuffix(" 0"), "every required ordinal is Ready")
@@ -45,6 +45,7 @@ var _ = Describe(alertsPage, Label("docs"), func() {
 		Expect(c.shell.run(page.blockAfter(why, listOrphans))).To(Equal(noOrphans))
 		c.shell.run(page.block(retry))
 		Eventually(failures).Should(HaveSuffix(" 0"), "a retry resets the count")
+		Expect(c.shell.run(page.block("why servergroup/"))).To(ContainSubstring("survival-1"))
 		Expect(c.shell.run(page.block("spawnery status"))).To(ContainSubstring("survival"))
 		Expect(c.shell.run(page.blockAfter(retry, listOrphans))).To(Equal(noOrphans))
 

@@ -235,7 +235,7 @@ func (f *fixture) expectHungServerReplaced(name string) {
 	Expect(get[corev1.Pod](name).DeletionTimestamp).To(BeNil(), "the pod is kept for debugging")
 	f.reconcileAfter(10*time.Second, serverGroupKind, "hub")
 	Expect(f.get.serversExcept(name)).To(HaveLen(1), "a replacement is created")
-	Expect(f.get.groupStatus("hub").ConsecutiveFailures).To(HaveValue(BeEquivalentTo(1)))
+	Expect(f.get.groupStatus("hub").ConsecutiveFailures).To(HaveValue(BeZero()), "the server had started")
 }
 
 func (f *fixture) sweepOrphans(c client.Client) error {

@@ -33,6 +33,14 @@ func reportMap(server, name string) {
 // labelsInDirectory returns the labels that a proxy receives for the only server when it connects.
 func labelsInDirectory() map[string]string {
 	GinkgoHelper()
+	servers := serversInDirectory()
+	Expect(servers).To(HaveLen(1))
+	return servers[0].GetLabels()
+}
+
+// serversInDirectory returns the servers that a proxy receives when it connects.
+func serversInDirectory() []*agentv1alpha1.DirectoryServer {
+	GinkgoHelper()
 	f.reconcile(networkKind, "production")
 	f.store.SetProxySettings("front-a", &agentv1alpha1.ProxySettings{})
 	session := f.proxies.open("front-a", "front-a", &agentv1alpha1.Hello{})
@@ -43,8 +51,7 @@ func labelsInDirectory() map[string]string {
 		order, err := session.Next(ctx)
 		Expect(err).NotTo(HaveOccurred(), "the proxy received no directory")
 		if directory := order.GetDirectory(); directory != nil {
-			Expect(directory.GetServers()).To(HaveLen(1))
-			return directory.GetServers()[0].GetLabels()
+			return directory.GetServers()
 		}
 	}
 }

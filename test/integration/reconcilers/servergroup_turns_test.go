@@ -78,6 +78,21 @@ var _ = Describe("A limit of concurrent rollouts", Label("servergroup", "rollout
 		Expect(progress("arena")).To(rollsOut)
 	})
 
+	It("passes the turn on while the new servers keep crashing", func() {
+		editGroups(1, "hub", "zoo")
+		known := []string{old["hub"], old["zoo"]}
+		for range 2 {
+			Expect(progress("hub")).To(rollsOut)
+			name := f.startReplacement(known...)
+			known = append(known, name)
+			Expect(progress("zoo")).To(waitsFor("hub"))
+			f.clock.Step(time.Second)
+			f.exitAndReconcile(name, 1)
+		}
+		Expect(progress("hub")).To(rollsOut)
+		Expect(progress("zoo")).To(rollsOut)
+	})
+
 	It("holds with concurrent reconciles, a lagging cache and a new manager", func() {
 		groups := []string{"a", "b", "c", "d"}
 		editGroups(2, groups...)

@@ -173,11 +173,12 @@ var _ = Describe("The StartBlocked condition of a ServerGroup", Label("servergro
 		Expect(f.get.groupCondition("hub", "StartBlocked")).To(HavePrefix("False"))
 	})
 
-	It("clears the cause of a crash when the group needs no replacement", func() {
+	It("clears the cause of a failed start when the group needs no replacement", func() {
 		survivor := f.startHub(newEphemeralGroup(), 1)[0]
 		f.boostHub("evening", v1alpha1.BoostAdd, 1, 0)
 		f.reconcileUntilStable(serverGroupKind, "hub")
-		crashed := f.startReplacement(survivor)
+		crashed := f.get.serversExcept(survivor)[0]
+		f.runServerPod(crashed)
 		f.exitAndReconcile(crashed, 137)
 		f.resyncHub()
 		Expect(f.get.groupCondition("hub", "StartBlocked")).To(HavePrefix("True GameExited"))

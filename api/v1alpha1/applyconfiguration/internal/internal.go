@@ -368,6 +368,21 @@ var schemaYAML = typed.YAMLObject(`types:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.CrashCause
   scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.CrashSeries
+  map:
+    fields:
+    - name: crashes
+      type:
+        scalar: numeric
+    - name: lastCrashAt
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: lastReadySeconds
+      type:
+        scalar: numeric
+    - name: replacements
+      type:
+        scalar: numeric
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.DeferUpdate
   map:
     fields:
@@ -1912,6 +1927,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: consecutiveFailures
       type:
         scalar: numeric
+    - name: crashSeries
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.CrashSeries
     - name: decision
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.ScalingDecision
@@ -1936,6 +1954,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: observedGeneration
       type:
         scalar: numeric
+    - name: observedPodHash
+      type:
+        scalar: string
     - name: observedRetry
       type:
         scalar: string
@@ -1951,6 +1972,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: pinnedUntil
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: preferredServers
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.ServerPreference
     - name: readyReplicas
       type:
         scalar: numeric
@@ -2000,6 +2024,8 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.Protocol
       default: TCP
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.ServerPreference
+  scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.ServerService
   map:
     fields:
@@ -2159,6 +2185,9 @@ var schemaYAML = typed.YAMLObject(`types:
         scalar: numeric
       default: 1
     - name: minAvailable
+      type:
+        scalar: numeric
+    - name: minReadySeconds
       type:
         scalar: numeric
     - name: strategy

@@ -14,13 +14,14 @@ const (
 	// GiveUpAfter is the number of failed attempts after which a group gives up.
 	GiveUpAfter = 6
 
-	firstDelay = 10 * time.Second
+	firstDelay   = 10 * time.Second
+	maxDoublings = 4
 )
 
 // delayEnd returns the time at which the delay after the last failure ends. The delay doubles with
 // each failure, from 10 s to 160 s.
 func (s Streak) delayEnd() time.Time {
-	doublings := min(max(s.Failures, 1), GiveUpAfter-1) - 1
+	doublings := min(max(s.Failures-1, 0), maxDoublings)
 	return s.LastFailureAt.Add(firstDelay << doublings)
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package backoff counts the failed server starts of a group. It decides when the group may try
-// again and when it gives up and waits for the user.
+// Package backoff counts the failed starts and the crashes of a group's servers. Both delay the next
+// start. Only failed starts make the group give up and wait for the user.
 package backoff
 
 import (
@@ -37,9 +37,10 @@ const (
 	AllFailedReady
 )
 
-// History is the input of CountFailures.
+// History is the input of CountFailures and CountCrashes.
 type History struct {
-	Streak Streak
+	Streak  Streak
+	Crashes Crashes
 	// ObservedGeneration is the generation that the streak belongs to. Generation is the group's
 	// current generation.
 	ObservedGeneration int64
@@ -47,20 +48,29 @@ type History struct {
 	// ObservedRetry is the last handled value of the retry annotation. Retry is its current value.
 	// Both may be empty.
 	ObservedRetry, Retry string
-	ResetRule            ResetRule
-	Servers              []model.Server
+	// ObservedPodHash is the digest of the pod that the counts belong to. PodHash is the current
+	// digest. Each is empty if it is unknown.
+	ObservedPodHash, PodHash string
+	ResetRule                ResetRule
+	Servers                  []model.Server
+}
+
+// startsOver reports whether the user has asked for a retry, or new pods differ, as after a restart.
+func (h *History) startsOver() bool {
+	podChanged := h.ObservedPodHash != "" && h.PodHash != "" && h.PodHash != h.ObservedPodHash
+	return podChanged || (h.Retry != "" && h.Retry != h.ObservedRetry)
 }
 
 // CountFailures returns the updated streak. Each failure is identified by the server's
 // status.failedAt and counted once. Failures during a backoff delay belong to the attempt that
-// started the delay. A new generation or a new value of the retry annotation resets the streak.
+// started the delay. A new generation, a restart or a retry resets the streak.
 // requiredOrdinals are the ordinals that AllRequiredReady and AllFailedReady wait for. If it is
 // empty, AllRequiredReady never resets the streak.
 func CountFailures(h History, requiredOrdinals []int) Streak {
 	s := h.Streak
 	last := s.LastFailureAt // the latest failure, even one that did not count as a new attempt
 	failures := failuresAfter(s.LastFailureAt, h.Servers)
-	if h.ObservedGeneration != h.Generation || (h.Retry != "" && h.Retry != h.ObservedRetry) {
+	if h.ObservedGeneration != h.Generation || h.startsOver() {
 		return Streak{LastFailureAt: latest(last, failures)}
 	}
 	for _, at := range failures {
@@ -78,11 +88,11 @@ func CountFailures(h History, requiredOrdinals []int) Streak {
 	return s
 }
 
-// failuresAfter returns the failure times after last, in ascending order.
+// failuresAfter returns the times of the failed starts after last, in ascending order.
 func failuresAfter(last time.Time, servers []model.Server) []time.Time {
 	var failures []time.Time
 	for i := range servers {
-		if at := servers[i].FailedAt; at.After(last) {
+		if at := servers[i].FailedAt; at.After(last) && servers[i].FailedToStart() {
 			failures = append(failures, at)
 		}
 	}

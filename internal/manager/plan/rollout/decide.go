@@ -13,12 +13,13 @@ import (
 )
 
 // Decide returns the next step of the rollout. No server is retired before a server with the new
-// spec is Ready. The rollout pauses during a backoff, while most agents are unreachable, and while
-// a new leader waits for the first player counts.
+// spec has stayed up. The rollout pauses during a backoff, while most agents are unreachable, and
+// while a new leader waits for the first player counts.
 func Decide(in Input) Plan {
 	g := newGroup(&in)
 	plan := Plan{Unretirements: g.unretirements(), Recheck: g.recheck()}
 	if len(g.old) > 0 {
+		plan.OnTrial, plan.Preferred = g.onTrial, g.preferred()
 		g.proceed(&plan)
 		g.awaitTurn(&plan)
 	} else if len(g.leaving) > 0 {
@@ -33,21 +34,25 @@ func Decide(in Input) Plan {
 	return plan
 }
 
-// proceed requests the first server with the new spec. Once that server is Ready, it removes the
-// old servers.
+// proceed requests the first server with the new spec. Once that server has stayed up, it retires the
+// old servers. Those that were never Ready are deleted first, because a new one may need their room.
 func (g *group) proceed(plan *Plan) {
 	if plan.Note = g.pauseReason(); plan.Note != "" {
 		return
+	}
+	if !g.SpecInvalid {
+		for _, s := range g.unstarted() {
+			plan.Removals = append(plan.Removals, model.Action{Name: s.Name, Note: s.Name + " has an old spec and was never Ready"})
+		}
 	}
 	switch {
 	case !g.hasNewServer():
 		g.requestFirstServer(plan)
 	case !g.hasReadyNewServer():
 		plan.Note = "waiting for a server with the new spec to become Ready"
+	case g.onTrial:
+		plan.Note = g.trialNote()
 	default:
-		for _, s := range g.unstarted() {
-			plan.Removals = append(plan.Removals, model.Action{Name: s.Name, Note: s.Name + " has an old spec and was never Ready, and a server with the new spec is Ready"})
-		}
 		g.retire(plan)
 	}
 }
@@ -64,7 +69,7 @@ func (g *group) pauseReason() string {
 	}
 	switch g.Gate.State() {
 	case model.GateWaiting:
-		return fmt.Sprintf("servers failed to start, next attempt at %s; the old servers keep running", model.FormatTime(g.Gate.OpensAt()))
+		return g.Gate.WaitNote() + "; the old servers keep running"
 	case model.GateGivenUp:
 		return "too many starts have failed; the old servers keep running until you edit the group or change its annotation " + v1alpha1.AnnotationRetry
 	case model.GateOpen:
@@ -72,17 +77,11 @@ func (g *group) pauseReason() string {
 	return ""
 }
 
-// requestFirstServer requests the first server with the new spec. If the group is at its maximum
-// size, it makes room by deleting an old server that was never Ready, if there is such a server.
+// requestFirstServer requests the first server with the new spec.
 func (g *group) requestFirstServer(plan *Plan) {
 	plan.Surge = 1
-	if g.count() < g.Ceiling {
+	if g.count()-len(plan.Removals) < g.Ceiling {
 		plan.Note = "creating the first server with the new spec"
-		return
-	}
-	if unstarted := g.unstarted(); len(unstarted) > 0 && g.count() == g.Ceiling {
-		plan.Removals = []model.Action{{Name: unstarted[0].Name, Note: unstarted[0].Name + " has an old spec and was never Ready; a server with the new spec replaces it"}}
-		plan.Note = "the first server with the new spec replaces a server that was never Ready"
 		return
 	}
 	plan.Note = "there is no room for the first server with the new spec; raise maxReplicas or the boost that pins the group"
@@ -164,7 +163,7 @@ func (g *group) unretirements() []model.Action {
 func (g *group) recheck() time.Time {
 	var first time.Time
 	if len(g.old) > 0 {
-		first = model.Earliest(g.Gate.OpensAt(), g.syncDeadline, g.noticeDeadline())
+		first = model.Earliest(g.Gate.OpensAt(), g.syncDeadline, g.noticeDeadline(), g.trialEnd)
 	}
 	for _, s := range slices.Concat(g.old, g.returning) {
 		first = model.Earliest(first, s.ClearsAt(g.Now))

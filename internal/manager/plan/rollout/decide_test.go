@@ -34,8 +34,8 @@ func TestFirstServerWithNewSpec(t *testing.T) {
 		"cannot be a deleted server":                           {group(servers{oldServer("a", 0), serving("b", 0, deleted)}), 1, nil, "creating"},
 		"cannot be a server on a leaving node":                 {group(servers{oldServer("a", 0), serving("b", 0, onLeavingNode)}), 1, nil, "creating"},
 		"is requested at the ceiling":                          {group(servers{oldServer("a", 0), oldServer("b", 0)}, ceiling(2)), 1, nil, "no room"},
-		"is requested above a lowered ceiling":                 {group(servers{oldServer("a", 0), oldServer("b", 0), starting("c", old)}, ceiling(2)), 1, nil, "no room"},
-		"replaces a server that was never Ready":               {group(servers{oldServer("a", 0), starting("b", old), starting("c", old, aged(time.Second))}, ceiling(3)), 1, []string{"c"}, "replaces a server"},
+		"is requested above a lowered ceiling":                 {group(servers{oldServer("a", 0), oldServer("b", 0), starting("c", old)}, ceiling(2)), 1, []string{"c"}, "no room"},
+		"replaces a server that was never Ready":               {group(servers{oldServer("a", 0), starting("b", old), starting("c", old, aged(time.Second))}, ceiling(3)), 1, []string{"c", "b"}, "creating"},
 		"is requested immediately with WhenEmpty":              {group(servers{oldServer("a", 5)}, whenEmpty), 1, nil, "creating"},
 		"is not requested during a backoff":                    {group(servers{oldServer("a", 5)}, gated(model.WaitUntil(now.Add(10*time.Second)))), 0, nil, "next attempt at 2026-09-18T20:00:10Z; the old servers keep running"},
 		"is not requested after the group gave up":             {group(servers{oldServer("a", 5)}, gated(model.GivenUp())), 0, nil, "keep running until you edit the group or change its annotation spawnery.cloud/retry"},
@@ -129,7 +129,7 @@ func TestRetirementOfOldServers(t *testing.T) {
 	}
 }
 
-func TestUnstartedOldServersAreDeletedOnceNewServerIsReady(t *testing.T) {
+func TestUnstartedOldServersAreDeletedAtOnce(t *testing.T) {
 	in := group(servers{
 		serving("new", 50), starting("a", old), starting("b", old, inPhase(v1alpha1.ServerPending)),
 		starting("c", old, withoutPod), oldServer("d", 5, inPhase(v1alpha1.ServerStarting)), oldServer("e", 5, retiring()),
@@ -142,8 +142,8 @@ func TestUnstartedOldServersAreDeletedOnceNewServerIsReady(t *testing.T) {
 		t.Errorf("retirements (-want +got):\n%s", diff)
 	}
 	in.Servers[0].Phase = v1alpha1.ServerStarting
-	if plan := rollout.Decide(in); len(plan.Removals) > 0 {
-		t.Errorf("Removals = %v before a new server is Ready, want none", plan.Removals)
+	if plan := rollout.Decide(in); len(plan.Removals) != 2 {
+		t.Errorf("Removals = %v before a new server is Ready, want a and b", plan.Removals)
 	}
 }
 

@@ -25,6 +25,9 @@ type group struct {
 	returning    []*model.Server
 	syncState    model.SyncState
 	syncDeadline time.Time
+	// onTrial and trialEnd are the results of trial.
+	onTrial  bool
+	trialEnd time.Time
 }
 
 func newGroup(in *Input) *group {
@@ -49,6 +52,7 @@ func newGroup(in *Input) *group {
 		}
 	}
 	g.syncState, g.syncDeadline = model.LeaderSyncState(in.Servers, in.LeaderSince, in.Now)
+	g.onTrial, g.trialEnd = g.trial()
 	return g
 }
 

@@ -20,6 +20,8 @@ type Update struct {
 	MaxUnavailable int
 	// MinAvailable is the number of joinable servers to keep. Zero means no minimum.
 	MinAvailable int
+	// MinReady is how long a server with the new spec must stay Ready before an old one is retired.
+	MinReady time.Duration
 }
 
 // Input is the observed state of a group.
@@ -33,7 +35,13 @@ type Input struct {
 	MinFreeSeats int
 	// PendingCreates is the number of created Servers that the cache does not show yet.
 	PendingCreates int
-	// Gate blocks the creation of servers after failed starts.
+	// Crashes counts the recent crashes of servers with the new spec. TrustedAt is the time at which
+	// such a server will have stayed up for long enough. It is zero while none is Ready.
+	Crashes   int
+	TrustedAt time.Time
+	// SpecInvalid is true if no server can be created from the new spec.
+	SpecInvalid bool
+	// Gate blocks the creation of servers after failed starts or crashes.
 	Gate    model.Gate
 	Channel model.ChannelHealth
 	// LeaderSince is the time at which this manager became the leader.
@@ -73,6 +81,10 @@ type Plan struct {
 	// NeedsTurn is true if the next step counts against the Network's maxConcurrentRollouts. Queued is
 	// true if that step was dropped because of Input.Ahead.
 	NeedsTurn, Queued bool
+	// OnTrial is true while the servers with the new spec have yet to show that they stay up.
+	OnTrial bool
+	// Preferred names the servers that new players get first. It is empty if all are equal.
+	Preferred v1alpha1.ServerPreference
 
 	Progress Progress
 	// Note describes what the rollout is doing or waiting for. It is empty if there is no rollout.

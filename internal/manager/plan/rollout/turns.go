@@ -32,7 +32,7 @@ func (g *group) awaitTurn(plan *Plan) {
 	if more := len(g.Ahead) - maxNamedGroups; more > 0 {
 		ahead += fmt.Sprintf(" and %d more", more)
 	}
-	plan.Surge, plan.Retirements, plan.Removals, plan.Queued = 0, nil, nil, true
+	plan.Surge, plan.Retirements, plan.Queued = 0, nil, true
 	plan.Note = "waiting for its turn after " + ahead + ", because of the Network's maxConcurrentRollouts"
 }
 

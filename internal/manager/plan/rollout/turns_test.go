@@ -34,9 +34,12 @@ func TestOnlyStepsThatAddPodsWaitForATurn(t *testing.T) {
 			if plan.Queued != tt.wantQueued || plan.NeedsTurn != tt.wantQueued {
 				t.Fatalf("queued: %t, needs a turn: %t, want %t", plan.Queued, plan.NeedsTurn, tt.wantQueued)
 			}
-			acts := plan.Surge+len(plan.Retirements)+len(plan.Removals) > 0
+			if unstarted := tt.in.Servers[0].FirstStart(); unstarted != (len(plan.Removals) > 0) {
+				t.Errorf("removals = %v, want exactly the server that was never Ready", plan.Removals)
+			}
+			acts := plan.Surge+len(plan.Retirements) > 0
 			if plan.Queued && (acts || !strings.Contains(plan.Note, "after a, b, c, d, e and 2 more")) {
-				t.Errorf("plan = %+v, want no action, and a note with the groups ahead", plan)
+				t.Errorf("plan = %+v, want no new pod, and a note with the groups ahead", plan)
 			}
 		})
 	}

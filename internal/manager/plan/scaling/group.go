@@ -29,6 +29,7 @@ type group struct {
 	syncState    model.SyncState
 	syncDeadline time.Time
 	available    int           // free seats of the Ready servers
+	availableOld int           // the part of available that is on servers with an old spec
 	current      int           // alive servers with the new spec
 	joinable     int           // alive servers that the proxies may choose
 	rollingOut   bool          // a server with an old spec is alive or retired for a rollout
@@ -69,6 +70,8 @@ func (g *group) countAlive() {
 		g.available += availableSeats(s)
 		if s.Current() {
 			g.current++
+		} else {
+			g.availableOld += availableSeats(s)
 		}
 		if s.Joinable() {
 			g.joinable++

@@ -62,13 +62,16 @@ type Input struct {
 	// Surge is the number of additional servers that a rollout requests. It blocks scale-down only
 	// if a server is actually created.
 	Surge int
+	// KeepOld is true while a rollout cannot rely on its new servers yet. A scale-down then keeps
+	// enough old servers for the floor and the free seats.
+	KeepOld bool
 	// MinAvailable is the number of joinable servers to keep during a rollout. Zero means no
 	// minimum.
 	MinAvailable int
 	// Displaced is the number of players who must move off a leaving node. They need seats in
 	// addition to the spare seats.
 	Displaced int
-	// Gate blocks the creation of servers after failed starts.
+	// Gate blocks the creation of servers after failed starts or crashes.
 	Gate    model.Gate
 	Channel model.ChannelHealth
 	// LeaderSince is the time at which this manager became the leader.

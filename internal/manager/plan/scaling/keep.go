@@ -83,7 +83,12 @@ func (g *group) rolloutNeeds(s *model.Server) bool {
 	if s.Joinable() {
 		others--
 	}
-	return g.rollingOut && (s.Current() && g.current == 1 || others < g.MinAvailable)
+	return g.rollingOut && (s.Current() && g.current == 1 || others < g.MinAvailable || g.neededAsFallback(s))
+}
+
+// neededAsFallback reports whether the group would miss an old server if all new ones crashed.
+func (g *group) neededAsFallback(s *model.Server) bool {
+	return g.KeepOld && !s.Current() && (len(g.alive)-g.current <= g.floor || freeSeatsWithout(s, g.availableOld) < g.minFree)
 }
 
 // kept groups the alive servers that the plan leaves alone by their reason. all is the result of keepAll.

@@ -37,7 +37,7 @@ func (g *group) outcome(missing int, plan *Plan) string {
 	case actions != "":
 		return actions
 	case missing > 0 && g.Gate.State() == model.GateWaiting:
-		return fmt.Sprintf("%d missing; servers failed to start, next attempt at %s", missing, model.FormatTime(g.Gate.OpensAt()))
+		return fmt.Sprintf("%d missing; %s", missing, g.Gate.WaitNote())
 	case missing > 0 && g.Gate.State() == model.GateGivenUp:
 		return fmt.Sprintf("%d missing; the group has given up after too many failed starts", missing)
 	case plan.Limit.Cause != NotLimited:

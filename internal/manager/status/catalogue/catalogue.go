@@ -216,15 +216,7 @@ func serverGroupConditions() []Entry {
 	rows = append(rows, boostsScheduled(kind)...)
 	rows = append(rows, fieldsIgnored(kind)...)
 	rows = append(rows, gameAuthentication(kind)...)
-	rows = append(rows, entries(kind, v1alpha1.ConditionBackingOff,
-		isTrue(v1alpha1.ReasonCrashLoopBackoff, "A server failed to start. The message gives the time of the next attempt."),
-		isFalse(v1alpha1.ReasonNoRecentFailures, "No failed start is delaying the next start."),
-		isFalse(v1alpha1.ReasonGaveUp, "Six starts in a row failed. Unless it sets slowRetrySeconds, the group does not retry until its spec or the annotation spawnery.cloud/retry changes."),
-	)...)
-	rows = append(rows, entries(kind, v1alpha1.ConditionDegraded,
-		isTrue(v1alpha1.ReasonCrashLoopBackoff, "Six starts in a row failed."),
-		isFalse(v1alpha1.ReasonNoRecentFailures, "The group has not reached the limit of failed starts."),
-	)...)
+	rows = append(rows, startsAndCrashes(kind)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionNodeDraining,
 		isTrue(v1alpha1.ReasonNodeDraining, "Servers run on nodes that are being drained. The message names the servers and the nodes, and explains any delay."),
 		isFalse(v1alpha1.ReasonNoNodesDraining, "No server runs on a node that is being drained."),

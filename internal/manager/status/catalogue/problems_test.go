@@ -16,7 +16,7 @@ import (
 // warnsWhen lists each type of condition under the status that can need a user's attention.
 var warnsWhen = map[metav1.ConditionStatus][]string{
 	metav1.ConditionTrue: strings.Fields(`
-		Accepted BackingOff ChannelDegraded ClientAddressHidden Degraded FieldsIgnored ForwardingSecretRotating NodeDraining Progressing ScalingLimited StartBlocked`),
+		Accepted BackingOff ChannelDegraded ClientAddressHidden Crashing Degraded FieldsIgnored ForwardingSecretRotating NodeDraining Progressing ScalingLimited StartBlocked`),
 	metav1.ConditionFalse: strings.Fields(`
 		Accepted AssignmentsEnforced BackedUp BoostsScheduled ConfigApplied ConfigMapsCurrent CountsAgree DrainProgressing ForwardingActive
 		ForwardingSecretCurrent ForwardingSecretReady EntriesReady Joinable JoinRulesEnforced LuckPermsConnected NamespacePrepared OnlineModeSettled Progressing Reachable Ready RestartScheduled

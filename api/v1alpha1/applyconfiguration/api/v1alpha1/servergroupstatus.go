@@ -55,6 +55,16 @@ type ServerGroupStatusApplyConfiguration struct {
 	// recentCrashes lists the last five crashes, freezes and failed starts of the group's games, newest
 	// first. The games' own error lines are in the ConfigMap spawnery-crashes.
 	RecentCrashes []CrashApplyConfiguration `json:"recentCrashes,omitempty"`
+	// observedPodHash is the digest of the pod that this status is based on. A restart changes it
+	// too. A change resets consecutiveFailures and crashSeries.
+	ObservedPodHash *string `json:"observedPodHash,omitempty"`
+	// crashSeries counts the recent crashes and freezes of servers that had the current spec and had
+	// been Ready. It is removed after ten minutes without one.
+	CrashSeries *CrashSeriesApplyConfiguration `json:"crashSeries,omitempty"`
+	// preferredServers says which servers new players get first during a RollingUpdate. It is Current
+	// once a server with the new spec has stayed up, and Outdated while those servers crash.
+	// Otherwise it is unset.
+	PreferredServers *apiv1alpha1.ServerPreference `json:"preferredServers,omitempty"`
 	// firstRegisteredAt is the time at which a server of this group was first registered with the
 	// proxies. It is never cleared.
 	FirstRegisteredAt *metav1.Time `json:"firstRegisteredAt,omitempty"`
@@ -230,6 +240,30 @@ func (b *ServerGroupStatusApplyConfiguration) WithRecentCrashes(values ...*Crash
 		}
 		b.RecentCrashes = append(b.RecentCrashes, *values[i])
 	}
+	return b
+}
+
+// WithObservedPodHash sets the ObservedPodHash field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ObservedPodHash field is set to the value of the last call.
+func (b *ServerGroupStatusApplyConfiguration) WithObservedPodHash(value string) *ServerGroupStatusApplyConfiguration {
+	b.ObservedPodHash = &value
+	return b
+}
+
+// WithCrashSeries sets the CrashSeries field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the CrashSeries field is set to the value of the last call.
+func (b *ServerGroupStatusApplyConfiguration) WithCrashSeries(value *CrashSeriesApplyConfiguration) *ServerGroupStatusApplyConfiguration {
+	b.CrashSeries = value
+	return b
+}
+
+// WithPreferredServers sets the PreferredServers field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the PreferredServers field is set to the value of the last call.
+func (b *ServerGroupStatusApplyConfiguration) WithPreferredServers(value apiv1alpha1.ServerPreference) *ServerGroupStatusApplyConfiguration {
+	b.PreferredServers = &value
 	return b
 }
 

@@ -28,6 +28,10 @@ type ServerUpdateApplyConfiguration struct {
 	// minAvailable is the minimum number of joinable servers that a rollout must keep. It must be
 	// less than scaling.maxReplicas. If unset, there is no minimum.
 	MinAvailable *int32 `json:"minAvailable,omitempty"`
+	// minReadySeconds is the number of seconds for which a server with the new spec must stay Ready
+	// before a rollout retires an old server, and before new players prefer the new servers. If
+	// unset or 0, the rollout continues as soon as a new server is Ready.
+	MinReadySeconds *int32 `json:"minReadySeconds,omitempty"`
 }
 
 // ServerUpdateApplyConfiguration constructs a declarative configuration of the ServerUpdate type for use with
@@ -65,5 +69,13 @@ func (b *ServerUpdateApplyConfiguration) WithMaxStaleSeconds(value int32) *Serve
 // If called multiple times, the MinAvailable field is set to the value of the last call.
 func (b *ServerUpdateApplyConfiguration) WithMinAvailable(value int32) *ServerUpdateApplyConfiguration {
 	b.MinAvailable = &value
+	return b
+}
+
+// WithMinReadySeconds sets the MinReadySeconds field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the MinReadySeconds field is set to the value of the last call.
+func (b *ServerUpdateApplyConfiguration) WithMinReadySeconds(value int32) *ServerUpdateApplyConfiguration {
+	b.MinReadySeconds = &value
 	return b
 }

@@ -4,6 +4,7 @@ package cloud.spawnery.examples;
 
 import cloud.spawnery.api.Joins;
 import cloud.spawnery.api.Spawnery;
+import cloud.spawnery.api.Standing;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -34,6 +35,7 @@ public final class Sumo {
     private static final Logger LOG = LoggerFactory.getLogger(Sumo.class);
     private static final int PLATFORM_RADIUS = 5;
     private static final float KNOCKBACK = 0.4f;
+    private static final int SEND_ON_SECONDS = 5;
     private static final Map<String, Block> MAPS = Map.of("sand", Block.SMOOTH_SANDSTONE, "ice", Block.PACKED_ICE);
 
     private enum Phase {
@@ -48,11 +50,13 @@ public final class Sumo {
     private final int countdownSeconds = Settings.number("COUNTDOWN_SECONDS", 10, 1);
     private final int roundSeconds = Settings.number("ROUND_SECONDS", 120, 1);
     private final String lobby = Settings.text("LOBBY_GROUP", "lobby");
+    private final String group = Spawnery.api().self().join().group();
 
     private final Instance world;
     // Minestom calls listeners and scheduled tasks on different threads.
     private final Set<Player> fighters = ConcurrentHashMap.newKeySet();
     private volatile Phase phase = Phase.WAITING;
+    private volatile Standing standing = new Standing(false, false, false);
     private int secondsLeft;
 
     private Sumo(Instance world) {
@@ -69,6 +73,7 @@ public final class Sumo {
         Sumo game = new Sumo(server.world());
         game.listen();
         game.setSeats();
+        Spawnery.api().onStandingChange(game::setStanding);
         GameServer.everySecond(game::advance);
         server.start();
         game.loadMap();
@@ -146,7 +151,7 @@ public final class Sumo {
         boolean full = world.getPlayers().size() >= seats;
         Phase before = phase;
         phase = switch (phase) {
-            case WAITING -> full ? startCountdown() : phase;
+            case WAITING -> full ? startCountdown() : keepWaiting();
             case COUNTDOWN -> {
                 if (!full) {
                     announce("A player left. Waiting for another one.");
@@ -160,6 +165,30 @@ public final class Sumo {
         if (phase != before) {
             logFailure("publish the phase", Spawnery.api().setLabels(Map.of("phase", phase.label())));
         }
+    }
+
+    private void setStanding(Standing next) {
+        standing = next;
+        logFailure("publish the build", Spawnery.api().setLabels(Map.of("build", next.outdated() ? "old" : "current")));
+    }
+
+    /** Once new players go to other servers, no opponent will come. The waiting players follow them. */
+    private Phase keepWaiting() {
+        if ((standing.superseded() || standing.retiring()) && secondsLeft <= 0) {
+            secondsLeft = SEND_ON_SECONDS;
+            world.getPlayers().forEach(player -> logFailure("move " + player.getUsername(), sendOn(player)));
+        }
+        return Phase.WAITING;
+    }
+
+    private CompletableFuture<Void> sendOn(Player player) {
+        if (standing.retiring()) {
+            return Spawnery.api().connect(player.getUuid(), group)
+                    .exceptionallyCompose(failure -> Spawnery.api().connect(player.getUuid(), lobby));
+        }
+        // The label keeps two old servers from passing a player back and forth. If the
+        // current servers are full, the player stays, and the next one can join here.
+        return Spawnery.api().connect(player.getUuid(), group, Map.of("build", "current"));
     }
 
     private Phase startCountdown() {

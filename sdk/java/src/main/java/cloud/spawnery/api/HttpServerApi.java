@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -140,6 +141,21 @@ final class HttpServerApi implements ServerApi {
     @Override
     public Subscription onChange(Consumer<Self> listener) {
         return new Events<>(http, agent.resolve("/v1/events"), Self::of, listener).begin();
+    }
+
+    @Override
+    public CompletableFuture<Standing> standing() {
+        return ask("GET", "/v1/self", null, Standing::of);
+    }
+
+    @Override
+    public Subscription onStandingChange(Consumer<Standing> listener) {
+        AtomicReference<Standing> last = new AtomicReference<>();
+        return new Events<>(http, agent.resolve("/v1/events"), Standing::of, standing -> {
+            if (!standing.equals(last.getAndSet(standing))) {
+                listener.accept(standing);
+            }
+        }).begin();
     }
 
     @Override

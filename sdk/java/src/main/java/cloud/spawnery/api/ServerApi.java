@@ -173,6 +173,25 @@ public interface ServerApi {
     Subscription onChange(Consumer<Self> listener);
 
     /**
+     * Asks whether this server is outdated or retiring.
+     *
+     * @return the current standing
+     */
+    default CompletableFuture<Standing> standing() {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("standing"));
+    }
+
+    /**
+     * Reports this server's standing immediately, and after each change of it.
+     *
+     * @param listener is called like that of {@link #onChange}
+     * @return ends the calls when it is closed
+     */
+    default Subscription onStandingChange(Consumer<Standing> listener) {
+        throw new UnsupportedOperationException("onStandingChange");
+    }
+
+    /**
      * Asks for the network this server is part of: its groups, servers and
      * proxies. The agent has it from the manager, so without a manager the
      * future fails.

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package v1alpha1
+
+import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+// CrashSeries counts crashes and freezes that follow each other closely.
+//
+// +kubebuilder:validation:MinProperties=1
+type CrashSeries struct {
+	// lastCrashAt is the time of the latest crash. Earlier crashes are not counted again.
+	//
+	// +optional
+	LastCrashAt *metav1.Time `json:"lastCrashAt,omitempty"`
+
+	// crashes is the number of crashes. It is unset after a retry or a change of the pod.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	Crashes int32 `json:"crashes,omitempty"`
+
+	// replacements is the number of crashed servers that became Ready after the previous crash. Each
+	// doubles the delay before an Ephemeral group creates its next server.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	Replacements int32 `json:"replacements,omitempty"`
+
+	// lastReadySeconds is the number of seconds for which the server of the latest crash was Ready.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	LastReadySeconds int32 `json:"lastReadySeconds,omitempty"`
+}
+
+// ServerPreference names the servers of a group that new players get first.
+//
+// +kubebuilder:validation:Enum=Current;Outdated
+type ServerPreference string
+
+const (
+	// PreferCurrent prefers the servers with the group's current spec.
+	PreferCurrent ServerPreference = "Current"
+	// PreferOutdated prefers the servers with an earlier spec.
+	PreferOutdated ServerPreference = "Outdated"
+)
