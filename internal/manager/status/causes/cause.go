@@ -14,6 +14,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/decoding"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
@@ -36,8 +37,8 @@ type Cause struct {
 	problem, quote, remedy string
 	// crashLoop is true if a proxy has exited often, and last ran only briefly.
 	crashLoop bool
-	// crash identifies the exit of a game in its group's record. neverReady is true if it ended a first start.
-	crash      v1alpha1.Crash
+	// gameExit is zero unless a game has exited. neverReady is true if it ended a first start.
+	gameExit   podstatus.Exit
 	neverReady bool
 }
 

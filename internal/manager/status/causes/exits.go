@@ -11,6 +11,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/gamelog"
 	"github.com/spawnery/spawnery-operator/internal/objects/crashes"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
@@ -83,10 +84,10 @@ func OfEarlyGameExit(exit podstatus.Exit) Cause {
 // WithCrashCause adds the remedy from the group's record if c is about the exit of a game. Without a
 // known cause, it suggests the EULA, unless the spec accepts it.
 func (c Cause) WithCrashCause(group *v1alpha1.ServerGroup) Cause {
-	remedy, recent := "", group.Status.RecentCrashes
-	if i := crashes.Index(recent, c.crash); i >= 0 {
-		remedy = crashes.Remedy(recent[i].Cause, group)
+	if c.gameExit.Pod == nil {
+		return c
 	}
+	remedy := crashes.Remedy(c.crashCause(group), group)
 	if remedy == "" && c.neverReady && !ptr.Deref(group.Spec.Server.AcceptEULA, false) {
 		remedy = "Check that the EULA is accepted (spec.server.acceptEula)."
 	}
@@ -94,6 +95,19 @@ func (c Cause) WithCrashCause(group *v1alpha1.ServerGroup) Cause {
 		c.remedy = remedy + " " + c.remedy
 	}
 	return c
+}
+
+// crashCause reads the pod's status until the exit is in the group's record, so that the first event
+// already has the remedy.
+func (c Cause) crashCause(group *v1alpha1.ServerGroup) v1alpha1.CrashCause {
+	exit, recent := c.gameExit, group.Status.RecentCrashes
+	if i := crashes.Index(recent, v1alpha1.Crash{Time: exit.FinishedAt, Server: exit.Pod.Name}); i >= 0 {
+		return recent[i].Cause
+	}
+	outcome := model.Run{Event: model.RunExitedWithError, WasReady: !c.neverReady}.Outcome()
+	run := v1alpha1.GameRun{Outcome: outcome, EndedAt: &exit.FinishedAt, ExitCode: &exit.ExitCode}
+	record, _ := crashes.Evidence{Pod: exit.Pod}.Record(group, exit.Pod.Name, run)
+	return record.Cause
 }
 
 // ofSidecars returns the cause if a user's sidecar keeps the game from starting. The kubelet starts
@@ -129,7 +143,7 @@ func OfExit(exit podstatus.Exit) Cause {
 	case exit.NeverStarted():
 		return containerNotStarted(exit.Pod, exit.Container, exit.Message)
 	case exit.Role == podstatus.RoleGame:
-		cause.Reason, cause.crash = v1alpha1.ReasonGameExited, v1alpha1.Crash{Time: exit.FinishedAt, Server: exit.Pod.Name}
+		cause.Reason, cause.gameExit = v1alpha1.ReasonGameExited, exit
 	case exit.Role == podstatus.RolePreparation:
 		cause.Reason, cause.quote, cause.remedy = v1alpha1.ReasonPrepareFailed, exit.Message, "Correct the file, key or layer"
 		if gamelog.CauseOf(exit.Message) == gamelog.DiskFull {
