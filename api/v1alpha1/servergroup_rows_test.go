@@ -121,6 +121,12 @@ func updateStrategyRows() map[string]admissionRow {
 			reject: `spec: {update: {strategy: WhenEmpty, maxStaleSeconds: 1}}`,
 			want:   "spec.update: Invalid value: maxStaleSeconds must be 0 with strategy WhenEmpty",
 		},
+		"a ServerGroup's minReadySeconds is not negative": {
+			base:   "ephemeral",
+			accept: `spec: {update: {minReadySeconds: 0}}`,
+			reject: `spec: {update: {minReadySeconds: -1}}`,
+			want:   "spec.update.minReadySeconds: Invalid value: -1: spec.update.minReadySeconds in body should be greater than or equal to 0",
+		},
 		"minAvailable is at least 1": {
 			base:   "ephemeral",
 			accept: `spec: {update: {minAvailable: 1}}`,
