@@ -146,15 +146,16 @@ test-restic: test-tools ## Run the tests of backups with the restic version of t
 test-env: test-tools kube-api-programs ## Run the integration tests against a real API server (FROM=source: the newest).
 	@hack/run-tests.sh envtest
 
-# The numbers of fault trials and owner trials of `make test-worlds`, and their seed. With 0, fault trials
-# get a random seed, and owner trials a fixed one.
+# The numbers of fault, owner and crash trials of `make test-worlds`, and their seed. With 0, fault trials
+# get a random seed, and the others a fixed one.
 TRIALS ?= 50
 OWNERS ?= 12
+CRASHES ?= 7
 SEED ?= 0
 
 .PHONY: test-worlds
-test-worlds: test-tools kube-api-programs ## Run random trials that must not lose a world (TRIALS=50, OWNERS=12, SEED=…, REAL_RESTIC=1).
-	@TRIALS=$(TRIALS) OWNERS=$(OWNERS) REAL_RESTIC=$(REAL_RESTIC) SEED=$(SEED) hack/run-tests.sh worlds
+test-worlds: test-tools kube-api-programs ## Run random trials that must not lose a world (TRIALS=50, OWNERS=12, CRASHES=7, SEED=…, REAL_RESTIC=1).
+	@TRIALS=$(TRIALS) OWNERS=$(OWNERS) CRASHES=$(CRASHES) REAL_RESTIC=$(REAL_RESTIC) SEED=$(SEED) hack/run-tests.sh worlds
 
 # The long form, make soak, takes TIME.
 .PHONY: test-soak

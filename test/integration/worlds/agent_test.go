@@ -52,6 +52,10 @@ func (n *fakeNode) startAgent(ctx context.Context, pod *corev1.Pod) {
 			}
 		}
 		n.goroutines.Go(func() { n.refreshChannelFiles(ctx, pod, directory) })
+		if n.games != nil {
+			n.runGame(ctx, pod, directory)
+			return
+		}
 		fake.Run(ctx, directory, channel.Timing{RetryMax: 2 * time.Second})
 	})
 }

@@ -45,6 +45,10 @@ const (
 	restoresCompared counter = "restores that an owner compared"
 	suggestionsRun   counter = "suggested commands"
 	worldsBlocked    counter = "worlds that a mistake blocked"
+
+	gamesStruck     counter = "games that were stopped, crashed or frozen"
+	hungStartsEnded counter = "hung starts that a user ended"
+	groupsGaveUp    counter = "crash trials that ended Degraded"
 )
 
 var allCounters = []counter{

@@ -42,4 +42,14 @@
 //   - a world gets a claim with other content, or a game runs for the players of another title;
 //   - a suggested command deletes the claim of a wanted world, and the text has no warning;
 //   - a world cannot start, and no condition names it.
+//
+// # Crash trials
+//
+// In a crash trial, games stop, crash, freeze and fail to download, among bad builds, undos, other edits,
+// sleep and restarts of the manager. The kubelet restarts each game that exits. The clock is fast, and the
+// retention outlasts the trial. No proxy runs, so a registered Server whose game answers stands for a join.
+//
+// The rules of a fault trial apply. A trial also fails unless each world returns to service once its game
+// and its spec are healthy, or the group reports Degraded after six failed starts. The user may take one
+// step: to end a hung first start with the command that the status names.
 package worlds

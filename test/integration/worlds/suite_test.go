@@ -30,6 +30,7 @@ import (
 var (
 	trialCount = flag.Int("trials", 10, "number of fault trials")
 	ownerCount = flag.Int("owners", 4, "number of owner trials")
+	crashCount = flag.Int("crashes", 7, "number of crash trials")
 	fixedSteps = flag.String("steps", "", "names of the steps that each owner takes instead of random ones, separated by commas")
 	realRestic = flag.Bool("real-restic", false, "run the restic in the PATH instead of its model")
 	patience   = flag.Duration("patience", timeout, "how long an owner waits for a state before the trial fails")

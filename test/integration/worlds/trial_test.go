@@ -67,6 +67,8 @@ type trial struct {
 	logs    logBuffer
 	// storage is nil in a fault trial, whose volumes have no content.
 	storage *storage
+	// games is nil except in a crash trial.
+	games *games
 	// manager is nil while no manager is running.
 	manager *managerProcess
 
@@ -145,9 +147,12 @@ func (t *trial) run() {
 	t.startWatches(&watches)
 	defer t.cleanUp()
 
-	if t.hasOwner() {
+	switch {
+	case t.hasOwner():
 		t.runOwner(&watches)
-	} else {
+	case t.games != nil:
+		(&crashTrial{trial: t}).run()
+	default:
 		t.setUp()
 		t.takeSteps()
 		t.restore()

@@ -32,18 +32,22 @@ const (
 	trialsForFullCoverage = 50
 	// ownersForFullCoverage is the same for the owners' counters.
 	ownersForFullCoverage = 30
-	// firstOwnerSeed applies without -seed. The short form then takes the same steps for every change.
+	// firstOwnerSeed applies to owner and crash trials without -seed. The short form then takes
+	// the same steps for every change.
 	firstOwnerSeed = 1001
 )
 
 // Ginkgo runs specs one after another, which would be too slow. The trials therefore run in the
-// background, and each trial's spec only waits for its result. Use -seed, -trials and -owners to choose
+// background, and each trial's spec only waits for its result. Use -seed, -trials, -owners and -crashes to choose
 // which trials run. A Ginkgo filter only chooses which results are checked.
 var _ = Describe("The operator", Ordered, ContinueOnFailure, Label("worlds"), func() {
 	seed := cmp.Or(*firstSeed, rand.Uint64N(1e9)+1)
 	var trials []*trial
 	for i := range *ownerCount {
 		trials = append(trials, newOwnerTrial(cmp.Or(*firstSeed, firstOwnerSeed)+uint64(i)))
+	}
+	for i := range *crashCount {
+		trials = append(trials, newCrashTrial(cmp.Or(*firstSeed, firstOwnerSeed)+uint64(i)))
 	}
 	for i := range *trialCount {
 		trials = append(trials, newTrial(seed+uint64(i), false))
@@ -73,9 +77,12 @@ var _ = Describe("The operator", Ordered, ContinueOnFailure, Label("worlds"), fu
 		if t.deletesCRDs {
 			text, label = fmt.Sprintf("loses no world when the CRDs are deleted, with seed %d", t.seed), Label("trial", "crds")
 		}
-		counts := "TRIALS=1 OWNERS=0"
+		counts := "TRIALS=1 OWNERS=0 CRASHES=0"
 		if t.hasOwner() {
-			text, label, counts = fmt.Sprintf("keeps its promises to an owner with seed %d", t.seed), Label("trial", "owner"), "TRIALS=0 OWNERS=1"
+			text, label, counts = fmt.Sprintf("keeps its promises to an owner with seed %d", t.seed), Label("trial", "owner"), "TRIALS=0 OWNERS=1 CRASHES=0"
+		}
+		if t.games != nil {
+			text, label, counts = fmt.Sprintf("brings crashed worlds back with seed %d", t.seed), Label("trial", "crash"), "TRIALS=0 OWNERS=0 CRASHES=1"
 		}
 		It(text, label, func() {
 			<-t.done
