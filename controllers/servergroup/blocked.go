@@ -86,7 +86,7 @@ func findOutdatedStart(group *v1alpha1.ServerGroup, observed observation) causes
 }
 
 // gameStateOf returns how far the game of a Server has come. pod may be nil.
-func gameStateOf(server *v1alpha1.Server, pod *corev1.Pod) model.GameState {
+func gameStateOf(server *v1alpha1.Server, pod *corev1.Pod, now time.Time) model.GameState {
 	switch {
 	case server.Status.PodUID == "" && server.Status.Phase == v1alpha1.ServerFailed:
 		return model.GameNotStarted
@@ -95,6 +95,8 @@ func gameStateOf(server *v1alpha1.Server, pod *corev1.Pod) model.GameState {
 		return model.GameNotStarted
 	case apimeta.IsStatusConditionFalse(server.Status.Conditions, v1alpha1.ConditionForwardingActive):
 		return model.GameMisconfigured
+	case server.Status.ReadySince == nil && podstatus.OutlastsLastRun(podstatus.Container(pod.Status.ContainerStatuses, naming.ContainerServer), now):
+		return model.GameMayRun
 	}
 	return observe.GameAfterExit(&server.Status)
 }

@@ -171,7 +171,7 @@ func (r *Reconciler) observeServers(ctx context.Context, group *v1alpha1.ServerG
 			return err
 		}
 		server := observe.ServerOf(object, groupInfo, observed.podView(object), presence)
-		server.Readiness, server.Game = observed.readinessOf(object), gameStateOf(object, observed.pods[types.UID(object.Status.PodUID)])
+		server.Readiness, server.Game = observed.readinessOf(object), gameStateOf(object, observed.pods[types.UID(object.Status.PodUID)], observed.now)
 		if observed.podHash == "" {
 			server.Spec = model.SpecCurrent
 		}

@@ -4,6 +4,7 @@ package podstatus
 
 import (
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 )
@@ -33,4 +34,21 @@ func PullFailed(waiting *corev1.ContainerStateWaiting) bool {
 func NeverRan(status *corev1.ContainerStatus) bool {
 	return status == nil ||
 		(status.State.Running == nil && status.State.Terminated == nil && status.LastTerminationState.Terminated == nil && status.RestartCount == 0)
+}
+
+// runVariation covers the differences between two short runs that fail in the same way.
+const runVariation = 10 * time.Second
+
+// OutlastsLastRun reports whether a restarted container has run so much longer than before that it has
+// probably passed the point of its failure.
+func OutlastsLastRun(status *corev1.ContainerStatus, now time.Time) bool {
+	running, last := status.State.Running, status.LastTerminationState.Terminated
+	if running == nil || last == nil {
+		return false
+	}
+	var before time.Duration
+	if last.StartedAt.Unix() > 0 {
+		before = last.FinishedAt.Sub(last.StartedAt.Time)
+	}
+	return now.Sub(running.StartedAt.Time) > 2*before+runVariation
 }

@@ -58,12 +58,13 @@ var _ = Describe("A Server that missed a deadline", Label("server", "recovery"),
 		expectReturnToService(name, "hub")
 	})
 
-	It("stays Failed if it failed for another reason", func() {
-		f.startOrdinals(1)
-		f.exitAndReconcile("survival-0", 1)
-		f.kubelet.runPod("survival-0")
-		f.reportAndReconcile("survival-0", 0)
-		Expect(f.get.serverCondition("survival-0", "Ready")).To(HavePrefix("False GameExited"))
+	It("stays Failed in an Ephemeral group if it failed for another reason", func() {
+		name := f.startEmptyHub(1)[0]
+		for range 3 {
+			loseReadiness(name)
+			f.reportAndReconcile(name, 0)
+		}
+		Expect(f.get.serverCondition(name, "Ready")).To(HavePrefix("False Flapping"))
 	})
 })
 

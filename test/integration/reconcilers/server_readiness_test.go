@@ -59,25 +59,25 @@ var _ = Describe("The Server reconciler", Label("server"), func() {
 
 	It("fails a server that does not recover in five minutes", func() {
 		f.startSurvival(0)
-		loseReadiness()
+		loseReadiness("survival-0")
 		Expect(f.get.serverCondition("survival-0", "Ready")).To(HavePrefix("False GameNotReady"))
 		f.clock.Step(5*time.Minute - time.Second)
-		loseReadiness()
+		loseReadiness("survival-0")
 		Expect(f.get.serverStatus("survival-0").Phase).To(Equal(v1alpha1.ServerStarting))
 		f.clock.Step(time.Second)
-		loseReadiness()
+		loseReadiness("survival-0")
 		Expect(f.get.serverCondition("survival-0", "Ready")).To(HavePrefix("False RecoveryTimeout"))
 	})
 
-	It("fails a server that loses readiness three times", func() {
-		f.startSurvival(0)
+	It("fails an ephemeral server that loses readiness three times", func() {
+		name := f.startEmptyHub(1)[0]
 		for range 2 {
-			loseReadiness()
-			f.reportAndReconcile("survival-0", 0)
-			Expect(f.get.serverStatus("survival-0").Phase).To(Equal(v1alpha1.ServerReady))
+			loseReadiness(name)
+			f.reportAndReconcile(name, 0)
+			Expect(f.get.serverStatus(name).Phase).To(Equal(v1alpha1.ServerReady))
 		}
-		loseReadiness()
-		Expect(f.get.serverCondition("survival-0", "Ready")).To(HavePrefix("False Flapping"))
+		loseReadiness(name)
+		Expect(f.get.serverCondition(name, "Ready")).To(HavePrefix("False Flapping"))
 	})
 
 	It("fails a server whose game does not respond for five minutes", func() {
@@ -106,8 +106,8 @@ var _ = Describe("The Server reconciler", Label("server"), func() {
 })
 
 // loseReadiness reports the game of survival-0 as not ready and reconciles the Server.
-func loseReadiness() {
+func loseReadiness(name string) {
 	GinkgoHelper()
-	f.agents.send("survival-0", &agentv1alpha1.ServerReport{GameState: agentv1alpha1.GameState_GAME_STATE_STARTING})
-	f.reconcileUntilStable(serverKind, "survival-0")
+	f.agents.send(name, &agentv1alpha1.ServerReport{GameState: agentv1alpha1.GameState_GAME_STATE_STARTING})
+	f.reconcileUntilStable(serverKind, name)
 }

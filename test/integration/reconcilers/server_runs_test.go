@@ -26,7 +26,9 @@ var _ = Describe("A world whose game exits or freezes", Label("server", "crashes
 		f.clock.Step(5 * time.Second)
 		f.kubelet.setPodStatus(world, func(pod *corev1.Pod) {
 			game := &pod.Status.ContainerStatuses[0]
-			game.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{ExitCode: code, FinishedAt: metav1.NewTime(f.clock.Now())}
+			game.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{
+				ExitCode: code, StartedAt: metav1.NewTime(f.clock.Now().Add(-5 * time.Second)), FinishedAt: metav1.NewTime(f.clock.Now()),
+			}
 			game.Ready, game.State = false, corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: podstatus.CrashLoop}}
 			pod.Status.Conditions = nil
 		})
@@ -40,6 +42,7 @@ var _ = Describe("A world whose game exits or freezes", Label("server", "crashes
 			kubelet.SetReady(pod, pod.Status.PodIP)
 			game := &pod.Status.ContainerStatuses[0]
 			game.RestartCount, game.LastTerminationState = before.RestartCount+1, before.LastTerminationState
+			game.State.Running.StartedAt = metav1.NewTime(f.clock.Now())
 		})
 		f.reconcileUntilStable(serverKind, world)
 	}
@@ -88,6 +91,15 @@ var _ = Describe("A world whose game exits or freezes", Label("server", "crashes
 		restart()
 		f.changeSurvivalImage()
 		Expect(f.get.terminatingServers()).To(ConsistOf(world))
+	})
+
+	It("keeps a second attempt that has come much further than the first", func() {
+		exit(1)
+		restart()
+		f.clock.Step(time.Minute)
+		f.changeSurvivalImage()
+		Expect(f.get.terminatingServers()).To(BeEmpty())
+		Expect(f.get.groupCondition("survival", "StartBlocked")).To(HavePrefix("True OutdatedStart"))
 	})
 
 	It("takes a corrected spec after a crash, without a drain", func() {

@@ -81,12 +81,17 @@ var _ = Describe("A Persistent group", coreRules, Label("servergroup", "persiste
 		f.exitAndReconcile("survival-0", 1)
 		f.reconcileAndExpect(serverGroupKind, "survival", "StartBlocked", "True")
 		Expect(f.get.groupCondition("survival", "StartBlocked")).To(HaveSuffix("kubectl delete server survival-0 -n " + f.namespace))
-		Expect(f.get.terminatingServers()).To(BeEmpty(), "a failed Server is kept for its retention")
+		Expect(f.get.terminatingServers()).To(BeEmpty(), "the group backs off first")
+		f.reconcileAfter(10*time.Second, serverGroupKind, "survival")
+		Expect(f.get.terminatingServers()).To(ConsistOf("survival-0"))
 	})
 
-	It("continues a rollout past an ordinal that failed earlier", func() {
+	It("continues a rollout past an ordinal that failed earlier, and whose game still runs", func() {
 		f.startOrdinals(2)
-		f.exitAndReconcile("survival-1", 1)
+		f.markPodNotReady("survival-1")
+		f.reconcileAfter(5*time.Minute, serverKind, "survival-1")
+		f.agents.report("survival-0", 1)
+		f.agents.report("survival-1", 0)
 		f.changeSurvivalImage()
 		Expect(f.get.terminatingServers()).To(Equal([]string{"survival-0"}), "the rollout does not wait for the failed ordinal")
 		f.finishDrain("survival-0")
@@ -113,7 +118,7 @@ var _ = Describe("A Persistent group", coreRules, Label("servergroup", "persiste
 		Expect(f.get.terminatingServers()).To(BeEmpty(), "the remaining ordinal keeps running")
 		Expect(f.get.groupCondition("survival", "Progressing")).To(ContainSubstring("survival-0 is waiting: survival-1 has the current spec and failed at "))
 		editAndReconcile("survival", func(g *v1alpha1.ServerGroup) { g.Spec.Image = baseGroupSpec().Image })
-		Expect(f.get.terminatingServers()).To(BeEmpty(), "the running ordinal has the current spec again")
+		Expect(f.get.terminatingServers()).To(ConsistOf("survival-1"), "only the failed ordinal has an old spec")
 		Expect(f.get.groupStatus("survival").UpdatedReplicas).To(HaveValue(BeEquivalentTo(1)))
 	})
 

@@ -61,6 +61,10 @@ var _ = Describe("The StartBlocked condition of a ServerGroup", Label("servergro
 			f.agents.send(world, &agentv1alpha1.ServerReport{Forwarding: agentv1alpha1.ForwardingState_FORWARDING_STATE_ONLINE_MODE})
 			f.reconcileUntilStable(serverKind, world)
 		}),
+		Entry("an edit during the first start", "OutdatedStart", func() {
+			f.runServerPod(world)
+			edit("survival", func(g *v1alpha1.ServerGroup) { g.Spec.Image = "example.org/paper:2" })
+		}),
 		Entry("a slow game", "ServerFailed", func() {
 			f.kubelet.runPod(world)
 			f.reconcileAfter(6*time.Minute, serverKind, world)
