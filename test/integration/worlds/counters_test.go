@@ -61,6 +61,8 @@ var allCounters = []counter{
 
 var ownerCounters = []counter{restoresCompared, suggestionsRun, worldsBlocked}
 
+var crashCounters = []counter{gamesStruck, hungStartsEnded, groupsGaveUp}
+
 // counters holds the value of each counter, summed over all trials.
 type counters struct {
 	mu     sync.Mutex
@@ -83,7 +85,7 @@ func (c *counters) get(name counter) int {
 
 func (c *counters) String() string {
 	var parts []string
-	for _, name := range slices.Concat(allCounters, ownerCounters) {
+	for _, name := range slices.Concat(allCounters, ownerCounters, crashCounters) {
 		parts = append(parts, fmt.Sprintf("%d %s", c.get(name), name))
 	}
 	return strings.Join(parts, ", ")

@@ -197,9 +197,9 @@ func hasGivenUp(group *v1alpha1.ServerGroup) bool {
 // names that command.
 func (c *crashTrial) checkService(group *v1alpha1.ServerGroup) error {
 	blocked := ptr.Deref(apimeta.FindStatusCondition(group.Status.Conditions, v1alpha1.ConditionStartBlocked), metav1.Condition{})
-	missing, states := *group.Spec.Replicas, ""
+	missing, states := *group.Spec.Replicas, &strings.Builder{}
 	for _, server := range c.user.listServers() {
-		states += fmt.Sprintf("\n%s: %s, %+v", server.Name, server.Status.Phase, apimeta.FindStatusCondition(server.Status.Conditions, v1alpha1.ConditionReady))
+		fmt.Fprintf(states, "\n%s: %s, %+v", server.Name, server.Status.Phase, apimeta.FindStatusCondition(server.Status.Conditions, v1alpha1.ConditionReady))
 		switch g := c.gameOf(&server); {
 		case g == nil:
 		case g.build == buildHangs && strings.Contains(blocked.Message, "kubectl delete server "+server.Name):

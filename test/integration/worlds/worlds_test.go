@@ -22,6 +22,8 @@ import (
 const (
 	// concurrentTrials is higher than the number of cores, because a trial mostly waits.
 	concurrentTrials = 6
+	// concurrentCrashes lets the whole short form run at once.
+	concurrentCrashes = 7
 	// concurrentOwners is higher still, because an owner waits at the real speed.
 	concurrentOwners = 12
 	// trialsPerCRDDeletion is the number of regular trials for each extra trial that deletes the
@@ -130,10 +132,13 @@ var _ = Describe("The operator", Ordered, ContinueOnFailure, Label("worlds"), fu
 func runTrials(trials []*trial) {
 	var running sync.WaitGroup
 	faultSlots, ownerSlots := make(chan struct{}, concurrentTrials), make(chan struct{}, concurrentOwners)
+	crashSlots := make(chan struct{}, concurrentCrashes)
 	for _, t := range trials {
 		slots := faultSlots
 		if t.hasOwner() {
 			slots = ownerSlots
+		} else if t.games != nil {
+			slots = crashSlots
 		}
 		if t.deletesCRDs {
 			running.Wait()
