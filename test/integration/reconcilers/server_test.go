@@ -182,7 +182,7 @@ var _ = Describe("A Server", Label("server"), func() {
 		Expect(f.get.serverStatus("survival-0").Phase).To(Equal(v1alpha1.ServerFailed))
 		Expect(f.get.serverCondition("survival-0", "Ready")).To(And(
 			HavePrefix("False GameExited"), ContainSubstring("exited with code 3")), "later reconciles keep the reason")
-		Expect(f.takeEvents()).To(MatchRegexp("^Warning GameExited [^\n]*exited with code 3[^\n]*$"))
+		Expect(f.takeEvents()).To(MatchRegexp("^Warning ServerCrashed [^\n]*exit code 3\nWarning GameExited [^\n]*exited with code 3[^\n]*$"))
 		Expect(result.RequeueAfter).To(BeNumerically("~", 20*time.Second, time.Second))
 		Expect(get[corev1.Pod]("survival-0").DeletionTimestamp).To(BeNil(), "the pod is kept for debugging")
 		f.reconcileAfter(21*time.Second, serverKind, "survival-0")
