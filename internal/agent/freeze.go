@@ -13,17 +13,24 @@ import (
 // consoleCheckInterval limits one command to a silent game, and is the pause before the next.
 const consoleCheckInterval = 10 * time.Second
 
-// checkSilentGame asks a silent game over RCON, if that is on, until ctx ends. A game that runs a
-// command is not frozen, although its players cannot be counted.
+// checkSilentGame looks for other signs of life in a game whose players cannot be counted, until ctx ends.
 func (a *Agent) checkSilentGame(ctx context.Context) {
 	for a.waitForState(ctx, nil, func(s state) bool { return s.game.Presence == players.Silent }) {
-		commandCtx, cancel := context.WithTimeout(ctx, consoleCheckInterval)
-		if _, err := RunCommand(commandCtx, a.cfg.Spec.DataDir, "list"); err == nil {
+		if a.gameAnswers(ctx) {
 			a.watcher.Heard()
 		}
-		cancel()
 		if waiting.Sleep(ctx, a.clock, consoleCheckInterval) != nil {
 			return
 		}
 	}
+}
+
+// gameAnswers prefers a command to a ping, because a game whose main thread hangs still answers pings.
+// Without RCON, a ping must do: the missing count alone is no reason to end a game.
+func (a *Agent) gameAnswers(ctx context.Context) bool {
+	commandCtx, cancel := context.WithTimeout(ctx, consoleCheckInterval)
+	defer cancel()
+	_, err := RunCommand(commandCtx, a.cfg.Spec.DataDir, "list")
+	hangs := commandCtx.Err() != nil
+	return err == nil || (!hangs && a.watcher.AnswersPing(ctx))
 }

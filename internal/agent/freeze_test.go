@@ -13,13 +13,16 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
 
-func TestSilenceIsReportedUntilTheConsoleAnswers(t *testing.T) {
+// startUncountedGame starts a game whose management port hangs. The function that it returns advances the
+// clock until a report of the missing count has a matching silence.
+func startUncountedGame(t *testing.T, console *mctest.RCONSettings) (*mctest.Server, func(string, func(int32) bool)) {
+	t.Helper()
 	p := newPod(t)
 	clk := clocktesting.NewFakeClock(time.Now())
 	p.clock = clk
 	manager := p.startManager()
 	settings := p.gameSettings()
-	settings.Management.Address, settings.RCON = net.JoinHostPort(p.ip, "25586"), &mctest.RCONSettings{Password: "x"}
+	settings.Management.Address, settings.RCON = net.JoinHostPort(p.ip, "25586"), console
 	management := newRelay(t, net.JoinHostPort(p.ip, "25585"), settings.Management.Address)
 	game := p.startSavingGame(settings)
 	t.Cleanup(game.Recover)
@@ -38,6 +41,22 @@ func TestSilenceIsReportedUntilTheConsoleAnswers(t *testing.T) {
 	}
 
 	management.freeze()
+	return game, advanceUntil
+}
+
+func TestPingIsASignOfLifeWithoutRCON(t *testing.T) {
+	_, advanceUntil := startUncountedGame(t, nil)
+	reports := 0
+	advanceUntil("ten reports have neither a count nor a silence", func(seconds int32) bool {
+		if seconds == 0 {
+			reports++
+		}
+		return reports == 10
+	})
+}
+
+func TestSilenceIsReportedUntilTheConsoleAnswers(t *testing.T) {
+	game, advanceUntil := startUncountedGame(t, &mctest.RCONSettings{Password: "x"})
 	game.Hang()
 	advanceUntil("the game is silent", func(seconds int32) bool { return seconds >= 20 })
 	game.Recover()

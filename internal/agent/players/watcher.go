@@ -130,6 +130,14 @@ func (w *Watcher) Push(online []seatrequest.Player) error {
 // Heard records that the game has answered in a way that the Watcher does not see.
 func (w *Watcher) Heard() { w.update(func(t *tracker) { t.silence.end() }) }
 
+// AnswersPing reports whether the game answers a ping now. It records no count.
+func (w *Watcher) AnswersPing(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	_, err := ping.Ping(ctx, w.address(w.cfg.Port), w.cfg.Protocol)
+	return err == nil || errors.Is(err, ping.ErrNoCount)
+}
+
 // Save saves the world to disk and waits until the game has finished.
 func (w *Watcher) Save(ctx context.Context) error {
 	client := w.managementClient()
