@@ -21,7 +21,8 @@ import (
 
 // fragileGame is the start script on every side. The game is a child, so that a signal can freeze it.
 const fragileGame = `
-[ -e eula.txt ] || { echo eula=true >eula.txt; echo online-mode=false >server.properties; }
+[ -e eula.txt ] || { echo eula=true >eula.txt; printf 'online-mode=false\nwhite-list=false\n' >server.properties; }
+echo 'settings: {connection-throttle: -1}' >bukkit.yml
 [ "$MOD" = good ] || { echo a mod is broken; exit 1; }
 [ ! -e outage ] || [ $(/bin/busybox date +%s) -ge $(/bin/cat outage) ] || { echo the download failed; exit 1; }
 echo -n x >>starts
