@@ -58,7 +58,7 @@ check: tools ## Format, build, vet, lint and unit-test the changed packages. Run
 TEST_PARTS = compile --lane test-unit --lane test-rules
 CI_PARTS = compile tools \
 	--lane test-env test-worlds test-install \
-	--lane idle:{olm-tools,verify,bundle-validate,test-crd-upgrade,lint-scripts,site,kube-programs,kube-addons} \
+	--lane idle:{olm-tools,verify,bundle-validate,test-crd-upgrade,lint-scripts,site,newest-containerd,kube-addons} \
 	--then --lane test-java test-restic test-compat test-tiers test-images \
 	--lane idle:{lint,test-imports} \
 	--then e2e-smoke

@@ -88,7 +88,7 @@ restic-image: mkimage
 	@BIN=$(BIN) hack/image-restic.sh $(IMAGES)/restic.tar
 
 .PHONY: e2e
-e2e: cluster-programs test-images restic-image ## Run the end-to-end tests on a new cluster (RUN=smoke, proxy, persistent, sleep, sizing, agent, content, slow or a regexp; KEEP=1 keeps the cluster).
+e2e: cluster-programs newest-containerd test-images restic-image ## Run the end-to-end tests on a new cluster (RUN=smoke, proxy, persistent, sleep, sizing, agent, content, slow or a regexp; KEEP=1 keeps the cluster).
 	@BIN=$(BIN) RUN='$(RUN)' LABELS='$(LABELS)' SAVE='$(SAVE)' KEEP='$(KEEP)' RACES='$(RACES)' SEED='$(SEED)' ROUNDS='$(ROUNDS)' hack/e2e.sh
 
 .PHONY: e2e-smoke

@@ -26,6 +26,12 @@ kube-programs:
 kube-addons:
 	@BIN=$(KUBE) hack/binaries.sh mkimage pause coredns local-path-provisioner
 
+# With Debian 12's containerd 1.6, a pod now and then takes its whole grace period to stop, after the
+# error "ttrpc: closed". containerd v2.4.2 tries again (internal/cri/server/container_stop.go).
+.PHONY: newest-containerd
+newest-containerd: kube-programs
+	@BIN=$(KUBE) hack/binaries.sh containerd containerd-shim-runc-v2 ctr
+
 .PHONY: kube-api-binaries
 kube-api-binaries: ## Build the newest etcd, API server, controllers and kubectl from source.
 	@BIN=$(BIN) hack/binaries.sh $(KUBE_API_BINARIES)

@@ -139,6 +139,8 @@ func startFragileServers(ctx context.Context) [][4]fragileServer {
 		specs[fmt.Sprint("proxied", i)] = fmt.Sprintf(fragileWorld, fragileGame, "server: {acceptEula: true}")
 	}
 	network := startWorldNetwork(ctx, foyer, specs)
+	// The watch of the worlds takes each restart of a game for a fault.
+	network.Stop()
 	DeferCleanup(kubectl, "delete", "deployment,service,pvc", "-l", "plain", inNetwork, "--wait=false")
 	addressOf := func(service string) string {
 		return net.JoinHostPort(kubectl(ctx, "get", "service", service, inNetwork, "-o", "jsonpath={.spec.clusterIP}"), "25565")
