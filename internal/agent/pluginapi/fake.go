@@ -97,9 +97,13 @@ func (f *FakeAgent) ReportPlayers(online []Player) error {
 
 // notify announces a change of the server. The caller holds the lock.
 func (f *FakeAgent) notify() {
+	f.wakeWatchers()
+	f.onChange(f.self)
+}
+
+func (f *FakeAgent) wakeWatchers() {
 	close(f.changed)
 	f.changed = make(chan struct{})
-	f.onChange(f.self)
 }
 
 // Network implements Manager.
@@ -147,7 +151,7 @@ func (f *FakeAgent) Ask(_ context.Context, request *agentv1alpha1.Ask) (*agentv1
 		return f.boostResponses[response.GetId()], nil
 	case *agentv1alpha1.Ask_Retire:
 		f.self.Standing.Retiring = true
-		f.notify()
+		f.wakeWatchers()
 	case *agentv1alpha1.Ask_AssignWorld:
 		f.worlds.assign(response, request.AssignWorld)
 	case *agentv1alpha1.Ask_EndBoost:
