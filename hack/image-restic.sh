@@ -14,6 +14,8 @@ restic=$(readlink -f "$(command -v restic)")
 files=("$restic=/usr/bin/restic")
 # ldd prints `NAME => FILE (ADDRESS)`, and for the loader just `FILE (ADDRESS)`. It fails for a static program.
 mapfile -t libraries < <(ldd "$restic" 2>/dev/null | grep -o '/[^ ]*')
+# conda-forge's restic 0.18.1 needs the loader but no library, and ldd then lists nothing.
+if ((${#libraries[@]} == 0)); then mapfile -t libraries < <(ldd "$BASH" | awk '$1 ~ /^\// {print $1}'); fi
 for file in "${libraries[@]}"; do
 	files+=("$file=$file")
 done
