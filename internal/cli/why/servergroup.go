@@ -129,7 +129,11 @@ func (g groupExplainer) mayCreate() bool {
 }
 
 func (g groupExplainer) suggestRetry() {
-	if apimeta.IsStatusConditionTrue(g.object.Status.Conditions, v1alpha1.ConditionStartBlocked) {
+	switch blocked := apimeta.FindStatusCondition(g.object.Status.Conditions, v1alpha1.ConditionStartBlocked); {
+	case blocked == nil, blocked.Status != metav1.ConditionTrue:
+	case blocked.Reason == v1alpha1.ReasonGameExited:
+		g.change("Its game exits during the start. If an edit caused this, apply the previous spec again.")
+	default:
 		g.suggest("Its servers cannot start until the cause above is fixed. Check the images, quotas and storage classes.", "spawnery doctor")
 	}
 	retry := fmt.Sprintf(`annotate servergroup/%s --overwrite %s="$(date +%%s)"`, g.object.Name, v1alpha1.AnnotationRetry)
