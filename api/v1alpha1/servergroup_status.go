@@ -235,3 +235,17 @@ type ServerGroupStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Decision"
 	Decision ScalingDecision `json:"decision,omitzero"`
 }
+
+// GroupPhase summarizes the conditions of a group.
+//
+// +kubebuilder:validation:Enum=Pending;Ready;Degraded
+type GroupPhase string
+
+const (
+	// GroupPending means that the group has fewer ready servers or proxies than its minimum.
+	GroupPending GroupPhase = "Pending"
+	// GroupReady means that the group has at least its minimum of ready servers or proxies.
+	GroupReady GroupPhase = "Ready"
+	// GroupDegraded means that the group has a problem that a user must fix.
+	GroupDegraded GroupPhase = "Degraded"
+)

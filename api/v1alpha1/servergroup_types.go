@@ -21,20 +21,6 @@ const (
 	GroupPersistent GroupType = "Persistent"
 )
 
-// GroupPhase summarizes the conditions of a group.
-//
-// +kubebuilder:validation:Enum=Pending;Ready;Degraded
-type GroupPhase string
-
-const (
-	// GroupPending means that the group has fewer ready servers or proxies than its minimum.
-	GroupPending GroupPhase = "Pending"
-	// GroupReady means that the group has at least its minimum of ready servers or proxies.
-	GroupReady GroupPhase = "Ready"
-	// GroupDegraded means that the group has a problem that a user must fix.
-	GroupDegraded GroupPhase = "Degraded"
-)
-
 // ServerGroupSpec defines a group of identical servers.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.playableSlots) || self.playableSlots <= self.maxPlayers",message="playableSlots must not exceed maxPlayers"
