@@ -131,6 +131,12 @@ type BackupStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Snapshot time"
 	SnapshotTime *metav1.Time `json:"snapshotTime,omitempty"`
 
+	// software is what last ran the world in the snapshot. It is unset if that is unknown.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Software"
+	Software WorldSoftware `json:"software,omitzero"`
+
 	// sizeBytes is the total size of the snapshot's files.
 	//
 	// +optional

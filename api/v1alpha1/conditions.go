@@ -106,6 +106,12 @@ const (
 	ConditionDrainProgressing = "DrainProgressing"
 	// ConditionSidecarsRunning indicates whether all containers of spec.sidecars run in a server's pod.
 	ConditionSidecarsRunning = "SidecarsRunning"
+	// ConditionTemplateCopied is False if a world of server.template was left out of a server's data
+	// directory, and is absent otherwise.
+	ConditionTemplateCopied = "TemplateCopied"
+	// ConditionAddressAssigned is False while a load balancer of a ServerGroup has no address, and is
+	// absent otherwise.
+	ConditionAddressAssigned = "AddressAssigned"
 	// ConditionSucceeded indicates whether a Backup or a Restore has succeeded. It is Unknown until
 	// the run has ended.
 	ConditionSucceeded = "Succeeded"
@@ -389,4 +395,10 @@ const (
 	ReasonNoRoute                   = "NoRoute"
 	ReasonRuleBypassed              = "RuleBypassed"
 	ReasonPlayersWarned             = "PlayersWarned"
+)
+
+// Reasons of the conditions TemplateCopied and AddressAssigned.
+const (
+	ReasonWorldLeftOut        = "WorldLeftOut"
+	ReasonLoadBalancerPending = "LoadBalancerPending"
 )

@@ -139,6 +139,17 @@ type RestoreSpec struct {
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="List worlds"
 	ListWorlds *bool `json:"listWorlds,omitempty"`
+
+	// paths makes this Restore a drill that reads only these files, and hands them to kubectl spawnery
+	// restore --file. They are relative to the data directory. It fails if nothing fetches them.
+	//
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=32
+	// +kubebuilder:validation:items:MinLength=1
+	// +kubebuilder:validation:items:MaxLength=1024
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Single files"
+	Paths []string `json:"paths,omitempty"`
 }
 
 // StoredWorld is the newest snapshot of an ordinal in a repository.
@@ -243,6 +254,13 @@ type RestoreStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Snapshot time"
 	SnapshotTime *metav1.Time `json:"snapshotTime,omitempty"`
 
+	// software is what last ran the world in the snapshot. It is unset if that is unknown. With
+	// spec.listWorlds, it is that of the group's newest snapshot.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Software"
+	Software WorldSoftware `json:"software,omitzero"`
+
 	// sizeBytes is the total size of the snapshot's files.
 	//
 	// +optional
@@ -328,7 +346,12 @@ type Restore struct {
 }
 
 // IsDrill reports whether the Restore only reads the repository.
-func (r *Restore) IsDrill() bool { return r.Spec.Drill != nil && *r.Spec.Drill || r.ListsWorlds() }
+func (r *Restore) IsDrill() bool {
+	return r.Spec.Drill != nil && *r.Spec.Drill || r.ListsWorlds() || r.FetchesFiles()
+}
+
+// FetchesFiles reports whether the Restore only hands single files to a client.
+func (r *Restore) FetchesFiles() bool { return len(r.Spec.Paths) > 0 }
 
 // ListsWorlds reports whether the Restore only lists the worlds in the repository.
 func (r *Restore) ListsWorlds() bool { return r.Spec.ListWorlds != nil && *r.Spec.ListWorlds }

@@ -76,6 +76,15 @@ type ServerExpose struct {
 	// +optional
 	ExternalTrafficPolicy TrafficPolicy `json:"externalTrafficPolicy,omitempty"`
 
+	// loadBalancerClass selects the load balancer implementation for the type LoadBalancer. Kubernetes
+	// cannot change the class of an existing load balancer. If unset, the cluster's default is used.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=317
+	// +kubebuilder:validation:Pattern=`^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$`
+	LoadBalancerClass string `json:"loadBalancerClass,omitempty"`
+
 	// confirmBypass accepts that direct players pass no allowlist, wake no world, and can use any name
 	// in an offline Network. Without it, the Service leads nowhere while one of these applies.
 	//

@@ -259,8 +259,9 @@ type TemplateLayer struct {
 	Path string `json:"path,omitempty"`
 
 	// mode selects how to handle each file that already exists. IfMissing keeps the file, so that
-	// edits survive a restart. Always overwrites it. Neither mode deletes files. Defaults to
-	// IfMissing in a Persistent group and to Always in an Ephemeral group.
+	// edits survive a restart. Always overwrites it. Neither mode deletes files. IfMissing copies a
+	// world whole or not at all. Defaults to IfMissing in a Persistent group and to Always in an
+	// Ephemeral group.
 	//
 	// +optional
 	Mode TemplateMode `json:"mode,omitempty"`

@@ -32,6 +32,15 @@ type ServerGroupStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Phase",xDescriptors={"urn:alm:descriptor:io.kubernetes.phase"}
 	Phase GroupPhase `json:"phase,omitempty"`
 
+	// address is where players reach the Service of spec.expose. It is unset while a load balancer has no
+	// address, and for a node port while the world has no pod.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=300
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Address"
+	Address string `json:"address,omitempty"`
+
 	// replicas is the current number of servers.
 	//
 	// +optional

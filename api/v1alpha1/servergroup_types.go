@@ -69,6 +69,12 @@ type ServerGroupSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Game image",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text"}
 	Image string `json:"image,omitempty"`
 
+	// imagePullPolicy is Always, IfNotPresent or Never. If unset, Kubernetes chooses by the image's tag.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Image pull policy",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
+	ImagePullPolicy PullPolicy `json:"imagePullPolicy,omitempty"`
+
 	// maxPlayers is the maximum number of players on each server.
 	//
 	// +required

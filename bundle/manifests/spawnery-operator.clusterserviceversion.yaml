@@ -361,7 +361,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.5.0
-    createdAt: "2026-12-31T13:19:58Z"
+    createdAt: "2026-12-31T16:23:29Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -472,6 +472,10 @@ spec:
       - description: snapshotTime is the time of the world that the snapshot holds.
         displayName: Snapshot time
         path: snapshotTime
+      - description: software is what last ran the world in the snapshot. It is unset
+          if that is unknown.
+        displayName: Software
+        path: software
       - description: startedAt is the time at which the pod of the backup was created.
         displayName: Started
         path: startedAt
@@ -882,6 +886,11 @@ spec:
           group in status.worlds, from source.ordinal on. Defaults to false.
         displayName: List worlds
         path: listWorlds
+      - description: |-
+          paths makes this Restore a drill that reads only these files, and hands them to kubectl spawnery
+          restore --file. They are relative to the data directory. It fails if nothing fetches them.
+        displayName: Single files
+        path: paths
       - description: repository is the restic repository. Defaults to the group's
           backup.repository.
         displayName: Repository
@@ -954,6 +963,11 @@ spec:
       - description: snapshotTime is the time of the world that the snapshot holds.
         displayName: Snapshot time
         path: snapshotTime
+      - description: |-
+          software is what last ran the world in the snapshot. It is unset if that is unknown. With
+          spec.listWorlds, it is that of the group's newest snapshot.
+        displayName: Software
+        path: software
       - description: startedAt is the time at which the pod of the restore was created.
         displayName: Started
         path: startedAt
@@ -1134,6 +1148,12 @@ spec:
         path: image
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:text
+      - description: imagePullPolicy is Always, IfNotPresent or Never. If unset, Kubernetes
+          chooses by the image's tag.
+        displayName: Image pull policy
+        path: imagePullPolicy
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
           initContainers run one after another, after server.template is copied and before the
           operator writes the game's configuration. If one fails, the server fails to start.
@@ -1341,6 +1361,11 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       statusDescriptors:
+      - description: |-
+          address is where players reach the Service of spec.expose. It is unset while a load balancer has no
+          address, and for a node port while the world has no pod.
+        displayName: Address
+        path: address
       - description: allowedVersion is the variable VERSION with which the worlds
           of a Persistent group may start.
         displayName: Allowed version

@@ -298,6 +298,31 @@ spec:
                   holds.
                 format: date-time
                 type: string
+              software:
+                description: software is what last ran the world in the snapshot.
+                  It is unset if that is unknown.
+                minProperties: 1
+                properties:
+                  image:
+                    description: image is the game's image. If it is unset, the variables
+                      are unknown too.
+                    maxLength: 512
+                    minLength: 1
+                    type: string
+                  variables:
+                    additionalProperties:
+                      type: string
+                    description: |-
+                      variables are the entries of the group's env that chose the version, the server software and the
+                      modpack. A value that may hold a secret is replaced with "hidden:" and a short hash.
+                    maxProperties: 64
+                    type: object
+                  version:
+                    description: version is the Minecraft version, such as 1.21.4.
+                    maxLength: 64
+                    minLength: 1
+                    type: string
+                type: object
               startedAt:
                 description: startedAt is the time at which the pod of the backup
                   was created.

@@ -651,6 +651,14 @@ spec:
                     - Local
                     - Cluster
                     type: string
+                  loadBalancerClass:
+                    description: |-
+                      loadBalancerClass selects the load balancer implementation for the type LoadBalancer. Kubernetes
+                      cannot change the class of an existing load balancer. If unset, the cluster's default is used.
+                    maxLength: 317
+                    minLength: 1
+                    pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
+                    type: string
                   nodePort:
                     description: nodePort is the game's port on every node. If unset,
                       the cluster chooses one.
@@ -732,6 +740,14 @@ spec:
                 description: image is the container image of the Minecraft server.
                 maxLength: 512
                 minLength: 1
+                type: string
+              imagePullPolicy:
+                description: imagePullPolicy is Always, IfNotPresent or Never. If
+                  unset, Kubernetes chooses by the image's tag.
+                enum:
+                - Always
+                - IfNotPresent
+                - Never
                 type: string
               initContainers:
                 description: |-
@@ -2231,8 +2247,9 @@ spec:
                         mode:
                           description: |-
                             mode selects how to handle each file that already exists. IfMissing keeps the file, so that
-                            edits survive a restart. Always overwrites it. Neither mode deletes files. Defaults to
-                            IfMissing in a Persistent group and to Always in an Ephemeral group.
+                            edits survive a restart. Always overwrites it. Neither mode deletes files. IfMissing copies a
+                            world whole or not at all. Defaults to IfMissing in a Persistent group and to Always in an
+                            Ephemeral group.
                           enum:
                           - IfMissing
                           - Always
@@ -2350,6 +2367,14 @@ spec:
                     enum:
                     - Local
                     - Cluster
+                    type: string
+                  loadBalancerClass:
+                    description: |-
+                      loadBalancerClass selects the load balancer implementation for the type LoadBalancer. Kubernetes
+                      cannot change the class of an existing load balancer. If unset, the cluster's default is used.
+                    maxLength: 317
+                    minLength: 1
+                    pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$
                     type: string
                   ports:
                     description: ports selects the entries of the group's ports that
@@ -3303,6 +3328,13 @@ spec:
             description: status is the observed state of the ServerGroup.
             minProperties: 1
             properties:
+              address:
+                description: |-
+                  address is where players reach the Service of spec.expose. It is unset while a load balancer has no
+                  address, and for a node port while the world has no pod.
+                maxLength: 300
+                minLength: 1
+                type: string
               allowedVersion:
                 description: allowedVersion is the variable VERSION with which the
                   worlds of a Persistent group may start.

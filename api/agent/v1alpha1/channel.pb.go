@@ -8471,8 +8471,12 @@ type DirectoryGroup struct {
 	// True if the group's world logs its players in. This is the mode of its joinable server, or else of
 	// its next one. A proxy without the capability "pass-through" gets the group with max_servers 0.
 	GameAuthenticates bool `protobuf:"varint,170,opt,name=game_authenticates,json=gameAuthenticates,proto3" json:"game_authenticates,omitempty"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	// The MOTD in the group's spec, if it has one, and the player limit of its game. They are set only with
+	// game_authenticates, for the server list while the game does not run.
+	Motd          string `protobuf:"bytes,171,opt,name=motd,proto3" json:"motd,omitempty"`
+	MaxPlayers    int32  `protobuf:"varint,172,opt,name=max_players,json=maxPlayers,proto3" json:"max_players,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *DirectoryGroup) Reset() {
@@ -8671,6 +8675,20 @@ func (x *DirectoryGroup) GetGameAuthenticates() bool {
 		return x.GameAuthenticates
 	}
 	return false
+}
+
+func (x *DirectoryGroup) GetMotd() string {
+	if x != nil {
+		return x.Motd
+	}
+	return ""
+}
+
+func (x *DirectoryGroup) GetMaxPlayers() int32 {
+	if x != nil {
+		return x.MaxPlayers
+	}
+	return 0
 }
 
 // DelayedWorld explains why a world that must run does not start yet.
@@ -9614,7 +9632,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x10DirectoryProxies\x12\x14\n" +
 	"\x05group\x18\x01 \x01(\tR\x05group\x12\x18\n" +
 	"\aproxies\x18\x02 \x01(\x05R\aproxies\x12\x18\n" +
-	"\aplayers\x18\x03 \x01(\x05R\aplayers\"\x91\b\n" +
+	"\aplayers\x18\x03 \x01(\x05R\aplayers\"\xc8\b\n" +
 	"\x0eDirectoryGroup\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12!\n" +
 	"\fdisplay_name\x18\x02 \x01(\tR\vdisplayName\x12P\n" +
@@ -9641,7 +9659,10 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x0ereturn_seconds\x18h \x01(\x05R\rreturnSeconds\x128\n" +
 	"\x04game\x180 \x01(\v2$.spawnery.agent.v1alpha1.GameVersionR\x04game\x12'\n" +
 	"\x0fworld_protocols\x18i \x03(\x05R\x0eworldProtocols\x12.\n" +
-	"\x12game_authenticates\x18\xaa\x01 \x01(\bR\x11gameAuthenticatesB\t\n" +
+	"\x12game_authenticates\x18\xaa\x01 \x01(\bR\x11gameAuthenticates\x12\x13\n" +
+	"\x04motd\x18\xab\x01 \x01(\tR\x04motd\x12 \n" +
+	"\vmax_players\x18\xac\x01 \x01(\x05R\n" +
+	"maxPlayersB\t\n" +
 	"\a_pinned\"b\n" +
 	"\fDelayedWorld\x12\x18\n" +
 	"\aordinal\x18\x01 \x01(\x05R\aordinal\x128\n" +

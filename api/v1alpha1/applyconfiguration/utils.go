@@ -234,6 +234,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.WorldBackupStatusApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("WorldDrillStatus"):
 		return &apiv1alpha1.WorldDrillStatusApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("WorldSoftware"):
+		return &apiv1alpha1.WorldSoftwareApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("WorldStatus"):
 		return &apiv1alpha1.WorldStatusApplyConfiguration{}
 

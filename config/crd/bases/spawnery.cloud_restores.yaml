@@ -101,6 +101,17 @@ spec:
                   listWorlds makes this Restore a drill that reads no snapshot. It lists the worlds of the source's
                   group in status.worlds, from source.ordinal on. Defaults to false.
                 type: boolean
+              paths:
+                description: |-
+                  paths makes this Restore a drill that reads only these files, and hands them to kubectl spawnery
+                  restore --file. They are relative to the data directory. It fails if nothing fetches them.
+                items:
+                  maxLength: 1024
+                  minLength: 1
+                  type: string
+                maxItems: 32
+                type: array
+                x-kubernetes-list-type: atomic
               repository:
                 description: repository is the restic repository. Defaults to the
                   group's backup.repository.
@@ -375,6 +386,32 @@ spec:
                   holds.
                 format: date-time
                 type: string
+              software:
+                description: |-
+                  software is what last ran the world in the snapshot. It is unset if that is unknown. With
+                  spec.listWorlds, it is that of the group's newest snapshot.
+                minProperties: 1
+                properties:
+                  image:
+                    description: image is the game's image. If it is unset, the variables
+                      are unknown too.
+                    maxLength: 512
+                    minLength: 1
+                    type: string
+                  variables:
+                    additionalProperties:
+                      type: string
+                    description: |-
+                      variables are the entries of the group's env that chose the version, the server software and the
+                      modpack. A value that may hold a secret is replaced with "hidden:" and a short hash.
+                    maxProperties: 64
+                    type: object
+                  version:
+                    description: version is the Minecraft version, such as 1.21.4.
+                    maxLength: 64
+                    minLength: 1
+                    type: string
+                type: object
               startedAt:
                 description: startedAt is the time at which the pod of the restore
                   was created.

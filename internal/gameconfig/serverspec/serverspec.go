@@ -57,6 +57,8 @@ const (
 	// InternalFileMarker is part of the name of each file that the prepare container creates for
 	// its own use.
 	InternalFileMarker = ".spawnery-"
+	// SoftwareFile in the data directory of a world records what last ran it.
+	SoftwareFile = InternalFileMarker + "software"
 	// ChannelDir holds the manager's gRPC address and CA certificate for the agent.
 	ChannelDir = "/etc/spawnery/channel"
 	// TokenFile is the pod-bound ServiceAccount token. Only the agent mounts it.

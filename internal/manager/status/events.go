@@ -60,6 +60,9 @@ func IsProblem(condition metav1.Condition) bool {
 		return condition.Status == metav1.ConditionFalse && condition.Reason != v1alpha1.ReasonNoBackupYet
 	case v1alpha1.ConditionRestorable:
 		return condition.Status == metav1.ConditionFalse && condition.Reason != v1alpha1.ReasonNoDrillYet
+	case v1alpha1.ConditionTemplateCopied:
+		// A world that an earlier version of the template has created is left as it is, too.
+		return false
 	case v1alpha1.ConditionReady:
 		return failureReasons[condition.Reason]
 	}

@@ -204,6 +204,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: snapshotTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: software
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.WorldSoftware
     - name: startedAt
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
@@ -1349,6 +1352,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: listWorlds
       type:
         scalar: boolean
+    - name: paths
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
     - name: repository
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.BackupRepository
@@ -1411,6 +1420,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: snapshotTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: software
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.WorldSoftware
     - name: startedAt
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
@@ -1674,6 +1686,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: externalTrafficPolicy
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.TrafficPolicy
+    - name: loadBalancerClass
+      type:
+        scalar: string
     - name: nodePort
       type:
         scalar: numeric
@@ -1775,6 +1790,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: image
       type:
         scalar: string
+    - name: imagePullPolicy
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.PullPolicy
     - name: initContainers
       type:
         list:
@@ -1901,6 +1919,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.ServerGroupStatus
   map:
     fields:
+    - name: address
+      type:
+        scalar: string
     - name: allowedVersion
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.AllowedVersion
@@ -2037,6 +2058,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: externalTrafficPolicy
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.TrafficPolicy
+    - name: loadBalancerClass
+      type:
+        scalar: string
     - name: ports
       type:
         list:
@@ -2509,6 +2533,20 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: result
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.DrillResult
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.WorldSoftware
+  map:
+    fields:
+    - name: image
+      type:
+        scalar: string
+    - name: variables
+      type:
+        map:
+          elementType:
+            scalar: string
+    - name: version
+      type:
+        scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.WorldState
   scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.WorldStatus

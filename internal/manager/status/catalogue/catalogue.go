@@ -215,6 +215,7 @@ func serverGroupConditions() []Entry {
 	)...)
 	rows = append(rows, boostsScheduled(kind)...)
 	rows = append(rows, fieldsIgnored(kind)...)
+	rows = append(rows, addressAssigned(kind)...)
 	rows = append(rows, gameAuthentication(kind)...)
 	rows = append(rows, startsAndCrashes(kind)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionNodeDraining,
@@ -272,6 +273,7 @@ func serverConditions() []Entry {
 		isFalse(v1alpha1.ReasonSecretMissing, "The key `secret` of the forwarding Secret is missing or empty. The server keeps running."),
 	)...)
 	rows = append(rows, configMapsCurrent(kind)...)
+	rows = append(rows, templateCopied(kind)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionSidecarsRunning,
 		isTrue(v1alpha1.ReasonSidecarsRunning, "All containers of spec.sidecars are running. A server without sidecars does not have this condition."),
 		isFalse(v1alpha1.ReasonSidecarNotRunning, "A sidecar has exited or cannot start. The message names it. A running game keeps its players."),

@@ -12,3 +12,10 @@ func fieldsIgnored(kind string) []Entry {
 		isTrue(v1alpha1.ReasonOrdinalOutOfRange, "Entries of `stoppedOrdinals` are not below `replicas`, so they stop no world. The message names them."),
 	)
 }
+
+func templateCopied(kind string) []Entry {
+	return entries(kind, v1alpha1.ConditionTemplateCopied,
+		isFalse(v1alpha1.ReasonWorldLeftOut, "A world of `server.template` was not copied, because the data directory already has one. "+
+			"The condition blocks nothing, and is absent unless it is False."),
+	)
+}

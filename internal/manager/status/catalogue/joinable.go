@@ -12,3 +12,9 @@ func joinable(kind string) []Entry {
 			"For an ExternalServer, three logins in a row may also have broken off."),
 	)
 }
+
+func addressAssigned(kind string) []Entry {
+	return entries(kind, v1alpha1.ConditionAddressAssigned,
+		isFalse(v1alpha1.ReasonLoadBalancerPending, "The load balancer of `expose` or `service` has no address yet. The condition is absent unless it is False."),
+	)
+}

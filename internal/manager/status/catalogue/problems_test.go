@@ -18,10 +18,10 @@ var warnsWhen = map[metav1.ConditionStatus][]string{
 	metav1.ConditionTrue: strings.Fields(`
 		Accepted BackingOff ChannelDegraded ClientAddressHidden Crashing Degraded FieldsIgnored ForwardingSecretRotating NodeDraining Progressing ScalingLimited StartBlocked`),
 	metav1.ConditionFalse: strings.Fields(`
-		Accepted AssignmentsEnforced BackedUp BoostsScheduled ConfigApplied ConfigMapsCurrent CountsAgree DrainProgressing ForwardingActive
+		Accepted AddressAssigned AssignmentsEnforced BackedUp BoostsScheduled ConfigApplied ConfigMapsCurrent CountsAgree DrainProgressing ForwardingActive
 		ForwardingSecretCurrent ForwardingSecretReady EntriesReady Joinable JoinRulesEnforced LuckPermsConnected NamespacePrepared OnlineModeSettled Progressing Reachable Ready RestartScheduled
 		Restorable RoutesAllowed SidecarsRunning SleepReady StorageResize Succeeded TicketKeyEnforced`),
-	never: {"Available", "Reconciling", "Stalled"},
+	never: {"Available", "Reconciling", "Stalled", "TemplateCopied"},
 }
 
 const never = "never"

@@ -35,6 +35,8 @@ type BackupStatusApplyConfiguration struct {
 	SnapshotID *string `json:"snapshotID,omitempty"`
 	// snapshotTime is the time of the world that the snapshot holds.
 	SnapshotTime *metav1.Time `json:"snapshotTime,omitempty"`
+	// software is what last ran the world in the snapshot. It is unset if that is unknown.
+	Software *WorldSoftwareApplyConfiguration `json:"software,omitempty"`
 	// sizeBytes is the total size of the snapshot's files.
 	SizeBytes *int64 `json:"sizeBytes,omitempty"`
 	// files is the number of files in the snapshot.
@@ -129,6 +131,14 @@ func (b *BackupStatusApplyConfiguration) WithSnapshotID(value string) *BackupSta
 // If called multiple times, the SnapshotTime field is set to the value of the last call.
 func (b *BackupStatusApplyConfiguration) WithSnapshotTime(value metav1.Time) *BackupStatusApplyConfiguration {
 	b.SnapshotTime = &value
+	return b
+}
+
+// WithSoftware sets the Software field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Software field is set to the value of the last call.
+func (b *BackupStatusApplyConfiguration) WithSoftware(value *WorldSoftwareApplyConfiguration) *BackupStatusApplyConfiguration {
+	b.Software = value
 	return b
 }
 

@@ -39,6 +39,9 @@ type RestoreSpecApplyConfiguration struct {
 	// listWorlds makes this Restore a drill that reads no snapshot. It lists the worlds of the source's
 	// group in status.worlds, from source.ordinal on. Defaults to false.
 	ListWorlds *bool `json:"listWorlds,omitempty"`
+	// paths makes this Restore a drill that reads only these files, and hands them to kubectl spawnery
+	// restore --file. They are relative to the data directory. It fails if nothing fetches them.
+	Paths []string `json:"paths,omitempty"`
 }
 
 // RestoreSpecApplyConfiguration constructs a declarative configuration of the RestoreSpec type for use with
@@ -116,5 +119,15 @@ func (b *RestoreSpecApplyConfiguration) WithTargetOrdinal(value int32) *RestoreS
 // If called multiple times, the ListWorlds field is set to the value of the last call.
 func (b *RestoreSpecApplyConfiguration) WithListWorlds(value bool) *RestoreSpecApplyConfiguration {
 	b.ListWorlds = &value
+	return b
+}
+
+// WithPaths adds the given value to the Paths field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Paths field.
+func (b *RestoreSpecApplyConfiguration) WithPaths(values ...string) *RestoreSpecApplyConfiguration {
+	for i := range values {
+		b.Paths = append(b.Paths, values[i])
+	}
 	return b
 }

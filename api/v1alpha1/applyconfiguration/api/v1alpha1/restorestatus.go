@@ -35,6 +35,9 @@ type RestoreStatusApplyConfiguration struct {
 	SnapshotID *string `json:"snapshotID,omitempty"`
 	// snapshotTime is the time of the world that the snapshot holds.
 	SnapshotTime *metav1.Time `json:"snapshotTime,omitempty"`
+	// software is what last ran the world in the snapshot. It is unset if that is unknown. With
+	// spec.listWorlds, it is that of the group's newest snapshot.
+	Software *WorldSoftwareApplyConfiguration `json:"software,omitempty"`
 	// sizeBytes is the total size of the snapshot's files.
 	SizeBytes *int64 `json:"sizeBytes,omitempty"`
 	// files is the number of files in the snapshot.
@@ -130,6 +133,14 @@ func (b *RestoreStatusApplyConfiguration) WithSnapshotID(value string) *RestoreS
 // If called multiple times, the SnapshotTime field is set to the value of the last call.
 func (b *RestoreStatusApplyConfiguration) WithSnapshotTime(value metav1.Time) *RestoreStatusApplyConfiguration {
 	b.SnapshotTime = &value
+	return b
+}
+
+// WithSoftware sets the Software field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Software field is set to the value of the last call.
+func (b *RestoreStatusApplyConfiguration) WithSoftware(value *WorldSoftwareApplyConfiguration) *RestoreStatusApplyConfiguration {
+	b.Software = value
 	return b
 }
 

@@ -27,6 +27,9 @@ type ServerExposeApplyConfiguration struct {
 	// externalTrafficPolicy is Local, which preserves the players' IP addresses, or Cluster. Defaults
 	// to Local.
 	ExternalTrafficPolicy *apiv1alpha1.TrafficPolicy `json:"externalTrafficPolicy,omitempty"`
+	// loadBalancerClass selects the load balancer implementation for the type LoadBalancer. Kubernetes
+	// cannot change the class of an existing load balancer. If unset, the cluster's default is used.
+	LoadBalancerClass *string `json:"loadBalancerClass,omitempty"`
 	// confirmBypass accepts that direct players pass no allowlist, wake no world, and can use any name
 	// in an offline Network. Without it, the Service leads nowhere while one of these applies.
 	ConfirmBypass *bool `json:"confirmBypass,omitempty"`
@@ -94,6 +97,14 @@ func (b *ServerExposeApplyConfiguration) WithAnnotations(entries map[string]stri
 // If called multiple times, the ExternalTrafficPolicy field is set to the value of the last call.
 func (b *ServerExposeApplyConfiguration) WithExternalTrafficPolicy(value apiv1alpha1.TrafficPolicy) *ServerExposeApplyConfiguration {
 	b.ExternalTrafficPolicy = &value
+	return b
+}
+
+// WithLoadBalancerClass sets the LoadBalancerClass field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the LoadBalancerClass field is set to the value of the last call.
+func (b *ServerExposeApplyConfiguration) WithLoadBalancerClass(value string) *ServerExposeApplyConfiguration {
+	b.LoadBalancerClass = &value
 	return b
 }
 

@@ -22,6 +22,8 @@ type ServerGroupSpecApplyConfiguration struct {
 	Type *apiv1alpha1.GroupType `json:"type,omitempty"`
 	// image is the container image of the Minecraft server.
 	Image *string `json:"image,omitempty"`
+	// imagePullPolicy is Always, IfNotPresent or Never. If unset, Kubernetes chooses by the image's tag.
+	ImagePullPolicy *apiv1alpha1.PullPolicy `json:"imagePullPolicy,omitempty"`
 	// maxPlayers is the maximum number of players on each server.
 	MaxPlayers *int32 `json:"maxPlayers,omitempty"`
 	// playableSlots is the number of seats per server that count as capacity. The remaining seats
@@ -186,6 +188,14 @@ func (b *ServerGroupSpecApplyConfiguration) WithType(value apiv1alpha1.GroupType
 // If called multiple times, the Image field is set to the value of the last call.
 func (b *ServerGroupSpecApplyConfiguration) WithImage(value string) *ServerGroupSpecApplyConfiguration {
 	b.Image = &value
+	return b
+}
+
+// WithImagePullPolicy sets the ImagePullPolicy field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ImagePullPolicy field is set to the value of the last call.
+func (b *ServerGroupSpecApplyConfiguration) WithImagePullPolicy(value apiv1alpha1.PullPolicy) *ServerGroupSpecApplyConfiguration {
+	b.ImagePullPolicy = &value
 	return b
 }
 

@@ -23,6 +23,9 @@ type ServerGroupStatusApplyConfiguration struct {
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
 	// phase summarizes the conditions as Pending, Ready or Degraded.
 	Phase *apiv1alpha1.GroupPhase `json:"phase,omitempty"`
+	// address is where players reach the Service of spec.expose. It is unset while a load balancer has no
+	// address, and for a node port while the world has no pod.
+	Address *string `json:"address,omitempty"`
 	// replicas is the current number of servers.
 	Replicas *int32 `json:"replicas,omitempty"`
 	// readyReplicas is the number of servers that accept players.
@@ -131,6 +134,14 @@ func (b *ServerGroupStatusApplyConfiguration) WithObservedGeneration(value int64
 // If called multiple times, the Phase field is set to the value of the last call.
 func (b *ServerGroupStatusApplyConfiguration) WithPhase(value apiv1alpha1.GroupPhase) *ServerGroupStatusApplyConfiguration {
 	b.Phase = &value
+	return b
+}
+
+// WithAddress sets the Address field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Address field is set to the value of the last call.
+func (b *ServerGroupStatusApplyConfiguration) WithAddress(value string) *ServerGroupStatusApplyConfiguration {
+	b.Address = &value
 	return b
 }
 

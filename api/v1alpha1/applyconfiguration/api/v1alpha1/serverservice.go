@@ -26,6 +26,9 @@ type ServerServiceApplyConfiguration struct {
 	// nodes that run a server of the group accept connections. It is not allowed with the type
 	// ClusterIP. Defaults to Local.
 	ExternalTrafficPolicy *apiv1alpha1.TrafficPolicy `json:"externalTrafficPolicy,omitempty"`
+	// loadBalancerClass selects the load balancer implementation for the type LoadBalancer. Kubernetes
+	// cannot change the class of an existing load balancer. If unset, the cluster's default is used.
+	LoadBalancerClass *string `json:"loadBalancerClass,omitempty"`
 }
 
 // ServerServiceApplyConfiguration constructs a declarative configuration of the ServerService type for use with
@@ -74,5 +77,13 @@ func (b *ServerServiceApplyConfiguration) WithAnnotations(entries map[string]str
 // If called multiple times, the ExternalTrafficPolicy field is set to the value of the last call.
 func (b *ServerServiceApplyConfiguration) WithExternalTrafficPolicy(value apiv1alpha1.TrafficPolicy) *ServerServiceApplyConfiguration {
 	b.ExternalTrafficPolicy = &value
+	return b
+}
+
+// WithLoadBalancerClass sets the LoadBalancerClass field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the LoadBalancerClass field is set to the value of the last call.
+func (b *ServerServiceApplyConfiguration) WithLoadBalancerClass(value string) *ServerServiceApplyConfiguration {
+	b.LoadBalancerClass = &value
 	return b
 }
