@@ -142,7 +142,7 @@ func writeData(ctx context.Context, command string, opts options) error {
 		return err
 	}
 	if command == "template" {
-		return layers.Run(ctx, layers.Config{Spec: spec, DataDir: opts.layersDataDir})
+		return layers.Run(ctx, layers.Config{Spec: spec, DataDir: opts.layersDataDir, TerminationLog: opts.terminationLog})
 	}
 	// Merging a large file makes much garbage. The rest of the limit is for the pages of the binary.
 	debug.SetMemoryLimit(spec.MemoryLimit() - 32<<20)

@@ -13,6 +13,8 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
+	"strings"
 	"syscall"
 
 	"github.com/go-logr/logr"
@@ -34,6 +36,8 @@ type layerCopier struct {
 	mode  serverspec.LayerMode
 	tree  *os.Root
 	log   logr.Logger
+	// world is the last folder of a world that was visited.
+	world string
 
 	copied, unchanged  int
 	bytes, loggedBytes int64
@@ -44,7 +48,7 @@ func (c *layerCopier) visit(ctx context.Context, name string, entry fs.DirEntry,
 	switch {
 	case ctx.Err() != nil:
 		return fmt.Errorf("interrupted: %w", context.Cause(ctx))
-	case name == lostAndFound || name == stagingDir:
+	case name == lostAndFound, name == stagingDir, name == serverspec.SoftwareFile:
 		return skip(entry)
 	case err != nil:
 		return readError(name, err)
@@ -52,7 +56,7 @@ func (c *layerCopier) visit(ctx context.Context, name string, entry fs.DirEntry,
 		return nil
 	case entry.IsDir():
 		return c.copyDirectory(name)
-	case c.overriddenLater(name):
+	case c.overriddenLater(name), strings.HasPrefix(entry.Name(), originPrefix):
 		return nil
 	case entry.Type().IsRegular():
 		return c.copyFile(name)
@@ -90,13 +94,20 @@ func (c *layerCopier) overriddenLater(name string) bool {
 	return false
 }
 
+// hasFile reports whether a path exists, and is not a directory.
+func hasFile(tree *os.Root, name string) bool {
+	info, err := tree.Lstat(name)
+	return err == nil && !info.IsDir()
+}
+
 // copyDirectory creates a directory of the layer. Empty directories are created too, because a game
 // may expect them.
 func (c *layerCopier) copyDirectory(name string) error {
-	for _, later := range c.trees[c.index+1:] {
-		if info, err := later.Lstat(name); err == nil && !info.IsDir() {
-			return fs.SkipDir
-		}
+	if slices.ContainsFunc(c.trees[c.index+1:], func(later *os.Root) bool { return hasFile(later, name) }) {
+		return fs.SkipDir
+	}
+	if err := c.admitWorld(name); err != nil {
+		return err
 	}
 	info, err := c.data.Stat(name)
 	switch {

@@ -30,6 +30,8 @@ type Config struct {
 	Spec serverspec.Spec
 	// DataDir is the mount path of the data volume in this container.
 	DataDir string
+	// TerminationLog receives a note if a world is left out.
+	TerminationLog string
 }
 
 // Run copies the layers into the data directory. It is idempotent.
@@ -59,6 +61,7 @@ func Run(ctx context.Context, cfg Config) error {
 	if err := j.moveIntoPlace(); err != nil {
 		return err
 	}
+	j.reportLeftOut(cfg.TerminationLog)
 	return j.data.RemoveAll(stagingDir)
 }
 
@@ -68,6 +71,8 @@ type job struct {
 	data  dataDir
 	trees []*os.Root
 	log   logr.Logger
+	// leftOut describes the worlds that were not copied, because the data directory has others.
+	leftOut []string
 }
 
 // layerError adds the layer's number and origin to err.
@@ -97,7 +102,7 @@ func (j *job) stageLayers(ctx context.Context) error {
 	return nil
 }
 
-// moveIntoPlace renames the staged files one at a time, so no file is ever incomplete. After an
+// moveIntoPlace renames the staged files and new directories, so none is ever incomplete. After an
 // interruption, the next start copies the missing files.
 func (j *job) moveIntoPlace() error {
 	staged, err := j.data.OpenRoot(stagingDir)
@@ -116,7 +121,9 @@ func (j *job) moveIntoPlace() error {
 		default:
 			// Stat follows links, so a link to a directory counts as a directory.
 			if _, err = j.data.Stat(name); errors.Is(err, fs.ErrNotExist) {
-				err = j.data.Mkdir(name, 0o775)
+				if err = j.data.Rename(path.Join(stagingDir, name), name); err == nil {
+					return fs.SkipDir
+				}
 			}
 		}
 		if err != nil {

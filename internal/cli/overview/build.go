@@ -181,6 +181,9 @@ func (b *builder) addServer(object *v1alpha1.Server, now time.Time) {
 		Players: status.Players, Slots: status.Slots, Uncounted: status.Players == nil && mayHavePlayers(status),
 		JoinsOpen: status.JoinsOpen, Labels: status.Labels, RetireReason: object.Spec.RetireReason, Disk: status.Disk,
 	}
+	if copied := apimeta.FindStatusCondition(status.Conditions, v1alpha1.ConditionTemplateCopied); copied != nil {
+		server.Template = b.hints.Complete(copied.Message)
+	}
 	problems := append(ofDeletion(object, now), ofServer(status)...)
 	if len(problems) > 0 {
 		server.Problem = problems[0].Reason

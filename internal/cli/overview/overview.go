@@ -139,6 +139,8 @@ type Server struct {
 	Disk         v1alpha1.DiskUsage    `json:"disk,omitzero"`
 	// Problem is the reason of the server's first problem.
 	Problem string `json:"problem,omitempty"`
+	// Template names the worlds of server.template that were left out.
+	Template string `json:"template,omitempty"`
 }
 
 // OnlyGroup returns the groups of the given name, with their Networks and the problems of both.

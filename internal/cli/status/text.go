@@ -76,7 +76,7 @@ func (p printer) network(network *overview.Network) string {
 		}
 		shown, folded := p.fold(group.Servers)
 		for i := range shown {
-			branch.AddNode(p.server(&shown[i]))
+			p.addServer(branch, &shown[i])
 		}
 		if len(folded) > 0 {
 			branch.AddNode(terminal.Clean(describeFolded(folded)))
@@ -106,6 +106,13 @@ func (p printer) addDrills(branch treeprint.Tree, worlds []overview.Drill) {
 
 func (p printer) line(name, description string) string {
 	return p.colours.Bold(terminal.Clean(name)) + ": " + terminal.Clean(description)
+}
+
+func (p printer) addServer(group treeprint.Tree, server *overview.Server) {
+	branch := group.AddBranch(p.server(server))
+	if server.Template != "" {
+		branch.AddNode(p.paint(overview.Changing, "template: "+server.Template))
+	}
 }
 
 func (p printer) server(server *overview.Server) string {

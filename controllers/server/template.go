@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package server
+
+import (
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
+)
+
+// reportTemplate sets the condition TemplateCopied. After a success, the container template has a
+// termination message only if it has left out a world. pod may be nil.
+func reportTemplate(conditions *status.Conditions, pod *corev1.Pod) {
+	if pod == nil {
+		return
+	}
+	container := podstatus.Container(pod.Status.InitContainerStatuses, naming.ContainerTemplate)
+	if container == nil {
+		return
+	}
+	if exit := container.State.Terminated; exit != nil && exit.ExitCode == 0 && exit.Message != "" {
+		conditions.False(v1alpha1.ConditionTemplateCopied, v1alpha1.ReasonWorldLeftOut, fmt.Sprintf(
+			"%s. To replace a world, run: kubectl spawnery files import %s ZIP_OR_FOLDER --restart -n %s", exit.Message, pod.Name, pod.Namespace))
+	}
+}

@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package layers
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/shorten"
+)
+
+const (
+	levelFile = "level.dat"
+	// originPrefix and a hash name an empty file in a world. It says which layer's world this is.
+	originPrefix = serverspec.InternalFileMarker + "origin-"
+	// maxNamedWorlds limits the note about the worlds that were left out.
+	maxNamedWorlds = 3
+)
+
+// dimensionSuffixes lead from the name of a world to Bukkit's three folders. The first is the main one.
+var dimensionSuffixes = []string{"", "_nether", "_the_end"}
+
+// terrainPatterns match the region files of all dimensions.
+var terrainPatterns = []string{"region/*.mca", "DIM*/region/*.mca", "dimensions/*/*/region/*.mca"}
+
+// folder describes a directory that may hold a world.
+type folder struct {
+	hasLevel bool
+	terrain  []string
+}
+
+// inspect treats a directory that cannot be read as empty. The copy then reports the error.
+func inspect(tree *os.Root, name string) folder {
+	if info, err := tree.Stat(name); err != nil || !info.IsDir() {
+		return folder{}
+	}
+	dir, err := tree.OpenRoot(name)
+	if err != nil {
+		return folder{}
+	}
+	defer func() { _ = dir.Close() }()
+	level, err := dir.Stat(levelFile)
+	found := folder{hasLevel: err == nil && level.Mode().IsRegular()}
+	for _, pattern := range terrainPatterns {
+		matches, _ := fs.Glob(dir.FS(), pattern)
+		found.terrain = append(found.terrain, matches...)
+	}
+	return found
+}
+
+func (f folder) isWorld() bool { return f.hasLevel || len(f.terrain) > 0 }
+
+// replaces reports whether f is a world of its own, and not only some files for an earlier one.
+func (f folder) replaces(earlier folder) bool {
+	return earlier.isWorld() && len(f.terrain) > 0 && (f.hasLevel || !earlier.hasLevel)
+}
+
+// mainFolder returns the main folder of the world to which a folder belongs.
+func mainFolder(name string) string {
+	for _, suffix := range dimensionSuffixes[1:] {
+		if main, found := strings.CutSuffix(name, suffix); found && path.Base(name) != suffix {
+			return main
+		}
+	}
+	return name
+}
+
+// admitWorld returns fs.SkipDir for a directory of the layer that would be mixed with another world.
+func (c *layerCopier) admitWorld(name string) error {
+	if strings.HasPrefix(name, c.world+"/") || !inspect(c.tree, name).isWorld() {
+		return nil
+	}
+	c.world = name
+	main := mainFolder(name)
+	if c.replacedLater(name) || c.replacedLater(main) {
+		c.log.Info("left out a world, because a later layer has another one", "path", name)
+		return fs.SkipDir
+	}
+	if c.mode == serverspec.LayerAlways || c.spec.Ordinal == nil {
+		return nil
+	}
+	origin, err := c.originOf(main)
+	if err != nil {
+		return readError(path.Join(main, levelFile), err)
+	}
+	if _, err := c.data.Lstat(origin); err == nil {
+		return nil
+	}
+	if kept := c.existingFolder(main); kept != "" {
+		c.log.Info("left out a world, because the data directory has one", "path", name, "kept", kept)
+		c.leftOut = append(c.leftOut, fmt.Sprintf("%s was kept, and the map in layer %d was not copied", kept, c.index+1))
+		return fs.SkipDir
+	}
+	return c.stageOrigin(origin)
+}
+
+func (c *layerCopier) replacedLater(name string) bool {
+	return slices.ContainsFunc(c.trees[c.index+1:], func(later *os.Root) bool { return inspect(later, name).replaces(inspect(c.tree, name)) })
+}
+
+// existingFolder returns the first folder of a world that the data directory has, or "".
+func (c *layerCopier) existingFolder(main string) string {
+	for _, suffix := range dimensionSuffixes {
+		if inspect(c.data.Root, main+suffix).isWorld() {
+			return main + suffix
+		}
+	}
+	return ""
+}
+
+// originOf returns the path of the file that marks a copy of the layer's world. It reads no terrain,
+// because it runs at each start.
+func (c *layerCopier) originOf(main string) (string, error) {
+	hash := sha256.New()
+	for _, suffix := range dimensionSuffixes {
+		_, _ = fmt.Fprintln(hash, inspect(c.tree, main+suffix).terrain)
+	}
+	if inspect(c.tree, main).hasLevel {
+		level, err := c.tree.Open(path.Join(main, levelFile))
+		if err != nil {
+			return "", err
+		}
+		defer func() { _ = level.Close() }()
+		if _, err := io.Copy(hash, level); err != nil {
+			return "", err
+		}
+	}
+	return path.Join(main, fmt.Sprintf("%s%.8x", originPrefix, hash.Sum(nil))), nil
+}
+
+// stageOrigin marks a new world. The mark sorts before the game's files and the other two folders, so it
+// is moved into place first, and the next start completes an interrupted move.
+func (c *layerCopier) stageOrigin(origin string) error {
+	staged := path.Join(stagingDir, origin)
+	err := c.data.MkdirAll(path.Dir(staged), 0o775)
+	if err == nil {
+		err = c.data.WriteFile(staged, nil, 0o664)
+	}
+	if err != nil {
+		return c.data.volumeError(err)
+	}
+	return nil
+}
+
+// reportLeftOut writes the note that the manager shows in the condition TemplateCopied.
+func (j *job) reportLeftOut(terminationLog string) {
+	if len(j.leftOut) == 0 {
+		return
+	}
+	note := "the existing folder " + strings.Join(shorten.List(slices.Compact(j.leftOut), maxNamedWorlds), "; ")
+	j.log.Info("to replace a world, use kubectl spawnery files import")
+	// A failed write is ignored, because the worlds are also logged.
+	_ = os.WriteFile(terminationLog, []byte(note), 0o644)
+}
