@@ -7,8 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
-	"strconv"
 	"strings"
 	"time"
 
@@ -16,7 +14,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/utils/ptr"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
@@ -127,7 +124,7 @@ func missingRoutes(routing *v1alpha1.Routing, groups map[string]bool) string {
 func reportProgress(conditions *status.Conditions, group *v1alpha1.ProxyGroup, observed observation, decided plan) {
 	service, ready, desired := observed.service, len(readyPods(observed)), cmp.Or(decided.size.replicas, int(group.DesiredReplicas()))
 	message := fmt.Sprintf("%d of %d proxies are ready", ready, desired)
-	if service != nil && service.Spec.Type == corev1.ServiceTypeLoadBalancer && loadBalancerAddress(service) == "" {
+	if service != nil && service.Spec.Type == corev1.ServiceTypeLoadBalancer && observe.LoadBalancerAddress(service) == "" {
 		message += ", and the load balancer has no address yet; check the events of Service " + service.Name
 	}
 	if ready >= int(group.MinReplicas()) {
@@ -223,48 +220,16 @@ func (r *Reconciler) address(
 	case v1alpha1.ExposeClusterIP:
 		return expose.ClusterIP.Address, nil
 	case v1alpha1.ExposeLoadBalancer:
-		return loadBalancerAddress(service), nil
+		return observe.LoadBalancerAddress(service), nil
 	case v1alpha1.ExposeNodePort:
-		return r.nodeEndpoint(ctx, ready[0].Spec.NodeName, expose.NodePort.Port)
+		return observe.NodeEndpoint(ctx, r.Client, ready[0].Spec.NodeName, expose.NodePort.Port)
 	case v1alpha1.ExposeHostPort:
 		// During a rollout, some pods may have a different host port, or no host port.
 		for _, pod := range ready {
 			if port := podspec.HostPortOf(pod); port != 0 {
-				return r.nodeEndpoint(ctx, pod.Spec.NodeName, port)
+				return observe.NodeEndpoint(ctx, r.Client, pod.Spec.NodeName, port)
 			}
 		}
 	}
 	return "", nil
-}
-
-// loadBalancerAddress returns the load balancer's first address, or "" if it has none. The port is
-// omitted, because it is Minecraft's default port.
-func loadBalancerAddress(service *corev1.Service) string {
-	for _, ingress := range service.Status.LoadBalancer.Ingress {
-		if address := cmp.Or(ingress.Hostname, ingress.IP); address != "" {
-			return address
-		}
-	}
-	return ""
-}
-
-// nodeEndpoint returns host:port for a port of a node, or "" if the node does not exist.
-func (r *Reconciler) nodeEndpoint(ctx context.Context, name string, port int32) (string, error) {
-	node, err := observe.Get[corev1.Node](ctx, r.Client, "node", client.ObjectKey{Name: name})
-	if node == nil {
-		return "", err
-	}
-	return net.JoinHostPort(nodeAddress(node), strconv.Itoa(int(port))), nil
-}
-
-// nodeAddress returns an address of the node, and prefers its external IP.
-func nodeAddress(node *corev1.Node) string {
-	for _, kind := range []corev1.NodeAddressType{corev1.NodeExternalIP, corev1.NodeInternalIP, corev1.NodeHostName} {
-		for _, address := range node.Status.Addresses {
-			if address.Type == kind {
-				return address.Address
-			}
-		}
-	}
-	return node.Name
 }

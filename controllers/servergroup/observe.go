@@ -18,6 +18,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/controllers/servergroup/boosting"
+	"github.com/spawnery/spawnery-operator/controllers/servergroup/exposure"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/expectations"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
@@ -47,6 +48,8 @@ type observation struct {
 	servers []model.Server
 	// pods are all pods with the group's labels, regardless of their owner.
 	pods map[types.UID]*corev1.Pod
+	// addresses are those of the group's Services.
+	addresses exposure.Addresses
 	// leavingServers are the servers on leaving nodes.
 	leavingServers []leavingServer
 	// stranded names the servers on leaving nodes whose replacement pod would stay Pending.
@@ -79,6 +82,9 @@ func (r *Reconciler) observe(ctx context.Context, group *v1alpha1.ServerGroup, s
 		return observed, err
 	}
 	err := r.observeServers(ctx, group, &observed)
+	if err == nil {
+		observed.addresses, err = exposure.Observe(ctx, r.Client, exposure.Members{Group: group, Pods: observed.pods})
+	}
 	return observed, err
 }
 

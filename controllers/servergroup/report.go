@@ -75,6 +75,7 @@ func nextStatus(
 	reportNodes(conditions, observed, decided)
 	status := buildStatus(group, observed, decided)
 	status.Game, status.AllowedVersion = reportJoinable(conditions, group, observed), observed.version.allowed
+	status.Address = observed.addresses.Report(conditions, group.Namespace)
 	observed.boosts.Report(conditions, &status)
 	observed.mode.report(conditions, &status, decided, outcome)
 	status.Conditions = conditions.List()

@@ -20,7 +20,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
-// Members is what Direct needs to know about a group.
+// Members is what Direct and Observe need to know about a group.
 type Members struct {
 	Now   time.Time
 	Group *v1alpha1.ServerGroup

@@ -8,6 +8,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -72,5 +74,8 @@ func (r Reconciler) updateService(ctx context.Context, existing, desired *corev1
 		return nil
 	}
 	err := r.Client.Patch(ctx, updated, client.MergeFromWithOptions(existing, client.MergeFromWithOptimisticLock{}), r.Owner)
+	if apierrors.IsInvalid(err) && existing.Spec.Type == updated.Spec.Type && !ptr.Equal(existing.Spec.LoadBalancerClass, updated.Spec.LoadBalancerClass) {
+		return fmt.Errorf("%w. For a new load balancer with another address, run: kubectl delete service %s -n %s", err, existing.Name, existing.Namespace)
+	}
 	return kube.Wrap(kube.IgnoreStale(err), "patch service %s", existing.Name)
 }

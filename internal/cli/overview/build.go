@@ -139,7 +139,7 @@ func (b *builder) addServerGroup(object *v1alpha1.ServerGroup) {
 	group.Replicas, group.ReadyReplicas = status.Replicas, status.ReadyReplicas
 	group.Players, group.FreeSeats = status.OnlinePlayers, status.FreeSlots
 	group.GameVersion, group.Unjoinable = status.Game.Version, apimeta.IsStatusConditionFalse(status.Conditions, v1alpha1.ConditionJoinable)
-	group.Worlds = worldsOf(object)
+	group.Worlds, group.Address = worldsOf(object), status.Address
 	group.Schedules = schedulesOf(object)
 	if object.Spec.Backup.Repository.SecretRef.Name != "" && group.State != NoStatus {
 		group.Backups = &Backups{LastSuccessfulTime: status.Backup.LastSuccessfulTime, NextScheduleTime: status.Backup.NextScheduleTime}

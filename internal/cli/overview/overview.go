@@ -98,6 +98,8 @@ type ServerGroup struct {
 	Drills *Drills `json:"drills,omitempty"`
 	// GameVersion is the Minecraft version that the group's servers report.
 	GameVersion string `json:"gameVersion,omitempty"`
+	// Address is where players reach spec.expose.
+	Address string `json:"address,omitempty"`
 	// Unjoinable is true while players cannot join a server that is Ready.
 	Unjoinable bool `json:"unjoinable,omitempty"`
 	// Maintenance is true while a JoinRule closes this group.

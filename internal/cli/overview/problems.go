@@ -58,7 +58,7 @@ const reactionTime = 15 * time.Second
 var warnings = []string{
 	v1alpha1.ConditionAvailable, v1alpha1.ConditionProgressing, v1alpha1.ConditionScalingLimited, v1alpha1.ConditionBackingOff,
 	v1alpha1.ConditionNodeDraining, v1alpha1.ConditionClientAddressHidden, v1alpha1.ConditionConfigApplied, v1alpha1.ConditionStorageResize,
-	v1alpha1.ConditionRoutesAllowed,
+	v1alpha1.ConditionRoutesAllowed, v1alpha1.ConditionAddressAssigned,
 	v1alpha1.ConditionCountsAgree, v1alpha1.ConditionDrainProgressing, v1alpha1.ConditionForwardingSecretCurrent, v1alpha1.ConditionConfigMapsCurrent,
 	v1alpha1.ConditionEntriesReady,
 	v1alpha1.ConditionLuckPermsConnected, v1alpha1.ConditionTicketKeyEnforced, v1alpha1.ConditionSleepReady, v1alpha1.ConditionBoostsScheduled, v1alpha1.ConditionFieldsIgnored,

@@ -70,6 +70,7 @@ func BuildExposedService(group *v1alpha1.ServerGroup, login naming.Login) *corev
 	expose := group.Spec.Expose
 	service := buildService(group, naming.ExposedName(group.Name), v1alpha1.ServerService{
 		Type: expose.Type, Ports: expose.Ports, Annotations: expose.Annotations, ExternalTrafficPolicy: expose.ExternalTrafficPolicy,
+		LoadBalancerClass: expose.LoadBalancerClass,
 	})
 	service.Spec.Selector = exposedPods(group.Name, login)
 	service.Spec.Ports = slices.Insert(service.Spec.Ports, 0, corev1.ServicePort{

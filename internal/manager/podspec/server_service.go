@@ -36,6 +36,9 @@ func buildService(group *v1alpha1.ServerGroup, name string, configured v1alpha1.
 		policy := cmp.Or(configured.ExternalTrafficPolicy, v1alpha1.TrafficLocal)
 		service.Spec.ExternalTrafficPolicy = corev1.ServiceExternalTrafficPolicy(policy)
 	}
+	if service.Spec.Type == corev1.ServiceTypeLoadBalancer && configured.LoadBalancerClass != "" {
+		service.Spec.LoadBalancerClass = &configured.LoadBalancerClass
+	}
 	for _, port := range resolvePorts(group.Spec.Ports) {
 		at := slices.IndexFunc(configured.Ports, func(p v1alpha1.ServicePort) bool { return p.Name == port.Name })
 		if at < 0 {
@@ -57,6 +60,10 @@ func UpdatedServerService(existing, desired *corev1.Service) *corev1.Service {
 	spec := &updated.Spec
 	spec.Type, spec.ExternalTrafficPolicy = desired.Spec.Type, desired.Spec.ExternalTrafficPolicy
 	spec.Selector, spec.Ports = maps.Clone(desired.Spec.Selector), slices.Clone(desired.Spec.Ports)
+	// A webhook may have set the class of a load balancer that names none.
+	if desired.Spec.LoadBalancerClass != nil || spec.Type != corev1.ServiceTypeLoadBalancer {
+		spec.LoadBalancerClass = desired.Spec.LoadBalancerClass
+	}
 	if spec.Type == corev1.ServiceTypeClusterIP {
 		return updated
 	}
