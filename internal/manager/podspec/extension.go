@@ -24,6 +24,7 @@ type extension struct {
 	VolumeMounts   []corev1.VolumeMount   `json:"volumeMounts,omitempty"`
 	InitContainers []userContainer        `json:"initContainers,omitempty"`
 	Sidecars       []userContainer        `json:"sidecars,omitempty"`
+	PullPolicy     corev1.PullPolicy      `json:"imagePullPolicy,omitempty"`
 }
 
 func resolveExtension(spec v1alpha1.ServerGroupSpec) extension {
@@ -35,6 +36,7 @@ func resolveExtension(spec v1alpha1.ServerGroupSpec) extension {
 		VolumeMounts:   resolveVolumeMounts(spec.VolumeMounts),
 		InitContainers: resolveContainers(spec.InitContainers),
 		Sidecars:       resolveContainers(spec.Sidecars),
+		PullPolicy:     corev1.PullPolicy(spec.ImagePullPolicy),
 	}
 }
 

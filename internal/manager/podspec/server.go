@@ -216,6 +216,7 @@ func (p serverPod) gameContainer(mounts []corev1.VolumeMount) corev1.Container {
 	return corev1.Container{
 		Name:                     naming.ContainerServer,
 		Image:                    p.image,
+		ImagePullPolicy:          p.extension.PullPolicy,
 		Command:                  p.extension.Command,
 		Args:                     p.extension.Args,
 		Env:                      p.environment(),

@@ -75,7 +75,7 @@ func (p serverPod) templateContainers() []corev1.Container {
 	}
 	// The game image may have no shell and no cp, so the container runs the agent binary from a
 	// volume. No program from the game image is run.
-	copier.Image, copier.WorkingDir = p.image, "/"
+	copier.Image, copier.ImagePullPolicy, copier.WorkingDir = p.image, p.extension.PullPolicy, "/"
 	copier.Command = []string{path.Join(serverspec.ProgramDir, path.Base(agentProgram))}
 	copier.VolumeMounts = append(copier.VolumeMounts, readOnly(volumeProgram, serverspec.ProgramDir))
 	return []corev1.Container{installContainer(p.OperatorImage, p.Inputs), copier}
