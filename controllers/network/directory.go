@@ -24,6 +24,9 @@ func buildDirectory(observed observation) sessions.Directory {
 		groups[group.Name] = group
 		entry := listing.Group(group)
 		entry.GameAuthenticates = gameAuthenticates(group, observed.servers)
+		if entry.GetGameAuthenticates() {
+			entry.Motd, entry.MaxPlayers = listing.MOTD(group), group.Spec.MaxPlayers
+		}
 		// The members of different private worlds do not compete for a seat.
 		if !group.HasPrivateWorlds() && !entry.GetGameAuthenticates() {
 			entry.MaxQueueLength = maxQueueLength(observed.rules, group.Name)

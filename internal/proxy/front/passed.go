@@ -67,10 +67,28 @@ func (s *Server) passStatus(ctx context.Context, in *incoming) error {
 	}
 	return serverlist.Serve(in.packets, in.handshake.Protocol, func() serverlist.Info {
 		info := s.listEntry(view, groups)
+		if maintenanceOf(view, groups, s.Clock.Now()) == nil {
+			showGame(&info, view, in.passedTo)
+		}
 		info.Clients = directory.Clients{Protocols: []int32{in.handshake.Protocol}, Versions: view.GameVersion(in.passedTo)}
 		if info.Notice == nil && passthrough.WorldOf(view, in.passedTo).State() == directory.Down && maintenanceOf(view, groups, s.Clock.Now()) == nil {
 			info.Notice = new(s.Players.Localizer.Render("", messages.Text(messages.JoinNone)))
 		}
 		return info
 	})
+}
+
+// showGame gives an entry the MOTD and the limit that the game shows while it runs. An older manager
+// sends neither.
+func showGame(info *serverlist.Info, view *directory.View, name string) {
+	group, world := view.Group(name), passthrough.WorldOf(view, name)
+	if group.GetMaxPlayers() == 0 {
+		return
+	}
+	if info.MOTD == view.Settings.GetNetwork() {
+		// The ProxyGroup has no MOTD either. The game's default is the name of its server.
+		info.MOTD = world.Name
+	}
+	info.MOTD, info.Limit = cmp.Or(group.GetMotd(), info.MOTD), int(group.GetMaxPlayers())
+	info.Online = int(world.Server.GetPlayers())
 }
