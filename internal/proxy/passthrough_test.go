@@ -215,6 +215,19 @@ func TestOneAddressHoldsFewUnconfirmedSeats(t *testing.T) {
 	f.waitForServer(b, "survival-0")
 }
 
+func TestSleepingGameKeepsItsEntryInTheServerList(t *testing.T) {
+	f := newPassFixture(newNetwork(t))
+	for _, test := range []struct{ ofProxy, ofGame, want string }{{"production", "", "survival-0"}, {"Network", "", "Network"}, {"Network", "§6Game", "Game"}} {
+		f.configure(func(s *agentv1alpha1.ProxySettings) { s.FallbackGroups, s.Motd = []string{"survival"}, test.ofProxy })
+		f.changeWorlds(func(g *agentv1alpha1.DirectoryGroup) { g.Motd, g.MaxPlayers = test.ofGame, 20 })
+		entry := serverList(t, f.proxy, 777)
+		motd, err := protocol.ParseTextJSON(string(entry.Description))
+		if want := test.want + "\nThe world is asleep. Join to wake it."; err != nil || motd.String() != want || entry.Players.Max != 20 {
+			t.Errorf("MOTD = %q, %v, limit %d, want %q and 20", motd.String(), err, entry.Players.Max, want)
+		}
+	}
+}
+
 func TestOnlyAPlayerWakesAPassedWorld(t *testing.T) {
 	f := newPassFixture(newNetwork(t))
 	f.configure(func(s *agentv1alpha1.ProxySettings) { s.FallbackGroups = []string{"survival"} })

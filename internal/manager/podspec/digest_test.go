@@ -140,12 +140,13 @@ func serverFieldChanges() map[string]fieldChange {
 		"env": podChange(func(s *v1alpha1.ServerGroupSpec) {
 			s.Env = append(s.Env, v1alpha1.EnvVar{Name: "CHANGED"})
 		}),
-		"service": runtimeChange(func(s *v1alpha1.ServerGroupSpec) { s.Service.Ports = []v1alpha1.ServicePort{{Name: "changed"}} }),
-		"expose":  runtimeChange(func(s *v1alpha1.ServerGroupSpec) { s.Expose.Type = v1alpha1.ServiceNodePort }),
-		"command": podChange(func(s *v1alpha1.ServerGroupSpec) { s.Command = []string{"changed"} }),
-		"args":    podChange(func(s *v1alpha1.ServerGroupSpec) { s.Args = []string{"changed"} }),
-		"envFrom": podChange(func(s *v1alpha1.ServerGroupSpec) { s.EnvFrom = []v1alpha1.EnvFromSource{{Prefix: "CHANGED"}} }),
-		"volumes": podChange(func(s *v1alpha1.ServerGroupSpec) { s.Volumes = []v1alpha1.Volume{{Name: "changed"}} }),
+		"service":         runtimeChange(func(s *v1alpha1.ServerGroupSpec) { s.Service.Ports = []v1alpha1.ServicePort{{Name: "changed"}} }),
+		"expose":          runtimeChange(func(s *v1alpha1.ServerGroupSpec) { s.Expose.Type = v1alpha1.ServiceNodePort }),
+		"command":         podChange(func(s *v1alpha1.ServerGroupSpec) { s.Command = []string{"changed"} }),
+		"imagePullPolicy": podChange(func(s *v1alpha1.ServerGroupSpec) { s.ImagePullPolicy = "Always" }),
+		"args":            podChange(func(s *v1alpha1.ServerGroupSpec) { s.Args = []string{"changed"} }),
+		"envFrom":         podChange(func(s *v1alpha1.ServerGroupSpec) { s.EnvFrom = []v1alpha1.EnvFromSource{{Prefix: "CHANGED"}} }),
+		"volumes":         podChange(func(s *v1alpha1.ServerGroupSpec) { s.Volumes = []v1alpha1.Volume{{Name: "changed"}} }),
 		"volumeMounts": podChange(func(s *v1alpha1.ServerGroupSpec) {
 			s.VolumeMounts = []v1alpha1.VolumeMount{{Name: "data", MountPath: "/changed"}}
 		}),

@@ -85,6 +85,33 @@ var _ = Describe("A world whose game logs its players in", Label("servergroup", 
 		Expect(f.isGone(&networkingv1.NetworkPolicy{}, service)).To(BeTrue())
 	})
 
+	It("reports the address of its load balancer, and that it has none", func() {
+		f.createNetworkWith(survival(byGame, func(spec *v1alpha1.ServerGroupSpec) {
+			spec.Expose.Type, spec.Expose.LoadBalancerClass = v1alpha1.ServiceLoadBalancer, "example.org/first"
+		}))
+		start(0)
+		Expect(f.get.groupCondition("survival", "AddressAssigned")).To(HavePrefix("False LoadBalancerPending"))
+		balancer := get[corev1.Service](service)
+		Expect(balancer.Spec.LoadBalancerClass).To(HaveValue(Equal("example.org/first")))
+		balancer.Status.LoadBalancer.Ingress = []corev1.LoadBalancerIngress{{IP: "192.0.2.1"}}
+		Expect(f.Client.Status().Update(f.ctx, balancer)).To(Succeed())
+		f.reconcileUntilStable(serverGroupKind, "survival")
+		Expect(f.get.groupCondition("survival", "AddressAssigned")).To(BeEmpty())
+		Expect(get[v1alpha1.ServerGroup]("survival").Status.Address).To(Equal("192.0.2.1:25565"))
+
+		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.Expose.LoadBalancerClass = "example.org/second" })
+		Expect(f.get.groupCondition("survival", "Accepted")).To(MatchRegexp("^False ServiceRefused.*kubectl delete service " + service))
+		f.editSurvival(exposed)
+		Expect(get[v1alpha1.ServerGroup]("survival").Status.Address).To(HaveSuffix(":%d", get[corev1.Service](service).Spec.Ports[0].NodePort))
+	})
+
+	It("tells the proxies its MOTD and its limit", func() {
+		f.createNetworkWith(survival(byGame, func(spec *v1alpha1.ServerGroupSpec) {
+			spec.MaxPlayers, spec.Server.Properties = 20, map[string]string{"motd": "Ours"}
+		}))
+		Expect(directory().GetGroups()[0]).To(And(HaveField("Motd", "Ours"), HaveField("MaxPlayers", int32(20))))
+	})
+
 	It("is reached by no Service and no proxy while the pod of the other mode runs", func() {
 		f.createNetworkWith(survival())
 		start(1)

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build envtest
+
+package reconcilers
+
+import (
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+)
+
+var _ = Describe("A world with a template in the game's image", Label("server"), func() {
+	It("pulls that image as the group says, and reports a map that was left out", func() {
+		const server = "survival-0"
+		group := newPersistentGroup(1)
+		group.Spec.ImagePullPolicy, group.Spec.Server.Template = "Always", []v1alpha1.TemplateLayer{{FromGameImage: "/maps"}}
+		f.createNetworkWith(group)
+		f.reconcileUntilStable(serverKind, server)
+		pod, pulls := get[corev1.Pod](server), HaveField("ImagePullPolicy", corev1.PullAlways)
+		Expect(pod.Spec.Containers[0]).To(pulls)
+		Expect(pod.Spec.InitContainers).To(ContainElement(And(HaveField("Name", naming.ContainerTemplate), pulls)))
+		f.kubelet.setPodStatus(server, func(pod *corev1.Pod) {
+			completed := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: "world was kept"}}
+			pod.Status.InitContainerStatuses = []corev1.ContainerStatus{{Name: naming.ContainerTemplate, State: completed}}
+		})
+		f.startServer(server, 0)
+		Expect(f.get.serverCondition(server, "TemplateCopied")).To(MatchRegexp("^False WorldLeftOut: world was kept.*kubectl spawnery files import " + server))
+	})
+})
