@@ -82,7 +82,7 @@ spec:
             type: object
           spec:
             description: |-
-              spec is the desired state of the ServerGroup. Changing image, maxPlayers, server,
+              spec is the desired state of the ServerGroup. Changing image, imagePullPolicy, maxPlayers, server,
               configOverlay, rolloutOnConfigMapChange, ports, command, args, env, envFrom, mounts, volumes,
               volumeMounts, initContainers, sidecars, resources, agentResources, scheduling, podMetadata,
               serviceAccountName or terminationGracePeriodSeconds replaces the servers. An Ephemeral group follows

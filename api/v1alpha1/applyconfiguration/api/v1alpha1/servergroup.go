@@ -22,7 +22,7 @@ type ServerGroupApplyConfiguration struct {
 	v1.TypeMetaApplyConfiguration `json:""`
 	// metadata is the standard object metadata.
 	*v1.ObjectMetaApplyConfiguration `json:"metadata,omitempty"`
-	// spec is the desired state of the ServerGroup. Changing image, maxPlayers, server,
+	// spec is the desired state of the ServerGroup. Changing image, imagePullPolicy, maxPlayers, server,
 	// configOverlay, rolloutOnConfigMapChange, ports, command, args, env, envFrom, mounts, volumes,
 	// volumeMounts, initContainers, sidecars, resources, agentResources, scheduling, podMetadata,
 	// serviceAccountName or terminationGracePeriodSeconds replaces the servers. An Ephemeral group follows
