@@ -8,25 +8,18 @@ import (
 	"strings"
 
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/itzg"
 )
 
 // ShadowedVariables returns the variables that the user may set in spec.env, but that would have no
 // effect in spec.envFrom, because a variable that the operator has derived takes precedence.
-func ShadowedVariables(spec serverspec.Spec, container Container) []string {
-	var names []string
-	heap := heapVariables(container)
-	for _, variable := range slices.Concat(heap, rconVariables(spec, container)) {
+func ShadowedVariables(spec serverspec.Spec, container itzg.Container) []string {
+	names := container.ShadowedByHeap()
+	for _, variable := range rconVariables(spec, container) {
 		names = append(names, variable.Name)
 	}
-	if len(heap) > 0 {
-		names = append(names, "MEMORY")
-	}
-	// A heap size in megabytes becomes an -Xmx flag, which competes with the user's flags.
-	if slices.ContainsFunc(heap, func(v Variable) bool { return strings.HasSuffix(v.Value, "M") }) {
-		names = append(names, jvmOptionVariables...)
-	}
 	slices.Sort(names)
-	return slices.DeleteFunc(slices.Compact(names), container.hasEnv)
+	return slices.DeleteFunc(slices.Compact(names), container.Env.Has)
 }
 
 // envFromGuards keep two reserved variables off. The prepare container checks spec.envFrom only
@@ -66,4 +59,18 @@ func reservedInEnvFrom(spec serverspec.Spec) []ReservedKey {
 		reserved = append(reserved, ReservedKey{name, "set it in spec.env, or a value that the operator derives takes precedence"})
 	}
 	return reserved
+}
+
+// EnvFrom returns the variables that spec.envFrom gives the game. environment is as for CheckEnvFrom.
+func EnvFrom(spec serverspec.Spec, environment []string) itzg.Env {
+	env := itzg.Env{}
+	for i := range spec.EnvFrom.Sources {
+		for _, entry := range environment {
+			if assignment, fromSource := strings.CutPrefix(entry, serverspec.EnvFromPrefix(i)); fromSource {
+				name, value, _ := strings.Cut(assignment, "=")
+				env[name] = itzg.Value{Text: value}
+			}
+		}
+	}
+	return env
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/itzg"
 )
 
 func specWithEnvFrom(flavor serverspec.Flavor) serverspec.Spec {
@@ -58,12 +59,12 @@ func TestCheckEnvFrom(t *testing.T) {
 }
 
 func TestShadowedVariablesAreThoseThatTheOperatorDerives(t *testing.T) {
-	limited := func(name string) gameconfig.Container {
-		return gameconfig.Container{MemoryLimit: 1 << 30, Env: map[string]gameconfig.EnvValue{name: {Text: "1"}}}
+	limited := func(name string) itzg.Container {
+		return itzg.Container{MemoryLimit: 1 << 30, Env: itzg.Env{name: {Text: "1"}}}
 	}
 	for name, tt := range map[string]struct {
 		properties map[string]string
-		container  gameconfig.Container
+		container  itzg.Container
 		want       string
 	}{
 		"no memory limit":     {},

@@ -138,6 +138,10 @@ func flavorFiles(spec serverspec.Spec, secrets Secrets) ([]string, map[string]me
 			return mergeFabricProxy(spec, secrets, existing)
 		}
 	case serverspec.FlavorVanilla, serverspec.FlavorCustom:
+		if spec.Itzg.Bukkit {
+			paths = append(paths, bukkitPath)
+			mergers[bukkitPath] = noThrottle.merge
+		}
 	}
 	if spec.AcceptEULA {
 		paths = append(paths, eulaPath)

@@ -15,23 +15,24 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/itzg"
 )
 
-// itzg models what the image itzg/minecraft-server does after the prepare step.
-type itzg struct {
+// imageModel models what the image itzg/minecraft-server does after the prepare step.
+type imageModel struct {
 	Order      []string          `json:"order"`
 	Properties map[string]string `json:"properties"`
 	Defaults   map[string]string `json:"defaults"`
 	Exported   map[string]string `json:"exported"`
 }
 
-func readItzg(t *testing.T) itzg {
+func readItzg(t *testing.T) imageModel {
 	t.Helper()
 	content, err := os.ReadFile("testdata/itzg.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
-	var image itzg
+	var image imageModel
 	if err := yaml.UnmarshalStrict(content, &image); err != nil {
 		t.Fatal(err)
 	}
@@ -39,7 +40,7 @@ func readItzg(t *testing.T) itzg {
 }
 
 // setProperties simulates the image's step that sets properties from variables.
-func (i itzg) setProperties(t *testing.T, file string, env map[string]string) map[string]string {
+func (i imageModel) setProperties(t *testing.T, file string, env map[string]string) map[string]string {
 	t.Helper()
 	parsed, err := properties.LoadString(file)
 	if err != nil {
@@ -58,7 +59,7 @@ func (i itzg) setProperties(t *testing.T, file string, env map[string]string) ma
 }
 
 // heapFlags returns the JVM flags that the image derives from its three memory variables.
-func (i itzg) heapFlags(env map[string]string) string {
+func (i imageModel) heapFlags(env map[string]string) string {
 	memory, set := env["MEMORY"]
 	if !set {
 		memory = i.Defaults["MEMORY"]
@@ -80,7 +81,7 @@ func (i itzg) heapFlags(env map[string]string) string {
 	return strings.Join(flags, " ")
 }
 
-func gameEnv(spec serverspec.Spec, container gameconfig.Container) map[string]string {
+func gameEnv(spec serverspec.Spec, container itzg.Container) map[string]string {
 	env := map[string]string{}
 	for _, variable := range gameconfig.Variables(spec, container) {
 		env[variable.Name] = variable.Value
@@ -109,7 +110,7 @@ func TestImageKeepsPreparedProperties(t *testing.T) {
 			change(&spec)
 			prepared := render(t, spec, t.TempDir())["server.properties"]
 			want := image.setProperties(t, prepared, nil)
-			if diff := cmp.Diff(want, image.setProperties(t, prepared, gameEnv(spec, gameconfig.Container{}))); diff != "" {
+			if diff := cmp.Diff(want, image.setProperties(t, prepared, gameEnv(spec, itzg.Container{}))); diff != "" {
 				t.Errorf("server.properties after the image's start (-prepared +got):\n%s", diff)
 			}
 		})
@@ -201,7 +202,7 @@ func TestRCONPropertiesSurviveTheImage(t *testing.T) {
 		spec := lobby()
 		spec.Properties = map[string]string{property: value}
 		env := maps.Clone(image.Exported)
-		maps.Copy(env, gameEnv(spec, gameconfig.Container{}))
+		maps.Copy(env, gameEnv(spec, itzg.Container{}))
 		if got := image.setProperties(t, render(t, spec, t.TempDir())["server.properties"], env)[property]; got != value {
 			t.Errorf("%s = %q after the image's start, want %q", property, got, value)
 		}
@@ -218,7 +219,7 @@ func TestImageStopsGameWithinGracePeriod(t *testing.T) {
 	for grace, want := range map[int32]string{1: "1", 10: "1", 11: "1", 60: "50", 300: "290"} {
 		spec := lobby()
 		spec.GraceSeconds = grace
-		if got := gameEnv(spec, gameconfig.Container{})["STOP_DURATION"]; got != want {
+		if got := gameEnv(spec, itzg.Container{})["STOP_DURATION"]; got != want {
 			t.Errorf("graceSeconds %d: STOP_DURATION = %s, want %s", grace, got, want)
 		}
 	}

@@ -32,6 +32,9 @@ type paperFile struct {
 	ifPresent []setting
 }
 
+// noThrottle is the bukkit.yml of a game that sees all players come from a few addresses.
+var noThrottle = paperFile{always: []setting{{"settings.connection-throttle", "-1"}}}
+
 // paperFiles returns the operator's settings for each of Paper's files, as of PaperMC/Paper 6c8d413
 // (26.2). It turns bungeecord and proxy-protocol off, because with either setting Paper refuses
 // every login from the proxies. Without forwarding it also turns the connection throttle off,
@@ -42,7 +45,7 @@ func paperFiles(spec serverspec.Spec, secrets Secrets) map[string]paperFile {
 	switch spec.Forwarding {
 	case serverspec.ForwardingNone, serverspec.ForwardingGame:
 		global.ifPresent = append(global.ifPresent, setting{"proxies.velocity.enabled", "false"})
-		files[bukkitPath] = paperFile{always: []setting{{"settings.connection-throttle", "-1"}}}
+		files[bukkitPath] = noThrottle
 	case serverspec.ForwardingVelocity:
 		global.always = []setting{
 			{"proxies.velocity.enabled", "true"},

@@ -122,3 +122,31 @@ func ReadProperties(content []byte) map[string]string {
 // LevelName returns the directory of the main world, given the content of server.properties. It
 // returns the game's default if the file is missing or invalid.
 func LevelName(content []byte) string { return cmp.Or(ReadProperties(content)["level-name"], "world") }
+
+// WithLevelName returns the content of a server.properties with another main world.
+func WithLevelName(content []byte, name string) ([]byte, error) {
+	file, err := parseProperties(content)
+	if err != nil {
+		return nil, err
+	}
+	return setProperties(file, []setting{{"level-name", name}})
+}
+
+// ChosenProperties returns the properties that the user or the operator has set, without the operator's
+// secret. It expects overlays that File.Merge accepts.
+func ChosenProperties(spec serverspec.Spec, overlays Overlays) map[string]string {
+	chosen := map[string]string{}
+	maps.Copy(chosen, spec.Properties)
+	for _, overlay := range overlays.Files {
+		if overlay.Path == serverPropertiesPath {
+			for key, value := range ReadProperties(overlay.Content) {
+				chosen[key], _ = overlays.Values.replace(value)
+			}
+		}
+	}
+	for _, s := range fixedProperties(spec, Secrets{}) {
+		chosen[s.key] = s.value
+	}
+	delete(chosen, "management-server-secret")
+	return chosen
+}

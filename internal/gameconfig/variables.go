@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/itzg"
 )
 
 // StopMarginSeconds is the time at the end of the grace period that is reserved for the kubelet and
@@ -23,33 +24,11 @@ type Variable struct {
 	Value string
 }
 
-// Container holds the user's settings for the game container.
-type Container struct {
-	// MemoryLimit is the container's memory limit in bytes. It is 0 if there is no limit.
-	MemoryLimit int64
-	// Env holds the user's variables by name.
-	Env map[string]EnvValue
-}
-
-// EnvValue is the value of one of the user's variables.
-type EnvValue struct {
-	// Text is the value as written in the manifest.
-	Text string
-	// FromSource is true for a value from a Secret or ConfigMap, which the
-	// manager does not read.
-	FromSource bool
-}
-
-func (c Container) hasEnv(name string) bool {
-	_, set := c.Env[name]
-	return set
-}
-
 // Variables returns the environment variables for every game container, whatever its image. They
 // repeat the prepared settings under the names that itzg/minecraft-server documents, because in
 // that image a variable overrides the file. They contain none of the operator's secrets. They are
 // not part of the digest that detects outdated pods, so a change here affects only new pods.
-func Variables(spec serverspec.Spec, container Container) []Variable {
+func Variables(spec serverspec.Spec, container itzg.Container) []Variable {
 	variables := []Variable{
 		{"SERVER_PORT", strconv.Itoa(int(spec.Port))},
 		{"ONLINE_MODE", strings.ToUpper(strconv.FormatBool(spec.GameIsOnline()))},
@@ -64,18 +43,21 @@ func Variables(spec serverspec.Spec, container Container) []Variable {
 	if spec.AcceptEULA {
 		variables = append(variables, Variable{"EULA", "TRUE"})
 	}
-	return slices.Concat(variables, heapVariables(container), rconVariables(spec, container), envFromGuards(spec))
+	for _, variable := range container.HeapVariables() {
+		variables = append(variables, Variable(variable))
+	}
+	return slices.Concat(variables, rconVariables(spec, container), envFromGuards(spec))
 }
 
 // rconVariables repeats the user's RCON properties as variables. itzg/minecraft-server 2026.8.1
 // gives these variables defaults that overwrite the properties (scripts/start-configuration). A
 // variable that the user sets wins.
-func rconVariables(spec serverspec.Spec, container Container) []Variable {
+func rconVariables(spec serverspec.Spec, container itzg.Container) []Variable {
 	var variables []Variable
 	for _, rcon := range []struct{ property, variable string }{
 		{"enable-rcon", "ENABLE_RCON"}, {"rcon.port", "RCON_PORT"}, {"rcon.password", "RCON_PASSWORD"},
 	} {
-		if value, ok := spec.Properties[rcon.property]; ok && !container.hasEnv(rcon.variable) {
+		if value, ok := spec.Properties[rcon.property]; ok && !container.Env.Has(rcon.variable) {
 			variables = append(variables, Variable{rcon.variable, value})
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/itzg"
 )
 
 func lobby() serverspec.Spec {
@@ -22,10 +23,10 @@ func lobby() serverspec.Spec {
 }
 
 // limitedContainer returns a container with a limit of 8 GiB and these user variables.
-func limitedContainer(env map[string]string) gameconfig.Container {
-	container := gameconfig.Container{MemoryLimit: 8 << 30, Env: map[string]gameconfig.EnvValue{}}
+func limitedContainer(env map[string]string) itzg.Container {
+	container := itzg.Container{MemoryLimit: 8 << 30, Env: itzg.Env{}}
 	for name, value := range env {
-		container.Env[name] = gameconfig.EnvValue{Text: value}
+		container.Env[name] = itzg.Value{Text: value}
 	}
 	return container
 }
@@ -56,20 +57,20 @@ func TestEveryGameContainerGetsTheSettingsAsVariables(t *testing.T) {
 func TestVariablesFollowTheSpec(t *testing.T) {
 	tests := map[string]struct {
 		change     func(*serverspec.Spec)
-		container  gameconfig.Container
+		container  itzg.Container
 		name, want string
 	}{
-		"no EULA unless the user accepts it":  {func(*serverspec.Spec) {}, gameconfig.Container{}, "EULA", ""},
-		"no heap size without a memory limit": {func(*serverspec.Spec) {}, gameconfig.Container{}, "MAX_MEMORY", ""},
+		"no EULA unless the user accepts it":  {func(*serverspec.Spec) {}, itzg.Container{}, "EULA", ""},
+		"no heap size without a memory limit": {func(*serverspec.Spec) {}, itzg.Container{}, "MAX_MEMORY", ""},
 		"the user's heap size is kept": {
 			func(*serverspec.Spec) {},
 			limitedContainer(map[string]string{"TYPE": "PAPER", "MEMORY": "2G"}),
 			"MAX_MEMORY", "",
 		},
-		"a short grace leaves a second": {func(s *serverspec.Spec) { s.GraceSeconds = 5 }, gameconfig.Container{}, "STOP_DURATION", "1"},
+		"a short grace leaves a second": {func(s *serverspec.Spec) { s.GraceSeconds = 5 }, itzg.Container{}, "STOP_DURATION", "1"},
 		"the management port avoids the game's port": {
 			func(s *serverspec.Spec) { s.Port = 25585 },
-			gameconfig.Container{},
+			itzg.Container{},
 			"MANAGEMENT_SERVER_PORT", "25586",
 		},
 	}
@@ -93,7 +94,7 @@ func TestVariablesFollowTheSpec(t *testing.T) {
 func TestPassedVariablesAreReserved(t *testing.T) {
 	spec := lobby()
 	spec.AcceptEULA = true
-	for _, variable := range gameconfig.Variables(spec, gameconfig.Container{}) {
+	for _, variable := range gameconfig.Variables(spec, itzg.Container{}) {
 		refused := false
 		for _, reserved := range gameconfig.ReservedVariables() {
 			prefix, wildcard := strings.CutSuffix(reserved.Name, "*")
@@ -108,7 +109,7 @@ func TestPassedVariablesAreReserved(t *testing.T) {
 func TestTheManagementServerCanBeTurnedOff(t *testing.T) {
 	spec := lobby()
 	spec.ManagementDisabled = true
-	if got := gameEnv(spec, gameconfig.Container{})["MANAGEMENT_SERVER_ENABLED"]; got != "FALSE" {
+	if got := gameEnv(spec, itzg.Container{})["MANAGEMENT_SERVER_ENABLED"]; got != "FALSE" {
 		t.Errorf("MANAGEMENT_SERVER_ENABLED = %q, want FALSE", got)
 	}
 	if file := render(t, spec, t.TempDir())["server.properties"]; !strings.Contains(file, "management-server-enabled=false\n") {

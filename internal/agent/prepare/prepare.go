@@ -38,7 +38,7 @@ type Config struct {
 	// LookupEnv looks up an environment variable, like os.LookupEnv. It is called only for the names
 	// in Spec.OverlayEnv.
 	LookupEnv func(name string) (string, bool)
-	// Environment holds the container's variables, like os.Environ. Only their names are used.
+	// Environment holds the container's variables, like os.Environ.
 	Environment []string
 }
 
@@ -47,6 +47,7 @@ func Run(ctx context.Context, cfg Config) error {
 	if err := gameconfig.CheckEnvFrom(cfg.Spec, cfg.Environment); err != nil {
 		return err
 	}
+	cfg.Spec.Itzg = cfg.Spec.Itzg.With(gameconfig.EnvFrom(cfg.Spec, cfg.Environment))
 	secrets, err := collectSecrets(cfg)
 	if err != nil {
 		return err
@@ -71,7 +72,7 @@ func Run(ctx context.Context, cfg Config) error {
 	if err := dir.tryWrite("."); err != nil {
 		return dir.volumeError(err)
 	}
-	changes, err := dir.plan(log, files)
+	changes, err := dir.plan(log, dir.withEnvFile(files, overlays))
 	if err != nil {
 		return err
 	}

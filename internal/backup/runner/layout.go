@@ -4,19 +4,20 @@ package runner
 
 import (
 	"cmp"
+	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 
-	"github.com/spawnery/spawnery-operator/internal/gameconfig"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 )
 
 const (
 	// levelFile is in the directory of each world.
-	levelFile          = "level.dat"
-	maxPropertiesBytes = 1 << 20
+	levelFile = "level.dat"
 	// maxLinks ends a loop of links.
 	maxLinks = 40
 )
@@ -70,14 +71,14 @@ func (l layout) firstDetour(relative string) (string, string) {
 	return "", ""
 }
 
-// levelName returns the directory of the game's main world. Without a readable server.properties, it
-// returns the game's default.
-func (l layout) levelName() string {
-	relative, exit := l.trace("server.properties")
-	name := filepath.Join(l.root, relative)
-	var content []byte
-	if info, err := os.Lstat(name); exit == "" && err == nil && info.Mode().IsRegular() && info.Size() <= maxPropertiesBytes {
-		content, _ = os.ReadFile(name)
+// levelName returns the directory of the game's main world.
+func (l layout) levelName() string { return datadir.MainWorld(l) }
+
+// Open implements fs.FS. A file outside the claim does not exist, and a named pipe does not block.
+func (l layout) Open(name string) (fs.File, error) {
+	relative, exit := l.trace(name)
+	if exit != "" {
+		return nil, fs.ErrNotExist
 	}
-	return gameconfig.LevelName(content)
+	return os.OpenFile(filepath.Join(l.root, relative), os.O_RDONLY|syscall.O_NONBLOCK, 0)
 }

@@ -5,13 +5,13 @@ package doctor
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/cli/imagetype"
+	"github.com/spawnery/spawnery-operator/internal/cli/overview"
+	"github.com/spawnery/spawnery-operator/internal/itzg"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
 )
@@ -30,10 +30,7 @@ func checkGames(_ *Facts, namespace *Namespace, found *findings) {
 			found.warn(object, "It runs an existing world with forwarding: None. If that world comes from a server in online mode, "+
 				"its players get other UUIDs, and seem to lose their inventories.", "Set server.authentication: Game. "+seeAuthentication)
 		}
-		if followsNewest(group) && !group.GameAuthenticates() {
-			found.warn(object, "Each start installs the newest Minecraft, even if no proxy admits it. That converts a world for good.",
-				"Set VERSION in spec.env to "+cmp.Or(group.Status.Game.Version, "the version that the servers run now")+".")
-		}
+		checkSoftware(group, podspec.GameOf(overview.NetworkOf(group, namespace.Networks), group), found)
 	}
 	for i := range namespace.Externals {
 		checkJoinable(describe("ExternalServer", &namespace.Externals[i]), namespace.Externals[i].Status.Conditions, found)
@@ -55,15 +52,26 @@ func checkJoinable(object string, conditions []metav1.Condition, found *findings
 	}
 }
 
-// followsNewest reports whether a group installs the newest version. LATEST is the default of
-// itzg/docker-minecraft-server f61f721 (Dockerfile and scripts/start-configuration).
-func followsNewest(group *v1alpha1.ServerGroup) bool {
-	if version := strings.ToUpper(podspec.VersionOf(group)); version != "" {
-		return version == "LATEST" || version == "SNAPSHOT"
+func checkSoftware(group *v1alpha1.ServerGroup, game itzg.Container, found *findings) {
+	const seeModpacks = "See docs/guides/modpacks.md."
+	object := describe("ServerGroup", group)
+	if pin := game.Unpinned(); pin == itzg.VersionVariable {
+		found.warn(object, "Each start installs the newest Minecraft, without a backup and even if no proxy admits it. That converts a world for good.",
+			"Set VERSION in spec.env to "+cmp.Or(group.Status.Game.Version, "the version that the servers run now")+".")
+	} else if pin != "" {
+		found.warn(object, "Each start installs the newest release of its modpack or server, without a backup. That can remove mods from a world.",
+			"Set "+pin+" in spec.env to the release that runs now. "+seeModpacks)
 	}
-	selectsVersion := func(variable v1alpha1.EnvVar) bool {
-		ownVersion := variable.Name == "TYPE" && variable.Value != nil && (imagetype.IsModpack(*variable.Value) || strings.EqualFold(*variable.Value, "CUSTOM"))
-		return ownVersion || slices.Contains([]string{"VERSION", "MODPACK_PLATFORM", "MOD_PLATFORM", "PAPER_CUSTOM_JAR"}, variable.Name)
+	if problem := game.HeapProblem(); problem != "" {
+		found.fail(object, problem, "See \"Memory\" in docs/guides/server-files.md.")
 	}
-	return strings.Contains(group.Spec.Image, "itzg/minecraft-server") && len(group.Spec.EnvFrom) == 0 && !slices.ContainsFunc(group.Spec.Env, selectsVersion)
+	if game.LosesProperties() {
+		found.warn(object, "With this old image, a modpack overwrites spec.server.properties, including the whitelist.",
+			"Set spec.image to release "+itzg.EnvFileSince+" or a later one. "+seeModpacks)
+	}
+	// MinecraftForge/MinecraftForge d3f0184 (1.12.2) does not correct the game's bug MC-72390.
+	if group.Spec.Backup.Repository.SecretRef.Name != "" && itzg.IsBefore(cmp.Or(group.Status.Game.Version, game.Env.Version()), "1.13") {
+		found.warn(object, "A backup of the running world can crash the game, because Minecraft 1.12.2 and older run RCON commands outside their main thread.",
+			"Back the world up while it is stopped or asleep, unless your server or a mod corrects MC-72390. "+seeModpacks)
+	}
 }

@@ -36,6 +36,7 @@ func Build(objects *Objects, now time.Time, hints cluster.Hints) Overview {
 	}
 	for i := range objects.ServerGroups.Items {
 		b.addServerGroup(&objects.ServerGroups.Items[i])
+		b.checkHeap(&objects.ServerGroups.Items[i], objects.Networks.Items)
 	}
 	for i := range objects.Externals.Items {
 		b.addExternal(&objects.Externals.Items[i])

@@ -88,7 +88,7 @@ func (b *builder) report(kind string, object metav1.Object, group string, proble
 func commandFor(problem *Problem) string {
 	resource := strings.ToLower(problem.Kind)
 	switch {
-	case slices.Contains([]string{ReasonNoStatus, reasonStatusOutdated, ReasonDeletionPending}, problem.Reason):
+	case slices.Contains([]string{ReasonNoStatus, reasonStatusOutdated, ReasonDeletionPending, reasonHeapAboveLimit}, problem.Reason):
 		return "spawnery doctor"
 	case problem.Kind == KindServerGroup && (problem.Reason == v1alpha1.ReasonBackupFailed || problem.Reason == v1alpha1.ReasonBackupOverdue):
 		return "spawnery backups " + problem.Name

@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/itzg"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
@@ -85,7 +86,7 @@ func completeVersions(*cobra.Command, []string, string) ([]string, cobra.ShellCo
 func (o *options) run(cmd *cobra.Command) error {
 	// The kubeconfig's namespace is usually "default", which is no place for a network.
 	o.Namespace = cmp.Or(cmd.Flag("namespace").Value.String(), defaultNamespace)
-	note, err := o.chooseGame(cmd.Flags().Changed("version"))
+	note, err := o.chooseGame(cmd.Flags().Changed)
 	if err != nil {
 		return err
 	}
@@ -123,21 +124,36 @@ func (o *options) run(cmd *cobra.Command) error {
 }
 
 // chooseGame sets the software and its mode, and returns a note for the user, or "".
-func (o *options) chooseGame(hasVersion bool) (string, error) {
+func (o *options) chooseGame(isSet func(flag string) bool) (string, error) {
 	var err error
 	if o.Software, err = softwareOf(o.serverType); err != nil {
 		return "", err
 	}
+	o.useDefaultsOfType(isSet)
+	if only := o.Software.image.Minecraft; only != "" && o.Version != only {
+		return "", fmt.Errorf("--type %s runs only Minecraft %s; leave out --version", o.serverType, only)
+	}
 	if err := checkVersion(o.Version); err != nil {
 		return "", err
 	}
-	if o.Software.selectedBy != "" && !hasVersion {
+	if len(o.Software.image.Needs) > 0 && !isSet("version") {
 		return "", fmt.Errorf("--type %s needs --version, which selects Java; give the Minecraft version of your modpack or jar", o.serverType)
 	}
-	if isMoving(o.Version) {
+	if itzg.IsMoving(o.Version) {
 		o.Version = strings.ToUpper(o.Version)
 	}
 	return o.chooseAuthentication(o.authentication)
+}
+
+func (o *options) useDefaultsOfType(isSet func(flag string) bool) {
+	use := func(flag string, option *string, value string) {
+		if !isSet(flag) {
+			*option = cmp.Or(value, *option)
+		}
+	}
+	use("version", &o.Version, o.Software.image.Minecraft)
+	use("memory", &o.Memory, o.Software.image.Memory)
+	use("world-size", &o.WorldSize, o.Software.image.Disk)
 }
 
 func writeNewFile(path, content string) error {

@@ -43,7 +43,7 @@ type network struct {
 
 // render returns the manifest. It has passed the validation of the CRDs.
 func (n network) render(ctx context.Context) (string, error) {
-	n.Image = cmp.Or(n.Image, imageFor(n.Version))
+	n.Image = cmp.Or(n.Image, n.Software.image.Image(n.Version))
 	if err := cmp.Or(
 		checkName("--name", n.Name), checkName("--namespace", n.Namespace), checkPort(n.NodePort),
 		checkSize("--memory", n.Memory, smallestMemory), checkSize("--world-size", n.WorldSize, smallestWorld),
@@ -67,9 +67,7 @@ func (n network) warnings() []string {
 	case n.OneServer && n.Offline:
 		warnings = append(warnings, "everyone who reaches the server can join under any name, also that of an operator")
 	}
-	if n.Software.selectedBy != "" {
-		warnings = append(warnings, "the server starts only after you add "+n.Software.selectedBy+" to spec.env")
-	}
+	warnings = append(warnings, n.Software.warnings(n.Version)...)
 	if n.NodePort < 30000 || n.NodePort > 32767 {
 		warnings = append(warnings, "most clusters allow only node ports from 30000 to 32767; --load-balancer gives players the port 25565")
 	}

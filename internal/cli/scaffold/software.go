@@ -4,19 +4,13 @@ package scaffold
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/util/version"
-
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/cli/imagetype"
+	"github.com/spawnery/spawnery-operator/internal/itzg"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 )
-
-// imageRelease is the release of itzg/docker-minecraft-server that the project was compared with.
-const imageRelease = "docker.io/itzg/minecraft-server:2026.8.1"
 
 // software is what a server type needs in a ServerGroup. An empty field keeps the API's default.
 type software struct {
@@ -29,41 +23,49 @@ type software struct {
 	Mods string
 	// forwards is set if the proxy can tell the game who a player is.
 	forwards bool
-	// selectedBy names the variables that only the user can set.
-	selectedBy string
+	image    itzg.Type
 }
 
-// serverTypes follows scripts/start-configuration of itzg/docker-minecraft-server f61f721. The image
-// downloads no dependencies by default, and FabricProxy-Lite 3ac45af depends on Fabric API.
-var serverTypes = map[string]software{
-	"paper":   {forwards: true},
-	"purpur":  {forwards: true},
-	"folia":   {forwards: true, ManagementServer: v1alpha1.ManagementServerDisabled},
-	"fabric":  {forwards: true, Mods: "fabric-api,fabricproxy-lite"},
-	"vanilla": {Forwarding: v1alpha1.ForwardingNone},
-
-	"leaf":       {forwards: true},
-	"pufferfish": {forwards: true},
-
-	"auto_curseforge": {selectedBy: "CF_API_KEY and CF_SLUG"},
-	"curseforge":      {selectedBy: "CF_SERVER_MOD"},
-	"custom":          {selectedBy: "CUSTOM_SERVER"},
-	"ftba":            {selectedBy: "FTB_MODPACK_ID"},
-	"modrinth":        {selectedBy: "MODRINTH_MODPACK"},
-
-	"arclight": {}, "banner": {}, "bukkit": {}, "crucible": {}, "forge": {}, "gtnh": {}, "ketting": {}, "magma": {},
-	"magma_maintained": {}, "mohist": {}, "neoforge": {}, "quilt": {}, "spigot": {}, "spongevanilla": {}, "youer": {},
+func serverTypeNames() []string {
+	return strings.Fields(strings.ToLower(strings.Join(itzg.TypeNames(), " ")))
 }
-
-func serverTypeNames() []string { return slices.Sorted(maps.Keys(serverTypes)) }
 
 func softwareOf(serverType string) (software, error) {
-	found, ok := serverTypes[strings.ToLower(serverType)]
-	if !ok {
+	image := itzg.TypeOf(serverType)
+	if !slices.Contains(itzg.TypeNames(), image.Name) {
 		return software{}, fmt.Errorf("--type %q is unknown; use one of %s", serverType, strings.Join(serverTypeNames(), ", "))
 	}
-	found.Type, found.Flavor = strings.ToUpper(serverType), imagetype.Flavor(serverType)
+	found := software{Type: image.Name, Flavor: v1alpha1.Flavor(image.Flavor), image: image}
+	switch found.Flavor {
+	case v1alpha1.FlavorPaper:
+		found.forwards = true
+	case v1alpha1.FlavorFabric:
+		// The image downloads no dependencies by default, and FabricProxy-Lite 3ac45af depends on Fabric API.
+		found.forwards, found.Mods = true, "fabric-api,fabricproxy-lite"
+	case v1alpha1.FlavorVanilla:
+		found.Forwarding = v1alpha1.ForwardingNone
+	case v1alpha1.FlavorCustom:
+	}
+	if image.BreaksManagement {
+		found.ManagementServer = v1alpha1.ManagementServerDisabled
+	}
 	return found, nil
+}
+
+// warnings names the variables that only the user can set.
+func (s software) warnings(version string) []string {
+	var warnings []string
+	if len(s.image.Needs) > 0 {
+		warnings = append(warnings, "the server starts only after you add "+strings.Join(s.image.Needs, " and ")+" to spec.env")
+	}
+	env := itzg.Env{"TYPE": {Text: s.Type}, itzg.VersionVariable: {Text: version}}
+	if pin := env.Unpinned(); pin != "" && !slices.Contains(s.image.Needs, pin) {
+		warnings = append(warnings, "any restart may upgrade the world without a backup, until you set "+pin+" in spec.env to one release")
+	}
+	if s.image.Modpack {
+		warnings = append(warnings, "a modpack may turn the whitelist on; see docs/guides/modpacks.md")
+	}
+	return warnings
 }
 
 // releases returns the Minecraft releases that the proxy supports, oldest first.
@@ -77,29 +79,8 @@ func releases() (protocol.Releases, error) {
 
 // checkVersion accepts what the image's variable VERSION takes, from Minecraft 1.7 on.
 func checkVersion(name string) error {
-	if !isMoving(name) && protocol.FindVersion(name) != name || name == "" || isBefore(name, "1.7") {
+	if !itzg.IsMoving(name) && protocol.FindVersion(name) != name || name == "" || itzg.IsBefore(name, "1.7") {
 		return fmt.Errorf("--version %q is not supported; use a version from 1.7 on, such as %s, or latest", name, defaultVersion)
 	}
 	return nil
-}
-
-func isMoving(name string) bool {
-	return strings.EqualFold(name, "LATEST") || strings.EqualFold(name, "SNAPSHOT")
-}
-
-// isBefore returns false for a name without numbers, such as LATEST.
-func isBefore(name, release string) bool {
-	parsed, err := version.ParseGeneric(name)
-	return err == nil && parsed.LessThan(version.MustParseGeneric(release))
-}
-
-// imageFor returns the default image for a Minecraft version. PaperMC/docs 9bca0c0 recommends these versions of
-// Java from 1.17 on. Older Forge needs Java 8 (itzg/docker-minecraft-server f61f721, docs/versions/java.md).
-func imageFor(name string) string {
-	for _, row := range []struct{ before, tag string }{{"1.17", "java8"}, {"1.20.5", "java17"}, {"26.0", "java21"}} {
-		if isBefore(name, row.before) {
-			return imageRelease + "-" + row.tag
-		}
-	}
-	return imageRelease + "-java25"
 }

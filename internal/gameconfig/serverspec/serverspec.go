@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package serverspec is the contract between the manager, which renders a server's pod, and the
-// agent in that pod. It defines the Spec and the ports, paths and headers that both use. It imports
-// only the standard library.
+// agent in that pod. It defines the Spec and the ports, paths and headers that both use. It links
+// no library.
 package serverspec
 
 import (
@@ -12,6 +12,8 @@ import (
 	"fmt"
 	"path"
 	"slices"
+
+	"github.com/spawnery/spawnery-operator/internal/itzg"
 )
 
 // Variable is the environment variable that holds the Spec as JSON, in the prepare and agent
@@ -59,6 +61,8 @@ const (
 	InternalFileMarker = ".spawnery-"
 	// SoftwareFile in the data directory of a world records what last ran it.
 	SoftwareFile = InternalFileMarker + "software"
+	// ImageEnvFile is the itzg.EnvFile in the data directory.
+	ImageEnvFile = InternalFileMarker + "image.env"
 	// ChannelDir holds the manager's gRPC address and CA certificate for the agent.
 	ChannelDir = "/etc/spawnery/channel"
 	// TokenFile is the pod-bound ServiceAccount token. Only the agent mounts it.
@@ -188,6 +192,8 @@ type Spec struct {
 	StopToken string `json:"stopToken"`
 	// Layers are copied into the data directory in this order, before any other file is written.
 	Layers []Layer `json:"layers,omitempty"`
+	// Itzg says what the game needs if it runs itzg's image.
+	Itzg itzg.Setup `json:"itzg,omitzero"`
 	// EnvFrom describes the game's envFrom, which the prepare container checks.
 	EnvFrom EnvFromCheck `json:"envFrom,omitzero"`
 	// MemoryBytes is the memory limit of the prepare container. Zero means DefaultMemoryBytes.

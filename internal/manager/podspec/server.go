@@ -58,6 +58,7 @@ func BuildServerPod(in Inputs, runtime Runtime) (*corev1.Pod, error) {
 	}
 	pod := serverPod{Inputs: in, Runtime: runtime, spec: agentSpec(in, runtime)}
 	pod.spec.EnvFrom = in.envFromCheck(pod.spec)
+	pod.spec.Itzg = in.gameConfigInput().Setup()
 	pod.configMaps = pod.followedConfigMaps()
 	pod.spec.ConfigMaps = agentConfigMaps(pod.configMaps)
 	document, err := pod.spec.Encode()
@@ -219,7 +220,7 @@ func (p serverPod) gameContainer(mounts []corev1.VolumeMount) corev1.Container {
 		ImagePullPolicy:          p.extension.PullPolicy,
 		Command:                  p.extension.Command,
 		Args:                     p.extension.Args,
-		Env:                      p.environment(),
+		Env:                      p.withEnvFile(p.environment()),
 		EnvFrom:                  p.extension.EnvFrom,
 		Ports:                    p.gamePorts(),
 		Resources:                *p.resources.DeepCopy(),
@@ -273,15 +274,6 @@ func (p serverPod) overlayEnvironment() []corev1.EnvVar {
 		isUserVariable := slices.ContainsFunc(p.env, func(userVariable corev1.EnvVar) bool { return userVariable.Name == variable.Name })
 		return isUserVariable && !slices.Contains(p.overlayEnv, variable.Name)
 	})
-}
-
-// gameConfigInput returns the settings from which gameconfig derives the image's variables.
-func (in Inputs) gameConfigInput() gameconfig.Container {
-	env := make(map[string]gameconfig.EnvValue, len(in.env))
-	for _, variable := range in.env {
-		env[variable.Name] = gameconfig.EnvValue{Text: variable.Value, FromSource: variable.ValueFrom != nil}
-	}
-	return gameconfig.Container{MemoryLimit: in.resources.Limits.Memory().Value(), Env: env}
 }
 
 // escapeEnvValue escapes a variable's value, because the kubelet expands $(NAME) and reads $$ as $.

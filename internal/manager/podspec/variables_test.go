@@ -37,3 +37,15 @@ func TestNewPodsGetTheHeapAndRCONVariables(t *testing.T) {
 		})
 	}
 }
+
+func TestAPackLoadsThePreparedFileAndKeepsTheOwners(t *testing.T) {
+	group := load[v1alpha1.ServerGroup](t, "rcon")
+	group.Spec.Env = []v1alpha1.EnvVar{{Name: "TYPE", Value: new("GTNH")}, {Name: "LOAD_ENV_FROM_FILE", Value: new("/own.env")}}
+	var got []string
+	for _, variable := range serverPod(t, load[v1alpha1.Network](t, "network"), group).Spec.Containers[0].Env {
+		if strings.HasSuffix(variable.Name, "_FILE") {
+			got = append(got, variable.Name+"="+variable.Value)
+		}
+	}
+	compare(t, []string{"SPAWNERY_OWN_ENV_FILE=/own.env", "LOAD_ENV_FROM_FILE=/data/.spawnery-image.env"}, got)
+}

@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/itzg"
 )
 
-// isVersion reports whether a variable selects the game's version in itzg/docker-minecraft-server f61f721.
-func isVersion(variable v1alpha1.EnvVar) bool { return variable.Name == "VERSION" }
+func isVersion(variable v1alpha1.EnvVar) bool { return variable.Name == itzg.VersionVariable }
 
 // VersionOf returns the value of VERSION in a group's spec.env. It returns "" if there is none, or if it
 // is too long for a version.

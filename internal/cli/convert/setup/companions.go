@@ -11,6 +11,8 @@ import (
 
 	"github.com/compose-spec/compose-go/v2/types"
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/spawnery/spawnery-operator/internal/itzg"
 )
 
 // lazymcSleepSeconds is the default of sleep_after (timvisee/lazymc 05dfd19, res/lazymc.toml).
@@ -23,7 +25,7 @@ func (r *composeReader) addLazymc(lazymc types.ServiceConfig) bool {
 	variables, manages := lazymc.Environment.ToMapping(), false
 	for _, server := range r.Servers {
 		labels := r.project.Services[server.Name].Labels
-		if group := labels["lazymc.group"]; !IsTrue(labels["lazymc.enabled"]) && (group == "" || group != variables["LAZYMC_GROUP"]) {
+		if group := labels["lazymc.group"]; !itzg.IsTrue(labels["lazymc.enabled"]) && (group == "" || group != variables["LAZYMC_GROUP"]) {
 			continue
 		}
 		manages = true

@@ -24,6 +24,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
+	"github.com/spawnery/spawnery-operator/internal/itzg"
 )
 
 // composeReader turns the services of a project into servers.
@@ -79,7 +80,7 @@ func (r *composeReader) addOthers(in Input, services []types.ServiceConfig) {
 		service := r.project.Services[server.Name]
 		// The labels are those of mc-router 442cdae.
 		if server.Hosts = splitList(service.Labels["mc-router.host"]); len(server.Hosts) > 0 {
-			server.Default = IsTrue(service.Labels["mc-router.default"])
+			server.Default = itzg.IsTrue(service.Labels["mc-router.default"])
 			server.SleepSeconds = cmp.Or(server.SleepSeconds, router.sleepSeconds(service.Labels["mc-router.auto-scale-down"]))
 		}
 		router.assign(server, addressesOf(service))

@@ -20,6 +20,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/utils/ptr"
+
+	"github.com/spawnery/spawnery-operator/internal/itzg"
 )
 
 // objectReader collects Kubernetes objects. A Deployment is read as a StatefulSet, which has all the
@@ -135,7 +137,7 @@ func (r *objectReader) addWorkloads(in Input, objects []*unstructured.Unstructur
 // gameOf returns the index of the game's container, or -1 if the workload is no server.
 func gameOf(in Input, workload *appsv1.StatefulSet) int {
 	containers := workload.Spec.Template.Spec.Containers
-	game := max(0, slices.IndexFunc(containers, func(c corev1.Container) bool { return gameImage.MatchString(c.Image) }))
+	game := max(0, slices.IndexFunc(containers, func(c corev1.Container) bool { return itzg.IsImage(c.Image) }))
 	if !in.isServer(workload.Name, containers[game].Image) {
 		return -1
 	}

@@ -24,6 +24,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+	"github.com/spawnery/spawnery-operator/internal/itzg"
 )
 
 // Limits of the input. They keep a wrong file from taking minutes.
@@ -58,7 +59,7 @@ type document struct {
 // isFirstFormat reports whether a server is at the top level, as in the first Compose files.
 func (d document) isFirstFormat() bool {
 	for name := range d.fields {
-		if image, _, _ := unstructured.NestedString(d.fields, name, "image"); gameImage.MatchString(image) {
+		if image, _, _ := unstructured.NestedString(d.fields, name, "image"); itzg.IsImage(image) {
 			return true
 		}
 	}
@@ -191,7 +192,7 @@ func (in Input) isServer(name, image string) bool {
 	if len(in.Only) > 0 {
 		return slices.Contains(in.Only, name)
 	}
-	return gameImage.MatchString(image)
+	return itzg.IsImage(image)
 }
 
 // checkServers takes the names of all services or workloads of the input.

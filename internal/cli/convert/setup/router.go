@@ -10,6 +10,8 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/spawnery/spawnery-operator/internal/itzg"
 )
 
 // RouterPrefix starts the annotations with which a Service asks mc-router for a route.
@@ -94,7 +96,7 @@ func (r router) assign(server *Server, addresses []string) {
 
 // sleepSeconds takes a server's own setting for scaling down, which may be empty.
 func (r router) sleepSeconds(own string) int32 {
-	if !IsTrue(cmp.Or(own, r.settings["AUTO_SCALE_DOWN"])) {
+	if !itzg.IsTrue(cmp.Or(own, r.settings["AUTO_SCALE_DOWN"])) {
 		return 0
 	}
 	after, err := time.ParseDuration(r.settings["AUTO_SCALE_DOWN_AFTER"])

@@ -118,7 +118,6 @@ func (s *Setup) notef(format string, args ...any) {
 
 // The images that have a meaning for the conversion, from any registry.
 var (
-	gameImage   = imageNamed(`itzg/minecraft-server`)
 	routerImage = imageNamed(`itzg/mc-router`)
 	proxyImage  = imageNamed(`itzg/(mc-proxy|bungeecord)|velocity|waterfall`)
 	lazymcImage = imageNamed(`lazymc-docker-proxy`)
@@ -131,16 +130,6 @@ func imageNamed(pattern string) *regexp.Regexp {
 
 // IsBackup reports whether a container runs itzg's mc-backup.
 func IsBackup(container corev1.Container) bool { return backupImage.MatchString(container.Image) }
-
-// IsTrue reads a boolean as scripts/start-utils of itzg/docker-minecraft-server f61f721 does.
-func IsTrue(value string) bool {
-	return slices.Contains([]string{"true", "yes", "on", "1"}, strings.ToLower(value))
-}
-
-// IsFalse is not the opposite of IsTrue: the image takes other values for neither.
-func IsFalse(value string) bool {
-	return slices.Contains([]string{"false", "no", "off", "0"}, strings.ToLower(value))
-}
 
 // FieldsOf returns the names of the fields that are set in a struct, except the known ones.
 func FieldsOf(value any, known ...string) []string {

@@ -16,6 +16,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
+	"github.com/spawnery/spawnery-operator/internal/itzg"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
@@ -111,7 +112,7 @@ func (g *group) checkCommand(container corev1.Container) error {
 
 // addSettings sets the fields that replace reserved variables.
 func (g *group) addSettings() {
-	if setup.IsTrue(g.settings.text("EULA")) {
+	if itzg.IsTrue(g.settings.text("EULA")) {
 		g.spec.Server.AcceptEULA = new(true)
 	} else {
 		g.notef("the input does not accept the EULA. Unless the world's eula.txt does, read https://aka.ms/MinecraftEULA and set server.acceptEula.")
@@ -139,7 +140,7 @@ func (g *group) gamePort() int32 {
 func (g *group) addSleep() {
 	seconds := g.old.SleepSeconds
 	for _, feature := range []string{"AUTOPAUSE", "AUTOSTOP"} {
-		if setup.IsTrue(g.settings.text("ENABLE_" + feature)) {
+		if itzg.IsTrue(g.settings.text("ENABLE_" + feature)) {
 			seconds = cmp.Or(seconds, setup.Number(g.settings.text(feature+"_TIMEOUT_EST")), defaultIdleSeconds)
 		}
 	}

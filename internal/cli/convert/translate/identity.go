@@ -15,7 +15,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
-	"github.com/spawnery/spawnery-operator/internal/cli/imagetype"
+	"github.com/spawnery/spawnery-operator/internal/itzg"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 )
 
@@ -27,7 +27,7 @@ func (g *group) findUser() error {
 	pod := ptr.Deref(g.old.Pod.SecurityContext, corev1.PodSecurityContext{})
 	own := ptr.Deref(g.old.Game().SecurityContext, corev1.SecurityContext{})
 	uid, gid := ptr.Deref(cmp.Or(own.RunAsUser, pod.RunAsUser), 0), ptr.Deref(cmp.Or(own.RunAsGroup, pod.RunAsGroup), defaultID)
-	if uid == 0 && !setup.IsTrue(g.settings.text("SKIP_SUDO")) {
+	if uid == 0 && !itzg.IsTrue(g.settings.text("SKIP_SUDO")) {
 		uid, gid = g.settings.id("UID"), g.settings.id("GID")
 	}
 	fsGroup := cmp.Or(ptr.Deref(pod.FSGroup, 0), gid)
@@ -70,20 +70,30 @@ func (s settings) id(name string) int64 {
 	return id
 }
 
-// flavor follows TYPE in scripts/start-configuration. A modpack brings its own server.
-func (g *group) flavor() v1alpha1.Flavor {
-	_, hasType := g.settings["TYPE"]
-	switch {
-	case g.isModpack():
-		return v1alpha1.FlavorCustom
-	case !hasType && len(g.unreadSources()) == 0:
-		return v1alpha1.FlavorVanilla
+// env returns the game's variables after the conversion.
+func (g *group) env() itzg.Env {
+	env := itzg.Env{}
+	for name, value := range g.settings {
+		env[name] = itzg.Value{Text: value.text, FromSource: value.hidden}
 	}
-	return imagetype.Flavor(g.settings.text("TYPE"))
+	// A version that the input hides may be LATEST.
+	env[itzg.VersionVariable] = itzg.Value{Text: g.version()}
+	return env
 }
 
-func (g *group) isModpack() bool {
-	return g.settings.text("MODPACK_PLATFORM")+g.settings.text("MOD_PLATFORM") != "" || imagetype.IsModpack(g.settings.text("TYPE"))
+func (g *group) flavor() v1alpha1.Flavor {
+	if g.env().IsDefaultType() && len(g.unreadSources()) == 0 {
+		return v1alpha1.FlavorVanilla
+	}
+	return v1alpha1.Flavor(itzg.TypeOf(g.env().Type()).Flavor)
+}
+
+func (g *group) noteUnpinned() {
+	if pin := g.env().Unpinned(); pin == itzg.VersionVariable {
+		g.notef("the input pins no VERSION, so a start may upgrade the world, and that cannot be undone. Pin the world's version with --version.")
+	} else if pin != "" {
+		g.notef("the input pins no %s, so a start may upgrade the world, and that cannot be undone. Set it in spec.env to the release that runs now.", pin)
+	}
 }
 
 // chooseSoftware sets the flavor, and decides who logs the players in.
@@ -93,12 +103,10 @@ func (g *group) chooseSoftware() error {
 	if flavor == v1alpha1.FlavorVanilla {
 		server.Forwarding = v1alpha1.ForwardingNone
 	}
-	if strings.EqualFold(g.settings.text("TYPE"), "FOLIA") {
+	if itzg.TypeOf(g.env().Type()).BreaksManagement {
 		server.ManagementServer = v1alpha1.ManagementServerDisabled
 	}
-	if version := strings.ToUpper(g.version()); !g.isModpack() && (version == "" || version == "LATEST" || version == "SNAPSHOT") {
-		g.notef("the input pins no VERSION, so a start may upgrade the world, and that cannot be undone. Pin the world's version with --version.")
-	}
+	g.noteUnpinned()
 	proxied, err := g.findOnlineMode()
 	switch {
 	case err != nil || !proxied:
@@ -131,12 +139,12 @@ func (g *group) findOnlineMode() (bool, error) {
 	proxied := g.isBehindProxy(mode)
 	switch {
 	case flag != nil:
-		return proxied || *flag && setup.IsFalse(mode), g.checkOnlineFlag(mode)
+		return proxied || *flag && itzg.IsFalse(mode), g.checkOnlineFlag(mode)
 	case proxied:
 		return false, errors.New("the input has a proxy, whose settings decide the players' UUIDs; " + choice)
-	case setup.IsFalse(mode):
+	case itzg.IsFalse(mode):
 		return false, errors.New("online-mode is false, which does not settle the players' UUIDs; " + choice)
-	case !setup.IsTrue(mode) && g.hidesOnlineMode():
+	case !itzg.IsTrue(mode) && g.hidesOnlineMode():
 		return false, errors.New("the input does not show the online mode; " + choice)
 	}
 	g.assumesOnline = mode == ""
@@ -146,19 +154,19 @@ func (g *group) findOnlineMode() (bool, error) {
 // isBehindProxy reports whether the input's proxy may log in the game's players. A game in online
 // mode refuses a proxy, unless it has FabricProxy-Lite.
 func (g *group) isBehindProxy(mode string) bool {
-	return g.HasProxy && (!setup.IsTrue(mode) || g.flavor() == v1alpha1.FlavorFabric)
+	return g.HasProxy && (!itzg.IsTrue(mode) || g.flavor() == v1alpha1.FlavorFabric)
 }
 
 // checkOnlineFlag refuses a flag that contradicts the game's own mode.
 func (g *group) checkOnlineFlag(mode string) error {
 	isVanilla := g.flavor() == v1alpha1.FlavorVanilla
 	switch {
-	case !g.online && setup.IsTrue(mode) && !g.isBehindProxy(mode):
+	case !g.online && itzg.IsTrue(mode) && !g.isBehindProxy(mode):
 		return errors.New("it runs in online mode, so --online-mode=false would give its players other UUIDs; convert it on its own, with --only")
-	case g.online && isVanilla && setup.IsFalse(mode):
+	case g.online && isVanilla && itzg.IsFalse(mode):
 		return errors.New("vanilla has no forwarding, so its players have offline UUIDs even behind a proxy; use --online-mode=false")
 	}
-	g.assumesOnline = g.online && isVanilla && !setup.IsTrue(mode)
+	g.assumesOnline = g.online && isVanilla && !itzg.IsTrue(mode)
 	return nil
 }
 
@@ -169,7 +177,7 @@ func (g *group) hidesOnlineMode() bool {
 }
 
 func (g *group) writesProperties() bool {
-	return !setup.IsFalse(g.settings.text("OVERRIDE_SERVER_PROPERTIES")) && !setup.IsTrue(g.settings.text("SKIP_SERVER_PROPERTIES"))
+	return !itzg.IsFalse(g.settings.text("OVERRIDE_SERVER_PROPERTIES")) && !itzg.IsTrue(g.settings.text("SKIP_SERVER_PROPERTIES"))
 }
 
 // property returns a key of server.properties as the game sees it, or "" if the input does not

@@ -16,6 +16,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
+	"github.com/spawnery/spawnery-operator/internal/itzg"
 )
 
 // setting is the value of a variable. It is hidden if its source is not in the input.
@@ -110,7 +111,7 @@ func reserved(keys []gameconfig.ReservedKey, name string) string {
 // whyLeftOut returns why the game does not keep a variable, or "" if it does.
 func (g *group) whyLeftOut(name string) string {
 	switch {
-	case name == "ENABLE_RCON" && setup.IsFalse(g.settings.text(name)):
+	case name == "ENABLE_RCON" && itzg.IsFalse(g.settings.text(name)):
 		return "the console and backups need RCON, and the group's NetworkPolicy blocks its port"
 	case strings.HasPrefix(name, "AUTOPAUSE_"), strings.HasPrefix(name, "AUTOSTOP_"):
 		return "spec.sleep has only one timeout"
@@ -174,9 +175,9 @@ func (g *group) withoutReservedProperties(variable corev1.EnvVar) corev1.EnvVar 
 	return variable
 }
 
-// notInEnvFrom matches the variables that must be in env: the manager reads the version there, and
-// derives the heap unless it finds its settings there.
-var notInEnvFrom = regexp.MustCompile(`^(TYPE|VERSION|(INIT_|MAX_)?MEMORY|JVM_(XX_)?OPTS|JAVA_TOOL_OPTIONS|JDK_JAVA_OPTIONS)$`)
+// belongsInEnv reports whether the manager must see a variable: it backs a world up before other software
+// starts, and derives the heap unless it finds its settings.
+func belongsInEnv(name string) bool { return itzg.ChoosesSoftware(name) || itzg.DecidesHeap(name) }
 
 // splitSources turns each source with a key that envFrom must not set into one variable for each key.
 func (g *group) splitSources(sources []corev1.EnvFromSource) ([]corev1.EnvVar, []corev1.EnvFromSource) {
@@ -187,7 +188,7 @@ func (g *group) splitSources(sources []corev1.EnvFromSource) ([]corev1.EnvVar, [
 		keys := slices.Sorted(maps.Keys(g.Objects[ref].Data))
 		// A later source takes precedence, so it must follow an earlier one into env.
 		if len(keys) == 0 || len(variables) == 0 && !slices.ContainsFunc(keys, func(key string) bool {
-			return g.whyLeftOut(source.Prefix+key) != "" || notInEnvFrom.MatchString(source.Prefix+key)
+			return g.whyLeftOut(source.Prefix+key) != "" || belongsInEnv(source.Prefix+key)
 		}) {
 			kept = append(kept, source)
 			continue

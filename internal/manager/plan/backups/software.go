@@ -7,23 +7,18 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/itzg"
 )
-
-// versionVariable matches the variables that select the game's version, its server software or its
-// modpack in itzg/docker-minecraft-server 2026.8.1 (scripts/start-configuration and start-deploy*).
-// A change to it, or to the form of the digest, makes stopped worlds wait for a backup after an upgrade.
-var versionVariable = regexp.MustCompile(`VERSION|MODPACK|_DOWNLOAD_URL$|^(TYPE|MOD_PLATFORM|CUSTOM_SERVER|GENERIC_PACKS?|PACKWIZ_URL|` +
-	`CF_(SLUG|PAGE_URL|FILE_ID|FILENAME_MATCHER|SERVER_MOD))$`)
 
 // Software identifies what runs on a world. Other software may convert the world for good.
 type Software struct {
 	Image string
-	// VersionDigest is a hash of the variables that select the game's version.
+	// VersionDigest is a hash of the variables that select the game's version. A change to its form
+	// makes stopped worlds wait for a backup after an upgrade.
 	VersionDigest string
 }
 
@@ -32,7 +27,7 @@ type Software struct {
 func SoftwareOf(spec *v1alpha1.ServerGroupSpec) Software {
 	var lines []string
 	for _, variable := range spec.Env {
-		if versionVariable.MatchString(variable.Name) {
+		if itzg.ChoosesSoftware(variable.Name) {
 			from := cmp.Or(variable.ValueFrom, &v1alpha1.EnvVarSource{})
 			lines = append(lines, fmt.Sprintf("%q", []string{
 				variable.Name, *cmp.Or(variable.Value, new("")),

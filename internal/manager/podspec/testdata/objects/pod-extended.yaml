@@ -69,6 +69,10 @@ spec:
           key: webhook
           name: discord
           optional: true
+    - name: SPAWNERY_OWN_ENV_FILE
+      value: $(LOAD_ENV_FROM_FILE)
+    - name: LOAD_ENV_FROM_FILE
+      value: /data/.spawnery-image.env
     envFrom:
     - configMapRef:
         name: settings
@@ -129,7 +133,7 @@ spec:
     - name: SPAWNERY_SERVER_SPEC
       value: '{"server":"extended-bbbb","group":"extended","flavor":"Paper","dataDir":"/data","dataVolume":"an
         emptyDir of the pod extended-bbbb","port":25565,"maxPlayers":20,"forwarding":"Velocity","onlineMode":true,"graceSeconds":60,"stopToken":"a-stop-token","layers":[{"origin":"claim
-        maps","root":"/spawnery/layers/1","path":"/","mode":"Always"}],"envFrom":{"sources":["ConfigMap
+        maps","root":"/spawnery/layers/1","path":"/","mode":"Always"}],"itzg":{"envFile":true,"derivedHeap":"75%","sizedHeap":"1536M"},"envFrom":{"sources":["ConfigMap
         settings","Secret database"],"shadowed":["INIT_MEMORY","MAX_MEMORY","MEMORY"]}}'
     image: images.test/spawnery-operator:v1.2.3
     name: template
@@ -185,7 +189,7 @@ spec:
     - name: SPAWNERY_SERVER_SPEC
       value: '{"server":"extended-bbbb","group":"extended","flavor":"Paper","dataDir":"/data","dataVolume":"an
         emptyDir of the pod extended-bbbb","port":25565,"maxPlayers":20,"forwarding":"Velocity","onlineMode":true,"graceSeconds":60,"stopToken":"a-stop-token","layers":[{"origin":"claim
-        maps","root":"/spawnery/layers/1","path":"/","mode":"Always"}],"envFrom":{"sources":["ConfigMap
+        maps","root":"/spawnery/layers/1","path":"/","mode":"Always"}],"itzg":{"envFile":true,"derivedHeap":"75%","sizedHeap":"1536M"},"envFrom":{"sources":["ConfigMap
         settings","Secret database"],"shadowed":["INIT_MEMORY","MAX_MEMORY","MEMORY"]}}'
     envFrom:
     - configMapRef:
@@ -227,7 +231,7 @@ spec:
     - name: SPAWNERY_SERVER_SPEC
       value: '{"server":"extended-bbbb","group":"extended","flavor":"Paper","dataDir":"/data","dataVolume":"an
         emptyDir of the pod extended-bbbb","port":25565,"maxPlayers":20,"forwarding":"Velocity","onlineMode":true,"graceSeconds":60,"stopToken":"a-stop-token","layers":[{"origin":"claim
-        maps","root":"/spawnery/layers/1","path":"/","mode":"Always"}],"envFrom":{"sources":["ConfigMap
+        maps","root":"/spawnery/layers/1","path":"/","mode":"Always"}],"itzg":{"envFile":true,"derivedHeap":"75%","sizedHeap":"1536M"},"envFrom":{"sources":["ConfigMap
         settings","Secret database"],"shadowed":["INIT_MEMORY","MAX_MEMORY","MEMORY"]}}'
     image: images.test/spawnery-operator:v1.2.3
     name: agent

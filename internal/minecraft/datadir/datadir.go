@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package datadir finds the game and its main world in a data directory, from the files alone.
+package datadir
+
+import (
+	"io/fs"
+	"path"
+	"slices"
+	"time"
+
+	"github.com/spawnery/spawnery-operator/internal/gameconfig"
+	"github.com/spawnery/spawnery-operator/internal/itzg"
+)
+
+const (
+	propertiesFile     = "server.properties"
+	maxPropertiesBytes = 1 << 20
+)
+
+// MainWorld returns the folder of the main world, such as "world" or "FeedTheBeast/world". It need not
+// exist, and it leaves the data directory if level-name does. data should implement fs.StatFS, so that
+// a named pipe is never opened.
+func MainWorld(data fs.FS) string { return worldOf(data, GameDir(data)) }
+
+// GameDir returns the folder with the game's server.properties. That is ".", unless a server pack has
+// its own. An earlier type leaves its files behind, so the world that was saved last decides.
+func GameDir(data fs.FS) string {
+	if info, err := fs.Stat(data, itzg.ServerPackDir); err != nil || !info.IsDir() {
+		return "."
+	}
+	entries, _ := fs.ReadDir(data, itzg.ServerPackDir)
+	dirs := []string{itzg.ServerPackDir}
+	for _, entry := range entries {
+		dirs = append(dirs, path.Join(itzg.ServerPackDir, entry.Name()))
+	}
+	candidates := slices.DeleteFunc(dirs, func(dir string) bool {
+		_, err := fs.Stat(data, path.Join(dir, propertiesFile))
+		return err != nil
+	})
+	if len(candidates) == 0 {
+		return "."
+	}
+	found, saved := candidates[0], time.Time{}
+	for _, dir := range append(candidates, ".") {
+		if level, err := fs.Stat(data, path.Join(worldOf(data, dir), "level.dat")); err == nil && level.ModTime().After(saved) {
+			found, saved = dir, level.ModTime()
+		}
+	}
+	return found
+}
+
+// worldOf returns the game's default if the folder has no readable server.properties.
+func worldOf(data fs.FS, dir string) string {
+	name := path.Join(dir, propertiesFile)
+	var content []byte
+	if info, err := fs.Stat(data, name); err == nil && info.Mode().IsRegular() && info.Size() <= maxPropertiesBytes {
+		content, _ = fs.ReadFile(data, name)
+	}
+	level := gameconfig.LevelName(content)
+	if path.IsAbs(level) {
+		return level
+	}
+	return path.Join(dir, level)
+}
