@@ -5,6 +5,7 @@ package protocol
 import (
 	"cmp"
 	"fmt"
+	"net/url"
 	"strings"
 
 	"golang.org/x/net/idna"
@@ -69,12 +70,38 @@ func (h Handshake) Payload() []byte {
 // CleanHost returns the normalized host name, for routing and logs.
 func (h Handshake) CleanHost() string { return CleanHost(h.RawHost) }
 
+// Hosts returns the normalized names under which the client has reached the server. From 26.4 on, the
+// target of an SRV record is followed by the name that the player typed, as in target?_o=name:port
+// (Mojang's notes for 26.4 Snapshot 1).
+func (h Handshake) Hosts() []string {
+	address, _, _ := strings.Cut(h.RawHost, "\x00")
+	_, query, _ := strings.Cut(address, "?")
+	// An invalid pair does not hide the others.
+	values, _ := url.ParseQuery(query)
+	if typed, _, _ := strings.Cut(values.Get("_o"), ":"); typed != "" {
+		return []string{h.CleanHost(), CleanHost(typed)}
+	}
+	return []string{h.CleanHost()}
+}
+
+// ConnectionIDQuery returns what to append to the host for a game with this value of allowed-connection-ids.
+// From 26.4 on, such a game answers no ping and no login without one of the IDs.
+func ConnectionIDQuery(allowed string) string {
+	for id := range strings.SplitSeq(allowed, ",") {
+		if id = strings.TrimSpace(id); id != "" {
+			return "?_id=" + strings.ReplaceAll(url.QueryEscape(id), "+", "%20")
+		}
+	}
+	return ""
+}
+
 // CleanHost normalizes a host from a handshake or from the configuration. It removes the data that
-// mods and DDoS protection services append, and the trailing dot of an SRV record. The result is in
-// lower case, and in ASCII if it is a valid IDN.
+// clients, mods and DDoS protection services append, and the trailing dot of an SRV record. The result
+// is in lower case, and in ASCII if it is a valid IDN.
 func CleanHost(raw string) string {
 	host, _, _ := strings.Cut(raw, "\x00")
 	host, _, _ = strings.Cut(host, "///")
+	host, _, _ = strings.Cut(host, "?")
 	host = strings.ToLower(strings.TrimSuffix(host, "."))
 	if ascii, err := idna.Lookup.ToASCII(host); err == nil {
 		return ascii

@@ -25,7 +25,7 @@ func (s *Server) passedGroup(handshake protocol.Handshake) string {
 	if handshake.Intent == protocol.IntentTransfer || s.Identifier.Keys.BehindUpstream() || s.Identifier.CheckConfigured(view) != nil {
 		return ""
 	}
-	groups := slices.Concat(player.ForcedGroups(view.Settings, handshake.CleanHost()), view.Settings.GetFallbackGroups())
+	groups := slices.Concat(player.ForcedGroups(view.Settings, handshake.Hosts()...), view.Settings.GetFallbackGroups())
 	if len(groups) == 0 || !view.Group(groups[0]).GetGameAuthenticates() {
 		return ""
 	}

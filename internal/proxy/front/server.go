@@ -269,7 +269,7 @@ func (s *Server) serveStatus(ctx context.Context, in *incoming) error {
 		if group := s.Store.Settings().GetUpstream().GroupAt(in.entryPort); group != "" {
 			return s.groupListEntry(group)
 		}
-		return s.ServerListEntry(in.handshake.CleanHost())
+		return s.ServerListEntry(in.handshake.Hosts()...)
 	})
 }
 
@@ -326,10 +326,10 @@ func (s *Server) runSession(ctx context.Context, p *player.Player) {
 	s.Log.Info("player disconnected", "player", p.Profile().Name, "cause", err.Error())
 }
 
-// ServerListEntry returns the data for a server list ping to a host name.
-func (s *Server) ServerListEntry(host string) serverlist.Info {
+// ServerListEntry returns the data for a server list ping to these host names.
+func (s *Server) ServerListEntry(hosts ...string) serverlist.Info {
 	view := s.Store.View()
-	return s.listEntry(view, player.ForcedGroups(view.Settings, host))
+	return s.listEntry(view, player.ForcedGroups(view.Settings, hosts...))
 }
 
 // listEntry returns the data for a ping from a client whose login would try the forced groups first.

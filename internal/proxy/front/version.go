@@ -18,7 +18,7 @@ func (i *Identifier) newClient(in *incoming) (*login.Client, error) {
 		return &login.Client{Conn: in.packets, Handshake: in.handshake, Protocol: version, EntryPort: in.entryPort}, nil
 	}
 	view := i.Store.View()
-	clients := view.Clients(table, player.ForcedGroups(view.Settings, in.handshake.CleanHost()))
+	clients := view.Clients(table, player.ForcedGroups(view.Settings, in.handshake.Hosts()...))
 	return nil, i.Login.RejectAny(in.packets, number, versionAdvice(table, clients, number), login.ErrUnsupportedVersion)
 }
 

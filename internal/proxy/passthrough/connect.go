@@ -25,6 +25,9 @@ const (
 	// MaxWait limits the wait for a world. A client gives up after 30 silent seconds (timvisee/lazymc
 	// 2db85b5, res/lazymc.toml).
 	MaxWait = 25 * time.Second
+	// oldMaxWait replaces MaxWait up to the protocol of 1.8. The game's NetworkManager gave up after 20 seconds then.
+	oldMaxWait  = 15 * time.Second
+	oldProtocol = 47
 	// retryInterval is the pause after a failed attempt, unless the directory changes.
 	retryInterval = 500 * time.Millisecond
 	dialTimeout   = 3 * time.Second
@@ -104,7 +107,7 @@ func (r *Relay) Connect(ctx context.Context, client Client, start []byte) (*Conn
 // await tries to reach the game until that succeeds, is refused, or MaxWait has passed.
 func (c *Connection) await(ctx context.Context) error {
 	r := c.relay
-	timeout, retry := r.Clock.NewTimer(MaxWait), r.Clock.NewTicker(retryInterval)
+	timeout, retry := r.Clock.NewTimer(c.maxWait()), r.Clock.NewTicker(retryInterval)
 	defer timeout.Stop()
 	defer retry.Stop()
 	for {
@@ -130,6 +133,13 @@ func (c *Connection) await(ctx context.Context) error {
 		case <-retry.C():
 		}
 	}
+}
+
+func (c *Connection) maxWait() time.Duration {
+	if c.client.Handshake.Protocol <= oldProtocol {
+		return oldMaxWait
+	}
+	return MaxWait
 }
 
 func takesPassed(server *agentv1alpha1.DirectoryServer) bool {

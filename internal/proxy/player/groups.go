@@ -93,16 +93,21 @@ func (g *groupRules) forcedGroups() []string {
 	if group := g.entryGroup(); group != "" {
 		return []string{group}
 	}
-	return ForcedGroups(g.deps.Store.View().Settings, g.login.Handshake.CleanHost())
+	return ForcedGroups(g.deps.Store.View().Settings, g.login.Handshake.Hosts()...)
 }
 
-// ForcedGroups returns the groups that the forced hosts assign to a normalized host name.
-func ForcedGroups(settings *agentv1alpha1.ProxySettings, connectedTo string) []string {
+// ForcedGroups returns the groups of the first normalized host name that a forced host matches.
+func ForcedGroups(settings *agentv1alpha1.ProxySettings, connectedTo ...string) []string {
 	var hosts []routing.ForcedHost
 	for _, host := range settings.GetForcedHosts() {
 		hosts = append(hosts, routing.ForcedHost{Host: normalizeForcedHost(host.GetHost()), Groups: host.GetGroups()})
 	}
-	return routing.ForcedGroups(hosts, connectedTo)
+	for _, name := range connectedTo {
+		if groups := routing.ForcedGroups(hosts, name); len(groups) > 0 {
+			return groups
+		}
+	}
+	return nil
 }
 
 // normalizeForcedHost normalizes a forced host in the same way as the host in a handshake.
