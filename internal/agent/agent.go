@@ -12,6 +12,7 @@ import (
 	"net"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/go-logr/logr"
@@ -76,6 +77,8 @@ type Agent struct {
 	pauser    *autosave.Pauser
 	// protocols are the numbers of the supported clients.
 	protocols []int32
+	// refusedNumbers lets logIn continue its search, or start with the number that has worked.
+	refusedNumbers atomic.Int32
 	// configMaps is used only by watchConfigMaps.
 	configMaps *configmaps.Tracker
 	// A send on reportTrigger requests a report, and a send on probeTrigger requests a probe login.
@@ -136,7 +139,7 @@ func New(cfg Config) (*Agent, error) {
 	a.watcher = players.New(players.Config{
 		Host: cfg.GameHost, Port: cfg.Spec.Port, ManagementPort: managementPort,
 		Secret: cfg.ManagementSecret, Protocol: protocols.Newest().Number,
-		Clock: a.clock, OnObservation: a.handleObservation,
+		HostQuery: a.hostQuery, Clock: a.clock, OnObservation: a.handleObservation,
 	})
 	a.pauser = a.newPauser()
 	return a, nil

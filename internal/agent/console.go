@@ -9,6 +9,7 @@ import (
 	"io"
 	"net"
 	"os"
+	"path"
 	"strconv"
 	"strings"
 	"syscall"
@@ -16,6 +17,9 @@ import (
 
 	"github.com/magiconair/properties"
 
+	"github.com/spawnery/spawnery-operator/internal/itzg"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/rcon"
 )
 
@@ -69,17 +73,9 @@ func readGameProperties(dataDir string) (*properties.Properties, error) {
 		return nil, fmt.Errorf("opening the data directory: %w", err)
 	}
 	defer func() { _ = root.Close() }()
-	file, err := root.OpenFile("server.properties", os.O_RDONLY|syscall.O_NONBLOCK, 0)
+	content, err := readGameFile(root, path.Join(datadir.GameDir(root.FS()), "server.properties"))
 	if err != nil {
-		return nil, fmt.Errorf("reading the RCON settings: %w", err)
-	}
-	defer func() { _ = file.Close() }()
-	if info, err := file.Stat(); err != nil || !info.Mode().IsRegular() || info.Size() > maxPropertiesBytes {
-		return nil, errors.New("server.properties is not a regular file of at most 1 MiB")
-	}
-	content, err := io.ReadAll(io.LimitReader(file, maxPropertiesBytes))
-	if err != nil {
-		return nil, fmt.Errorf("reading the RCON settings: %w", err)
+		return nil, err
 	}
 	loader := properties.Loader{Encoding: properties.UTF8, DisableExpansion: true}
 	if !utf8.Valid(content) {
@@ -90,5 +86,38 @@ func readGameProperties(dataDir string) (*properties.Properties, error) {
 		// The parser's message may quote the password.
 		return nil, errors.New("server.properties is not a valid properties file")
 	}
+	if settings.GetString("rcon.password", "") == "" && settings.GetBool("enable-rcon", true) {
+		// With CF_BASE_DIR, itzg's image writes the properties into a directory that only it knows.
+		content, _ := readGameFile(root, itzg.RCONFile)
+		if password, found := strings.CutPrefix(strings.TrimSuffix(string(content), "\n"), "password="); found {
+			_, _, _ = settings.Set("enable-rcon", "true")
+			_, _, _ = settings.Set("rcon.password", password)
+		}
+	}
 	return settings, nil
+}
+
+func readGameFile(root *os.Root, name string) ([]byte, error) {
+	file, err := root.OpenFile(name, os.O_RDONLY|syscall.O_NONBLOCK, 0)
+	if err != nil {
+		return nil, fmt.Errorf("reading the RCON settings: %w", err)
+	}
+	defer func() { _ = file.Close() }()
+	if info, err := file.Stat(); err != nil || !info.Mode().IsRegular() || info.Size() > maxPropertiesBytes {
+		return nil, fmt.Errorf("%s is not a regular file of at most 1 MiB", name)
+	}
+	content, err := io.ReadAll(io.LimitReader(file, maxPropertiesBytes))
+	if err != nil {
+		return nil, fmt.Errorf("reading the RCON settings: %w", err)
+	}
+	return content, nil
+}
+
+// hostQuery returns what the agent's pings and logins must append to the host.
+func (a *Agent) hostQuery() string {
+	settings, err := readGameProperties(a.cfg.Spec.DataDir)
+	if err != nil {
+		return ""
+	}
+	return protocol.ConnectionIDQuery(settings.GetString("allowed-connection-ids", ""))
 }

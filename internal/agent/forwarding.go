@@ -5,17 +5,23 @@ package agent
 import (
 	"context"
 	"errors"
+	"fmt"
+	"slices"
 	"time"
 
 	"github.com/go-logr/logr"
 
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/agent/probe"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 )
 
 const (
 	probeTimeout = 5 * time.Second
 	// probeRetryDelay is the delay after a probe login that ended with an error.
 	probeRetryDelay = 2 * time.Second
+	// probeSearchDelay replaces it after a login with every protocol number.
+	probeSearchDelay = 10 * time.Second
 	// probeMisconfiguredDelay is the delay after a probe login found a wrong setting.
 	// It is long because the setting rarely changes without a restart, and each login adds a line
 	// to the game's log.
@@ -43,11 +49,7 @@ func (a *Agent) runForwardingProbes(ctx context.Context) {
 func (a *Agent) probeOnce(ctx context.Context, s state) time.Duration {
 	probeCtx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
-	login := probe.Login
-	if s.spec.GameIsOnline() {
-		login = probe.Online
-	}
-	result, err := login(probeCtx, probe.Game{Host: a.cfg.GameHost, Port: s.spec.Port, Protocol: s.game.Protocol})
+	result, err := a.logIn(probeCtx, s)
 	if ctx.Err() != nil {
 		return 0
 	}
@@ -56,6 +58,9 @@ func (a *Agent) probeOnce(ctx context.Context, s state) time.Duration {
 	switch after, _ := a.snapshot(); {
 	case err != nil:
 		log.Info("the probe login was inconclusive", "cause", err.Error())
+		if errors.Is(err, errNoProtocol) {
+			return probeSearchDelay
+		}
 		return probeRetryDelay
 	case !after.verified():
 		log.Info("the game's login is not set up correctly", "state", result.String(), "detail", after.loginProblem())
@@ -64,6 +69,31 @@ func (a *Agent) probeOnce(ctx context.Context, s state) time.Duration {
 	log.Info("the game's login is verified", "state", result.String())
 	return 0
 }
+
+// logIn starts a login with the protocol number that the game reports. A plugin can report any number, as
+// kennytv/Maintenance 00f6b25 does with -1. If no release has that number, those of the releases are tried.
+func (a *Agent) logIn(ctx context.Context, s state) (agentv1alpha1.ForwardingState, error) {
+	login := probe.Login
+	if s.spec.GameIsOnline() {
+		login = probe.Online
+	}
+	game := probe.Game{Host: a.cfg.GameHost, Port: s.spec.Port, Protocol: s.game.Protocol, Query: a.hostQuery()}
+	result, err := login(ctx, game)
+	numbers := protocol.ReleaseNumbers()
+	if err == nil || slices.Contains(numbers, game.Protocol) {
+		return result, err
+	}
+	for range numbers {
+		game.Protocol = numbers[int(a.refusedNumbers.Load())%len(numbers)]
+		if found, err := login(ctx, game); err == nil || ctx.Err() != nil {
+			return found, err
+		}
+		a.refusedNumbers.Add(1)
+	}
+	return result, fmt.Errorf("%w; %w", err, errNoProtocol)
+}
+
+var errNoProtocol = errors.New("no release's protocol number works either")
 
 // describeProbeError returns a text for the Server's status. It leaves out the game's own message, in
 // which a plugin may quote an error of its database.

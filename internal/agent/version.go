@@ -4,8 +4,7 @@ package agent
 
 import (
 	"context"
-	"net"
-	"strconv"
+	"errors"
 	"time"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
@@ -41,11 +40,10 @@ func (a *Agent) watchVersion(ctx context.Context) {
 func (a *Agent) askVersion(ctx context.Context, game players.Observation) (*agentv1alpha1.GameVersion, error) {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
-	address := net.JoinHostPort(a.cfg.GameHost, strconv.Itoa(int(a.cfg.Spec.Port)))
 	version, answers := &agentv1alpha1.GameVersion{Version: protocol.FindVersion(game.Version)}, map[int32]int32{}
 	for _, number := range append([]int32{game.Protocol}, a.protocols...) {
-		status, err := ping.Ping(ctx, address, number)
-		if err != nil {
+		status, err := a.watcher.Ping(ctx, number)
+		if err != nil && !errors.Is(err, ping.ErrNoCount) {
 			return version, err
 		}
 		answers[number] = status.Protocol

@@ -68,7 +68,9 @@ type Config struct {
 	Secret string
 	// Protocol is the protocol version that is sent in pings.
 	Protocol int32
-	Clock    clock.WithTicker
+	// HostQuery returns what follows the host in the handshake of a ping.
+	HostQuery func() string
+	Clock     clock.WithTicker
 	// OnObservation receives each observation. Calls are never concurrent. It must return quickly
 	// and must not call the Watcher.
 	OnObservation func(Observation)
@@ -79,6 +81,8 @@ type Watcher struct {
 	cfg       Config
 	pingNow   chan struct{}
 	statusNow chan struct{}
+	// peers is used only by pingLoop.
+	peers peerCounter
 
 	mu      sync.Mutex
 	tracker tracker
@@ -134,7 +138,7 @@ func (w *Watcher) Heard() { w.update(func(t *tracker) { t.silence.end() }) }
 func (w *Watcher) AnswersPing(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	_, err := ping.Ping(ctx, w.address(w.cfg.Port), w.cfg.Protocol)
+	_, err := w.Ping(ctx, w.cfg.Protocol)
 	return err == nil || errors.Is(err, ping.ErrNoCount)
 }
 
@@ -393,7 +397,7 @@ func (w *Watcher) pingOnce(ctx context.Context) error {
 	requestedAt := w.cfg.Clock.Now()
 	pingCtx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	status, err := ping.Ping(pingCtx, w.address(w.cfg.Port), w.cfg.Protocol)
+	status, err := w.pingAndCount(pingCtx)
 	w.update(func(t *tracker) {
 		switch {
 		case ctx.Err() != nil || !t.mayPing():

@@ -32,6 +32,8 @@ type Game struct {
 	Port int32
 	// Protocol is the version that the game reports.
 	Protocol int32
+	// Query follows the host in the handshake.
+	Query string
 }
 
 // Login starts a login and disconnects as soon as the game's forwarding state is known. It returns
@@ -65,7 +67,7 @@ func (g Game) try(
 }
 
 func (g Game) startLogin(conn *protocol.Conn, hostSuffix string) error {
-	handshake := protocol.Handshake{Protocol: g.Protocol, RawHost: g.Host + hostSuffix, Port: uint16(g.Port), Intent: protocol.IntentLogin}
+	handshake := protocol.Handshake{Protocol: g.Protocol, RawHost: g.Host + g.Query + hostSuffix, Port: uint16(g.Port), Intent: protocol.IntentLogin}
 	if err := conn.QueuePacket(protocol.HandshakeIntention, handshake.Payload()); err != nil {
 		return fmt.Errorf("sending the handshake: %w", err)
 	}

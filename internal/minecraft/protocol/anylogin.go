@@ -15,6 +15,16 @@ const (
 	loginWithID     = 764
 )
 
+// ReleaseNumbers returns the protocol numbers of the releases from 1.7 on, newest first. Those before 1.16.3
+// have gaps (PaperMC/Velocity 69ee655, ProtocolVersion).
+func ReleaseNumbers() []int32 {
+	var numbers []int32
+	for number := int32(newestLogin); number >= 753; number-- {
+		numbers = append(numbers, number)
+	}
+	return append(numbers, 751, 736, 735, 578, 575, 573, 498, 490, 485, 480, 477, 404, 401, 393, 340, 338, 335, 316, 315, 210, 110, 109, 108, 107, 47, 5, 4)
+}
+
 // ParseClaim returns who a client of any version claims to be in its Login Start. The UUID is nil if the
 // packet has none, or has it after a key.
 func ParseClaim(version int32, payload []byte) (Profile, error) {
