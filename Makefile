@@ -171,6 +171,10 @@ soak: test-tools ## Run the soak test for ten minutes, before a release (TIME=10
 test-java: test-tools ## Build the Java API and test it against an agent.
 	@hack/run-tests.sh java
 
+.PHONY: test-jvms
+test-jvms: test-tools ## Start Java 8, 17, 21 and 25 with the heap settings of a pod.
+	@hack/run-tests.sh jvms
+
 .PHONY: test-peers
 test-peers: test-tools ## Test against third-party clients and servers.
 	@hack/run-tests.sh peers

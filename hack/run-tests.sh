@@ -155,6 +155,11 @@ java)
 	export JAVA_HOME PATH=$JAVA_HOME/bin:$PATH
 	flags+=(-count=1)
 	;;
+jvms)
+	need 'the tests of the heap' hack/programs.sh -into "$bin/jvms" -from conda-forge java-{8,17,21,25} || exit 0
+	export SPAWNERY_TEST_BIN=$bin
+	flags+=(-count=1)
+	;;
 scorecard | operatorhub | released | newkind | install)
 	# These read what lies in bin/: the result of an earlier run proves nothing.
 	export SPAWNERY_TEST_BIN=$bin
