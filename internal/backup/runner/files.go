@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 )
 
 // lostAndFound belongs to the file system. Only root can read it.
@@ -88,7 +90,7 @@ func (f files) changedSince(before files) []string {
 	var names []string
 	for name, now := range f {
 		old, ok := before[name]
-		if !ok || !os.SameFile(old, now) || old.Size() != now.Size() || !old.ModTime().Equal(now.ModTime()) {
+		if !ok || datadir.Changed(old, now) {
 			names = append(names, name)
 		}
 	}
@@ -103,12 +105,8 @@ func (f files) changedSince(before files) []string {
 	})
 }
 
-// holdsTerrain reports whether a file is a region file with blocks. Paper neither saves nor unloads
-// chunks while autosave is off, unless a plugin saves the world (PaperMC/Paper 6c8d413, patch 0001 and
-// CraftWorld.save). Empty region files and those in poi and entities do not count, because a game
-// without Paper's chunk system may write them at any time.
 func (f files) holdsTerrain(name string) bool {
-	return path.Ext(name) == ".mca" && path.Base(path.Dir(name)) == "region" && f[name] != nil && f[name].Size() > 0
+	return f[name] != nil && datadir.HoldsTerrain(name, f[name])
 }
 
 // terrainBytes returns the size of the terrain below a directory, which may be ".".

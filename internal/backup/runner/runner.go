@@ -58,9 +58,10 @@ type Limits struct {
 
 // DefaultLimits returns the limits in a pod.
 func DefaultLimits() Limits {
+	pause := job.DefaultPauseLimits
 	return Limits{
-		Interval: 3 * time.Second, Connect: 30 * time.Second, Agent: time.Minute, Request: 2 * time.Minute,
-		Lock: 35 * time.Minute, ShortLock: 10 * time.Second, Renewal: 6 * time.Minute, OtherBackup: 10 * time.Minute,
+		Interval: pause.Interval, Connect: 30 * time.Second, Agent: pause.Agent, Request: 2 * time.Minute,
+		Lock: 35 * time.Minute, ShortLock: 10 * time.Second, Renewal: 6 * time.Minute, OtherBackup: pause.OtherPause,
 		Settle: 5 * time.Second, WarmUpBytes: 1 << 30,
 	}
 }

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package datadir
+
+import (
+	"io/fs"
+	"os"
+	"path"
+)
+
+const (
+	// LevelFile is in the folder of each world.
+	LevelFile = "level.dat"
+	// SessionLock belongs to the game that has a world open, and is no part of the world.
+	SessionLock = "session.lock"
+	// ImportDir holds an import that is not finished. Once ImportPlan exists, the import is no longer
+	// undone, and the world's folders may be half swapped.
+	ImportDir  = ".spawnery-import"
+	ImportPlan = ImportDir + "/plan.json"
+)
+
+// BukkitDimensions lists the dimensions that Bukkit keeps beside the main world. Each is in Folder, below the
+// main world's name with the Suffix (PaperMC/docs 9bca0c06, migration.md).
+var BukkitDimensions = []struct{ Suffix, Folder string }{{"_nether", "DIM-1"}, {"_the_end", "DIM1"}}
+
+// WorldFolders returns the folders that a world may have, beginning with its main one.
+func WorldFolders(world string) []string {
+	folders := []string{world}
+	for _, dimension := range BukkitDimensions {
+		folders = append(folders, world+dimension.Suffix)
+	}
+	return folders
+}
+
+// HoldsTerrain reports whether a file is a region file with blocks. Paper neither saves nor unloads
+// chunks while autosave is off, unless a plugin saves the world (PaperMC/Paper 6c8d413, patch 0001 and
+// CraftWorld.save). Empty region files and those in poi and entities do not count, because a game
+// without Paper's chunk system may write them at any time.
+func HoldsTerrain(name string, info fs.FileInfo) bool {
+	return path.Ext(name) == ".mca" && path.Base(path.Dir(name)) == "region" && info.Size() > 0
+}
+
+// Changed reports whether a file was written or replaced between two looks at it.
+func Changed(before, after fs.FileInfo) bool {
+	return !os.SameFile(before, after) || before.Size() != after.Size() || !before.ModTime().Equal(after.ModTime())
+}
