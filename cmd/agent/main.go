@@ -23,6 +23,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/agent"
 	"github.com/spawnery/spawnery-operator/internal/agent/configmaps"
+	"github.com/spawnery/spawnery-operator/internal/agent/fileserver"
 	"github.com/spawnery/spawnery-operator/internal/agent/layers"
 	"github.com/spawnery/spawnery-operator/internal/agent/pluginapi"
 	"github.com/spawnery/spawnery-operator/internal/agent/prepare"
@@ -30,13 +31,14 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/channel"
 	"github.com/spawnery/spawnery-operator/internal/channel/admin"
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
+	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 )
 
 // version is set at link time.
 var version = "dev"
 
-const usage = `usage: agent <configmaps|install|template|prepare|run|external|rcon|backup|restore|drill|probe|serve> [flags]
+const usage = `usage: agent <configmaps|install|template|prepare|run|external|rcon|backup|restore|drill|probe|files|serve> [flags]
 
 configmaps  record the content of the pod's ConfigMaps, so that run notices a change
 install     copy this binary to --program-dir, for a container with another image
@@ -49,6 +51,7 @@ backup      copy a world to a restic repository, in the pod of a Backup
 restore     fill an empty claim from a restic repository, in the pod of a Restore
 drill       read a snapshot back without writing its files, in the pod of a drill
 probe       fail while the backup in this pod waits for a lock on its repository
+files       answer one request of kubectl spawnery files on the standard streams
 serve       with --local, serve the plugin API for a fake server
 `
 
@@ -71,6 +74,8 @@ func main() {
 		os.Exit(runGameCommand(os.Args[2:]))
 	case job.CommandBackup, job.CommandRestore, job.CommandDrill:
 		os.Exit(runJob(os.Args[1], os.Args[2:]))
+	case files.CommandServe, files.CommandWait, files.CommandSettle, files.CommandSELinux:
+		os.Exit(runFiles(os.Args[1]))
 	case job.CommandProbe:
 		os.Exit(probeJob(os.Args[2:]))
 	}
@@ -132,13 +137,22 @@ func recordConfigMaps(opts options) error {
 	return configmaps.Record(configmaps.Config{ConfigMaps: spec.ConfigMaps, Dir: opts.configMapsDir, RunDir: opts.runDir})
 }
 
+// groupWritable is the umask for a server's files. The game and the agent may run as different users in
+// the same group.
+const groupWritable = 0o002
+
 // writeData runs the command template or prepare.
 func writeData(ctx context.Context, command string, opts options) error {
-	// Make new files group-writable, because the game and the agent may run as different users in
-	// the same group.
-	syscall.Umask(0o002)
+	syscall.Umask(groupWritable)
 	spec, err := readSpec(opts.specFile)
 	if err != nil {
+		return err
+	}
+	dataDir := spec.DataDir
+	if command == "template" {
+		dataDir = opts.layersDataDir
+	}
+	if err := fileserver.Settle(ctx, dataDir); err != nil {
 		return err
 	}
 	if command == "template" {

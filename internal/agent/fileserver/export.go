@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package fileserver
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"path"
+	"slices"
+	"strings"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/spawnery/spawnery-operator/internal/channel/job"
+	"github.com/spawnery/spawnery-operator/internal/files"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+)
+
+const (
+	// A game writes some files also while autosave is off. Up to maxBuffered bytes, such a file is read
+	// until it holds still, at most maxReads times.
+	maxBuffered = 16 << 20
+	maxReads    = 3
+)
+
+// export is one copy of a world's folders.
+type export struct {
+	dir     *files.Dir
+	folders []string
+	packer  files.Packer
+	// sent has each path as it was sent.
+	sent   map[string]fs.FileInfo
+	buffer bytes.Buffer
+}
+
+func (s *server) exportWorld(ctx context.Context) error {
+	unlock, err := lock(s.dir, unix.LOCK_SH)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	folders, err := s.foldersToExport()
+	if err != nil {
+		return err
+	}
+	total := files.Entry{Name: strings.Join(folders, ", ")}
+	for _, folder := range folders {
+		entry, err := s.dir.Describe(folder)
+		if err := errors.Join(err, s.checkVolume(folder)); err != nil {
+			return err
+		}
+		total.Size, total.Files = total.Size+entry.Size, total.Files+entry.Files
+	}
+	if err := s.stream.Send(files.Reply{Entries: []files.Entry{total}}); err != nil {
+		return err
+	}
+	e := &export{dir: s.dir, folders: folders, packer: files.NewPacker(s.stream.Writer), sent: map[string]fs.FileInfo{}}
+	pauser := job.Pauser{Agent: s.Agent, Clock: s.clock, Limits: job.DefaultPauseLimits, OnStep: func(step string) { s.note(step + ".") }}
+	if err := pauser.While(ctx, e.copy); err != nil {
+		return err
+	}
+	return e.packer.Close()
+}
+
+func (s *server) foldersToExport() ([]string, error) {
+	if s.dir.Exists(datadir.ImportPlan) {
+		return nil, errors.New("an import was interrupted; start the world once, which finishes it")
+	}
+	world := s.path()
+	if world == "." {
+		world = s.mainWorld()
+	}
+	folders := slices.DeleteFunc(datadir.WorldFolders(world), func(folder string) bool { return !s.dir.Exists(folder) })
+	others := slices.DeleteFunc(s.findWorlds(".", worldDepth), func(other string) bool { return slices.Contains(folders, other) })
+	if len(others) > 0 && s.path() == "." {
+		s.note("Other worlds, which --world exports: " + strings.Join(others, ", "))
+	}
+	if !s.dir.IsFolder(world) {
+		return nil, fmt.Errorf("there is no world in %s; start the game once, or name the world's folder with --world", world)
+	}
+	return folders, nil
+}
+
+// copy walks the folders twice. The second walk finds terrain that was written meanwhile, and the files
+// that the game was just replacing during the first.
+func (e *export) copy(ctx context.Context) error {
+	for _, folder := range slices.Repeat(e.folders, 2) {
+		err := e.dir.Walk(folder, func(name string, info fs.FileInfo) error {
+			if err := ctx.Err(); err != nil {
+				return err
+			}
+			return e.visit(name, info)
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (e *export) visit(name string, info fs.FileInfo) error {
+	before, isSent := e.sent[name]
+	switch {
+	case strings.Contains(name, serverspec.InternalFileMarker), path.Base(name) == datadir.SessionLock:
+	case isSent && datadir.HoldsTerrain(name, info) && datadir.Changed(before, info):
+		return changing(name)
+	case isSent:
+	case info.IsDir():
+		e.sent[name] = info
+		return e.packer.Add(e.entryOf(name, info), nil)
+	case info.Mode()&fs.ModeSymlink != 0:
+		return fmt.Errorf("%s is a link, so the export would lack its files; stop the world, and copy both with files get", name)
+	case info.Mode().IsRegular():
+		return e.sendFile(name)
+	}
+	return nil
+}
+
+func changing(name string) error {
+	return fmt.Errorf("%s changed during the export, although autosave was off; try again, or stop the world first", name)
+}
+
+func (e *export) entryOf(name string, info fs.FileInfo) files.Entry {
+	return files.EntryOf(strings.TrimPrefix(name, path.Dir(e.folders[0])+"/"), info)
+}
+
+func (e *export) sendFile(name string) error {
+	for range maxReads {
+		if err := e.sendIfStill(name); err != nil || e.sent[name] != nil {
+			return err
+		}
+	}
+	return changing(name)
+}
+
+// sendIfStill sends a file, unless it changes while it is read.
+func (e *export) sendIfStill(name string) error {
+	file, before, err := e.dir.OpenFile(name)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = file.Close() }()
+	isStill := func() bool {
+		after, err := file.Stat()
+		return err == nil && !datadir.Changed(before, after)
+	}
+	if before.Size() > maxBuffered {
+		e.sent[name] = before
+		if err := e.packer.Add(e.entryOf(name, before), file); err != nil || isStill() {
+			return err
+		}
+		return changing(name)
+	}
+	e.buffer.Reset()
+	if _, err := e.buffer.ReadFrom(io.LimitReader(file, before.Size())); err != nil || !isStill() {
+		return err
+	}
+	e.sent[name] = before
+	return e.packer.Add(e.entryOf(name, before), &e.buffer)
+}

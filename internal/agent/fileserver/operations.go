@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package fileserver
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"path"
+	"slices"
+
+	"github.com/spawnery/spawnery-operator/internal/files"
+)
+
+// listBatch keeps a Reply with the longest names and links within one buffer.
+const listBatch = 50
+
+func (s *server) list(context.Context) error {
+	names, err := s.namesIn(s.path())
+	if err != nil {
+		return err
+	}
+	for batch := range slices.Chunk(names, listBatch) {
+		var reply files.Reply
+		for _, name := range batch {
+			reply.Entries = append(reply.Entries, s.describe(name))
+		}
+		if err := s.stream.Send(reply); err != nil {
+			return err
+		}
+	}
+	return s.stream.Send(files.Reply{})
+}
+
+// namesIn returns the paths in a folder, or the path itself.
+func (s *server) namesIn(folder string) ([]string, error) {
+	if info, err := s.dir.Root.Stat(folder); err != nil || !info.IsDir() {
+		return []string{folder}, err
+	}
+	entries, err := fs.ReadDir(s.dir.Root.FS(), folder)
+	names := make([]string, len(entries))
+	for i, entry := range entries {
+		names[i] = path.Join(folder, entry.Name())
+	}
+	return names, err
+}
+
+// describe does not follow a link. It sums a folder only on request, because that can take minutes.
+func (s *server) describe(name string) files.Entry {
+	info, err := s.dir.Root.Lstat(name)
+	if err != nil {
+		return files.Entry{Name: path.Base(name)}
+	}
+	entry := files.EntryOf(path.Base(name), info)
+	entry.Link, _ = s.dir.Root.Readlink(name)
+	if info.IsDir() && s.Folder {
+		sum, _ := s.dir.Describe(name)
+		entry.Size = sum.Size
+	}
+	return entry
+}
+
+func (s *server) get(context.Context) error {
+	if s.dir.IsFolder(s.path()) {
+		return s.getFolder()
+	}
+	file, info, err := s.dir.OpenFile(s.path())
+	if err != nil {
+		return err
+	}
+	defer func() { _ = file.Close() }()
+	entry := files.EntryOf(path.Base(s.path()), info)
+	entry.Files = 1
+	if err := s.stream.Send(files.Reply{Entries: []files.Entry{entry}}); err != nil {
+		return err
+	}
+	if _, err := io.CopyN(s.stream.Writer, file, entry.Size); err != nil {
+		return fmt.Errorf("reading %s, which may have changed meanwhile: %w", s.path(), err)
+	}
+	return nil
+}
+
+func (s *server) getFolder() error {
+	if !s.Folder {
+		return fmt.Errorf("%s is a folder; name a file, or use files ls or files get", s.path())
+	}
+	entry, err := s.dir.Describe(s.path())
+	if err != nil {
+		return err
+	}
+	if s.InUse != "" && (entry.IsWorld || files.Within(s.mainWorld(), s.path())) {
+		s.note("The game may save during this copy. For a consistent copy of the world, use files export.")
+	}
+	if err := s.stream.Send(files.Reply{Entries: []files.Entry{entry}}); err != nil {
+		return err
+	}
+	packer := files.NewPacker(s.stream.Writer)
+	if err := s.dir.Pack(packer, s.path(), "."); err != nil {
+		return err
+	}
+	return packer.Close()
+}
+
+func (s *server) put(context.Context) error {
+	var reply files.Reply
+	for _, source := range s.Sources {
+		target := s.path()
+		if s.Folder || s.dir.IsFolder(target) {
+			target = path.Join(target, source.Name)
+		}
+		if source.IsWorld && s.dir.IsWorld(target) {
+			return fmt.Errorf("%s holds a world already, and a copy would mix the two; use files import, or remove it first", target)
+		}
+		reply.Paths = append(reply.Paths, target)
+	}
+	if err := s.stream.Send(reply); err != nil {
+		return err
+	}
+	if err := s.dir.Unpack(s.stream.Reader); err != nil {
+		return err
+	}
+	return s.stream.Send(files.Reply{})
+}
+
+// remove checks all paths before it removes the first. It writes nothing, so it works on a full disk.
+func (s *server) remove(context.Context) error {
+	var found []string
+	for _, name := range s.Paths {
+		switch err := s.checkRemoval(name); {
+		case err == nil:
+			found = append(found, name)
+		case !s.IgnoreMissing || !errors.Is(err, fs.ErrNotExist):
+			return err
+		}
+	}
+	for _, name := range found {
+		if err := s.dir.Root.RemoveAll(name); err != nil {
+			return err
+		}
+	}
+	return s.stream.Send(files.Reply{Paths: found})
+}
+
+func (s *server) checkRemoval(name string) error {
+	switch info, err := s.dir.Root.Lstat(name); {
+	case err != nil:
+		return err
+	case name == ".":
+		return errors.New("the whole directory cannot be removed; name its files and folders")
+	case info.IsDir() && !s.Folder:
+		return fmt.Errorf("%s is a folder; add -r to remove it with all its files", name)
+	}
+	return s.dir.MayChange(name)
+}

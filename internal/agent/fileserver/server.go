@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package fileserver is the end of "kubectl spawnery files" that runs in a pod.
+package fileserver
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"sync"
+	"syscall"
+
+	"k8s.io/utils/clock"
+
+	"github.com/spawnery/spawnery-operator/internal/files"
+)
+
+// Config holds the standard streams of the process, and its clock.
+type Config struct {
+	In       io.Reader
+	Out, Err io.Writer
+	Clock    clock.WithTicker
+}
+
+// server answers one request.
+type server struct {
+	files.Request
+
+	stream files.Stream
+	dir    *files.Dir
+	clock  clock.WithTicker
+
+	mu       sync.Mutex
+	messages *json.Encoder
+}
+
+// Serve answers one request. It reports a failure to the plugin, and returns when the plugin closes
+// the input. An earlier exit could end the connection before the plugin has read everything.
+func Serve(ctx context.Context, cfg Config) {
+	s := &server{stream: files.NewStream(cfg.In, cfg.Out), clock: cfg.Clock, messages: json.NewEncoder(cfg.Err)}
+	if err := s.serve(ctx); err != nil {
+		s.tell(files.Message{Error: explain(err)})
+	}
+	_, _ = io.Copy(io.Discard, cfg.In)
+}
+
+func (s *server) tell(message files.Message) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	// This fails only if the plugin is gone.
+	_ = s.messages.Encode(message)
+}
+
+func (s *server) note(text string) { s.tell(files.Message{Note: text}) }
+
+func (s *server) serve(ctx context.Context) error {
+	if err := s.stream.Receive(&s.Request); err != nil {
+		return err
+	}
+	if s.Operation == files.Ping {
+		return s.stream.Send(files.Reply{})
+	}
+	operation, known := map[files.Operation]func(context.Context) error{
+		files.List: s.list, files.Get: s.get, files.Put: s.put, files.Remove: s.remove,
+		files.Import: s.importWorld, files.Export: s.exportWorld, files.SFTP: s.serveSFTP,
+	}[s.Operation]
+	if !known {
+		return fmt.Errorf("the pod does not know the operation %q; use the plugin of the operator's version", s.Operation)
+	}
+	if err := s.open(); err != nil {
+		return err
+	}
+	defer s.dir.Close()
+	if s.ReadOnly == "" && s.InUse == "" {
+		if err := Settle(ctx, s.dir.Root.Name()); err != nil {
+			// The owner may have come to repair just this.
+			s.note(err.Error())
+		}
+	}
+	for _, name := range s.Paths {
+		if err := s.checkVolume(name); err != nil {
+			return err
+		}
+	}
+	return operation(ctx)
+}
+
+// open creates a missing SubPath itself, because the kubelet would give it to root.
+func (s *server) open() error {
+	mount, err := files.Open(s.Mount)
+	if err != nil {
+		return err
+	}
+	defer mount.Close()
+	subPath := cmp.Or(s.SubPath, ".")
+	if _, err = mount.Root.Stat(subPath); s.ReadOnly == "" {
+		err = mount.MakeFolder(subPath)
+	}
+	if err != nil {
+		return err
+	}
+	if s.dir, err = files.Open(filepath.Join(s.Mount, subPath)); err != nil {
+		return err
+	}
+	// Sidecars and the servers that use a template may run as other users.
+	s.dir.MinMode, s.dir.KeepsAnyLink, s.dir.Note, s.dir.Guard = 0o664, true, s.note, s.newGuard()
+	return nil
+}
+
+// path returns the request's first path.
+func (s *server) path() string {
+	if len(s.Paths) == 0 {
+		return "."
+	}
+	return s.Paths[0]
+}
+
+// explain adds the remedy to an error of the file system.
+func explain(err error) string {
+	text := err.Error()
+	failed, isPath := errors.AsType[*fs.PathError](err)
+	if isPath && failed.Error() == text {
+		text = failed.Path + ": " + failed.Err.Error()
+	}
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return text + "; files ls shows the names"
+	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
+		return text + "; make room with files rm, or raise storage.size"
+	case errors.Is(err, fs.ErrPermission):
+		return fmt.Sprintf("%s for user %d; set the group's server.user to the files' owner. On a node with SELinux, "+
+			"set the Network's defaults.seLinuxLevel and start the world once", text, os.Getuid())
+	case isPath && failed.Err.Error() == "path escapes from parent":
+		// The package os does not export this error.
+		return failed.Path + " has a link that is absolute or leads out of the directory; name the link's target instead"
+	}
+	return text
+}

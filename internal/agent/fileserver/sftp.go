@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package fileserver
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"io/fs"
+	"os"
+	"path"
+	"sync"
+
+	"github.com/pkg/sftp"
+
+	"github.com/spawnery/spawnery-operator/internal/files"
+)
+
+// sftpHandler serves the directory as "/". pkg/sftp v1.13.13 calls it with clean absolute paths. It makes
+// one call at a time, except for reads and writes (request-server.go, packet-manager.go).
+type sftpHandler struct {
+	dir *files.Dir
+	// uploads holds each *upload by its path, because a request for an open file carries only that.
+	uploads sync.Map
+}
+
+type sftpConn struct{ files.Stream }
+
+func (sftpConn) Close() error { return nil }
+
+func (s *server) serveSFTP(context.Context) error {
+	h := &sftpHandler{dir: s.dir}
+	err := sftp.NewRequestServer(sftpConn{s.stream}, sftp.Handlers{FileGet: h, FilePut: h, FileCmd: h, FileList: h}).Serve()
+	if errors.Is(err, io.EOF) {
+		return nil
+	}
+	return err
+}
+
+func relative(name string) string { return path.Join(".", name) }
+
+// report also shows the cause in the owner's terminal, because a client may show only "Failure".
+func (h *sftpHandler) report(err error) error {
+	if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, fs.ErrExist) {
+		h.dir.Note(explain(err))
+	}
+	return err
+}
+
+func (h *sftpHandler) uploadOf(name string) *upload {
+	found, _ := h.uploads.Load(name)
+	open, _ := found.(*upload)
+	return open
+}
+
+func (h *sftpHandler) Fileread(request *sftp.Request) (io.ReaderAt, error) {
+	file, _, err := h.dir.OpenFile(relative(request.Filepath))
+	return file, err
+}
+
+func (h *sftpHandler) Filewrite(request *sftp.Request) (io.WriterAt, error) {
+	return h.OpenFile(request)
+}
+
+func (h *sftpHandler) OpenFile(request *sftp.Request) (sftp.WriterAtReaderAt, error) {
+	open, err := h.beginUpload(request)
+	return open, h.report(err)
+}
+
+func (h *sftpHandler) Filecmd(request *sftp.Request) error {
+	name, target := relative(request.Filepath), relative(request.Target)
+	switch request.Method {
+	case "Setstat":
+		return h.report(h.setAttributes(name, request))
+	case "Symlink":
+		return h.report(h.dir.Link(request.Filepath, target))
+	case "Mkdir":
+		return h.report(h.dir.MakeFolder(name))
+	case "Rename":
+		if h.dir.Exists(target) {
+			return fs.ErrExist
+		}
+		return h.PosixRename(request)
+	case "Remove", "Rmdir":
+		if err := h.dir.MayChange(name); err != nil {
+			return h.report(err)
+		}
+		return h.dir.Root.Remove(name)
+	}
+	return sftp.ErrSSHFxOpUnsupported
+}
+
+func (h *sftpHandler) PosixRename(request *sftp.Request) error {
+	from, to := relative(request.Filepath), relative(request.Target)
+	if err := h.dir.MayChange(from, to); err != nil {
+		return h.report(err)
+	}
+	return h.dir.Root.Rename(from, to)
+}
+
+// setAttributes ignores a new owner, and leaves the game its access.
+func (h *sftpHandler) setAttributes(name string, request *sftp.Request) error {
+	given, attributes := request.AttrFlags(), request.Attributes()
+	if attributes == nil {
+		return sftp.ErrSSHFxBadMessage
+	}
+	if open := h.uploadOf(name); open != nil {
+		return open.setAttributes(given, attributes)
+	}
+	if err := h.dir.MayChange(name, h.dir.Resolve(name)); err != nil {
+		return err
+	}
+	var errs [3]error
+	if given.Size {
+		errs[0] = h.truncate(name, int64(attributes.Size))
+	}
+	// A folder keeps its mode, whose setgid bit gives new files the volume's group.
+	if given.Permissions && !h.dir.IsFolder(name) {
+		errs[1] = h.dir.Root.Chmod(name, attributes.FileMode().Perm()|h.dir.MinMode)
+	}
+	if given.Acmodtime {
+		errs[2] = h.dir.Root.Chtimes(name, attributes.AccessTime(), attributes.ModTime())
+	}
+	return cmp.Or(errs[:]...)
+}
+
+func (h *sftpHandler) truncate(name string, size int64) error {
+	file, err := h.dir.Root.OpenFile(name, os.O_RDWR, 0)
+	if err != nil {
+		return err
+	}
+	return cmp.Or(file.Truncate(size), file.Close())
+}
+
+func (h *sftpHandler) Filelist(request *sftp.Request) (sftp.ListerAt, error) {
+	name := relative(request.Filepath)
+	if open := h.uploadOf(name); open != nil {
+		return listOne(open.file.Stat())
+	}
+	if request.Method != "List" {
+		return listOne(h.dir.Root.Stat(name))
+	}
+	// The dot makes this fail for anything but a folder.
+	folder, err := h.dir.Root.Open(name + "/.")
+	return folderList{folder}, err
+}
+
+func (h *sftpHandler) Lstat(request *sftp.Request) (sftp.ListerAt, error) {
+	return listOne(h.dir.Root.Lstat(relative(request.Filepath)))
+}
+
+func (h *sftpHandler) Readlink(name string) (string, error) {
+	return h.dir.Root.Readlink(relative(name))
+}
+
+type oneFile struct{ info fs.FileInfo }
+
+func listOne(info fs.FileInfo, err error) (sftp.ListerAt, error) { return oneFile{info}, err }
+
+func (o oneFile) ListAt(into []fs.FileInfo, offset int64) (int, error) {
+	if offset > 0 {
+		return 0, io.EOF
+	}
+	return copy(into, []fs.FileInfo{o.info}), io.EOF
+}
+
+// folderList ignores the offset, because SFTP reads a folder from its start to its end.
+type folderList struct{ *os.File }
+
+func (f folderList) ListAt(into []fs.FileInfo, _ int64) (int, error) {
+	infos, err := f.Readdir(len(into))
+	return copy(into, infos), err
+}

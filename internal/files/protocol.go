@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package files holds what both ends of "kubectl spawnery files" share: their protocol, and a
+// directory that no path leaves and in which each file is replaced whole.
+//
+// The plugin starts "agent files" through pods/exec, and sends one Request on its standard input.
+// The answers come on the standard output, and Messages on the standard error. Each is one line of
+// JSON. Folders travel as one tar stream, so that many small files cost no round trips.
+package files
+
+import (
+	"bufio"
+	"encoding/json"
+	"fmt"
+	"io"
+	"io/fs"
+	"time"
+
+	"github.com/spawnery/spawnery-operator/internal/channel/job"
+)
+
+// The agent's subcommands.
+const (
+	// CommandServe answers one Request.
+	CommandServe = "files"
+	// CommandWait is the main process of a files pod. It ends when no Request has come for a Lease.
+	CommandWait = "files-wait"
+	// CommandSettle finishes or undoes an interrupted import in the pod of a backup.
+	CommandSettle = "files-settle"
+	// CommandSELinux fails if SELinux separates its pod from the other pods.
+	CommandSELinux = "files-selinux"
+)
+
+const (
+	// Lease is how long a files pod outlives its last Request.
+	Lease = time.Minute
+	// ClaimDir is where a files pod mounts its claim.
+	ClaimDir = "/claim"
+	// ImportedWorld is the name of the main world in the tar stream of an import.
+	ImportedWorld = "world"
+	// BufferSize is the size of the buffers on both ends of a stream.
+	BufferSize = 256 << 10
+)
+
+// Operation is what a Request asks for.
+type Operation string
+
+// The operations, and what follows their Request.
+const (
+	// Ping: a Reply.
+	Ping Operation = "ping"
+	// List: a Reply for each batch of entries, and an empty one.
+	List Operation = "list"
+	// Get: a Reply with one entry. Then the file's bytes, or the folder's content as a tar stream.
+	Get Operation = "get"
+	// Put: a Reply with the path of each source. Then the plugin's tar stream, and a second Reply.
+	Put Operation = "put"
+	// Remove: a Reply with the removed paths.
+	Remove Operation = "remove"
+	// Import: a Reply, the plugin's tar stream, and a Reply with the paths of the world and of the old one, if any.
+	Import Operation = "import"
+	// Export: a Reply with one entry, and a tar stream that ends only if it is consistent.
+	Export Operation = "export"
+	// SFTP: that protocol, in both directions.
+	SFTP Operation = "sftp"
+)
+
+// Request asks for one operation. It is no argument of the command, because audit logs record those.
+type Request struct {
+	Place
+
+	Operation Operation `json:"operation"`
+	// Paths are clean, and relative to the Place.
+	Paths []string `json:"paths,omitempty"`
+	// Sources are what a Put or an Import will send.
+	Sources []Entry `json:"sources,omitempty"`
+	// Folder means that a Put's path is a folder, and lets List, Get and Remove descend into folders.
+	Folder bool `json:"folder,omitempty"`
+	// IgnoreMissing lets a Remove pass over paths that do not exist.
+	IgnoreMissing bool `json:"ignoreMissing,omitempty"`
+}
+
+// Place is a directory in a pod, and what may be done there.
+type Place struct {
+	Mount   string `json:"mount"`
+	SubPath string `json:"subPath,omitempty"`
+	// ReadOnly says why nothing may be changed, and InUse why no world may be changed. Both may be empty.
+	ReadOnly string `json:"readOnly,omitempty"`
+	InUse    string `json:"inUse,omitempty"`
+	// OtherVolumes are the paths at which the game sees another volume.
+	OtherVolumes []string `json:"otherVolumes,omitempty"`
+	// Level is the main world's folder until the game's configuration exists. It may be empty.
+	Level string `json:"level,omitempty"`
+	// Agent pauses the autosave of a running game.
+	Agent *job.Agent `json:"agent,omitempty"`
+}
+
+// Entry describes a file, a link or a folder.
+type Entry struct {
+	Name string      `json:"name"`
+	Mode fs.FileMode `json:"mode,omitempty"`
+	// Size and Files include everything below a folder.
+	Size     int64     `json:"size,omitempty"`
+	Files    int64     `json:"files,omitempty"`
+	Modified time.Time `json:"modified,omitzero"`
+	Link     string    `json:"link,omitempty"`
+	IsWorld  bool      `json:"isWorld,omitempty"`
+}
+
+// Reply is an answer to a Request.
+type Reply struct {
+	Entries []Entry  `json:"entries,omitempty"`
+	Paths   []string `json:"paths,omitempty"`
+}
+
+// Message is a sentence for the owner. An Error ends the operation.
+type Message struct {
+	Note  string `json:"note,omitempty"`
+	Error string `json:"error,omitempty"`
+}
+
+// Stream is one end of the connection.
+type Stream struct {
+	*bufio.Reader
+	io.Writer
+}
+
+// NewStream returns a Stream whose lines have at most BufferSize bytes.
+func NewStream(in io.Reader, out io.Writer) Stream {
+	return Stream{bufio.NewReaderSize(in, BufferSize), out}
+}
+
+// Send writes one line.
+func (s Stream) Send(value any) error { return json.NewEncoder(s.Writer).Encode(value) }
+
+// Receive reads one line.
+func (s Stream) Receive(value any) error {
+	line, err := s.ReadSlice('\n')
+	if err != nil {
+		return fmt.Errorf("reading from the connection: %w", err)
+	}
+	return json.Unmarshal(line, value)
+}
