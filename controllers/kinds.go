@@ -17,6 +17,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/controllers/backup"
 	"github.com/spawnery/spawnery-operator/controllers/externalserver"
+	"github.com/spawnery/spawnery-operator/controllers/filespod"
 	"github.com/spawnery/spawnery-operator/controllers/gc"
 	"github.com/spawnery/spawnery-operator/controllers/joinrule"
 	"github.com/spawnery/spawnery-operator/controllers/network"
@@ -142,7 +143,7 @@ func (s *setup) addExternalServer() error {
 	}).SetupWithManager(s.mgr, s.wakeups.sourceFor(sessions.ExternalServer))
 }
 
-// addRuns adds the controllers of Backups and Restores.
+// addRuns adds the controllers of the short-lived pods on claims: Backups, Restores and files pods.
 func (s *setup) addRuns() error {
 	driver := func(name string) backuprun.Driver {
 		return backuprun.Driver{
@@ -153,6 +154,7 @@ func (s *setup) addRuns() error {
 	return errors.Join(
 		(&backup.Reconciler{Driver: driver("spawnery-backup")}).SetupWithManager(s.mgr),
 		(&restore.Reconciler{Driver: driver("spawnery-restore")}).SetupWithManager(s.mgr),
+		(&filespod.Reconciler{Client: s.mgr.GetClient(), Live: s.mgr.GetAPIReader(), Clock: s.Clock, ClaimLocks: &s.claimLocks}).SetupWithManager(s.mgr),
 	)
 }
 
@@ -227,5 +229,5 @@ func (s *setup) addChannel() error {
 
 // channel returns the current endpoint and CA bundle with which pods connect to the manager.
 func (s *setup) channel() podspec.Channel {
-	return podspec.Channel{Endpoint: cmp.Or(s.ChannelEndpoint, rpc.Endpoint(s.Namespace)), CA: s.authority.Bundle()}
+	return podspec.Channel{Endpoint: cmp.Or(s.ChannelEndpoint, rpc.Endpoint(s.Namespace)), CA: s.authority.Bundle(), Image: s.Image}
 }

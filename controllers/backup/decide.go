@@ -183,6 +183,7 @@ func podInputs(o *observation) podspec.Run {
 	policy := backuprun.PolicyOf(o.Group)
 	inputs := o.PodInputs()
 	inputs.Server, inputs.SubPath = o.serverPod, o.mount.SubPath
+	inputs.FilesChanged = !claims.FilesChangedAt(o.claim, o.Now).IsZero()
 	inputs.Job = job.Spec{
 		World:    job.World{Namespace: o.backup.Namespace, Group: o.Run.Group, Ordinal: o.Ordinal, Claim: o.Claim, Title: claims.TitleOf(o.claim)},
 		ClaimUID: string(o.claim.UID), Members: o.members, Exclude: policy.Exclude, BeforeImageChange: o.beforeImageChange(),

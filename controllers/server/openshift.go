@@ -17,7 +17,7 @@ import (
 // keep their owner wherever a security context constraint allows those IDs.
 func (r *Reconciler) createWithAllowedUser(ctx context.Context, in podspec.Inputs, pod *corev1.Pod) (kube.CreateResult, error) {
 	outcome, err := kube.CreateChild(ctx, r.Client, r.Live, pod)
-	if !kube.IsSCCRefusal(err) {
+	if !podspec.IsSCCRefusal(err) {
 		return outcome, err
 	}
 	withoutIDs, ok := podspec.WithoutDefaultIDs(in, pod)

@@ -81,6 +81,7 @@ func workloadPermissions() []Permission {
 			Scope: Cluster, Resource: "pods",
 			Verbs: []string{"get", "list", "watch", "create", "patch", "delete"},
 			Reason: "Servers and proxies run as bare pods. The manager creates them, labels them while they have players, and deletes them. " +
+				"It admits the pods of `kubectl spawnery files` with an annotation, and deletes abandoned ones. " +
 				"Each Backup and Restore runs one pod. It gives each server pod a second owner, so that a foreground deletion waits for the drain. " +
 				"Before it starts a server on an existing claim, it lists the namespace's other pods to find one that still mounts the claim.",
 		},
@@ -91,7 +92,7 @@ func workloadPermissions() []Permission {
 			Scope: Cluster, Resource: "persistentvolumeclaims",
 			Verbs: []string{"create", "get", "list", "watch", "patch"},
 			Reason: "The manager creates a claim for each world and expands it by patching its requested size. It also creates the claim " +
-				"of a Restore, and removes one label from it when the files are verified. It has no " +
+				"of a Restore, and removes one label from it when the files are verified. It notes on a claim when its files were changed. It has no " +
 				"delete, because only a user may delete a world. It has no update, because expanding a claim must not change its other fields.",
 		},
 		{

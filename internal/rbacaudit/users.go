@@ -78,8 +78,16 @@ func adminPermissions() []Permission {
 			Reason: "Commands find the pods of servers and proxies. `logs` and `restart` follow them.",
 		},
 		{
+			Scope: Cluster, Resource: "pods", Verbs: []string{"create", "delete"},
+			Reason: "`files` runs a short-lived pod on a claim. RBAC cannot limit what a pod asks for, so give the namespace a Pod Security level.",
+		},
+		{
+			Scope: Cluster, Resource: "configmaps", Names: []string{"spawnery-channel"}, Verbs: []string{"get"},
+			Reason: "`files` reads the name of the operator's image, which its pod runs. This ConfigMap holds no secret.",
+		},
+		{
 			Scope: Cluster, Resource: "pods/exec", Verbs: []string{"get", "create"},
-			Reason: "`players`, `send`, `exec` and `console` run a program in a pod. A WebSocket request is a get, and an SPDY request is a create.",
+			Reason: "`players`, `send`, `exec`, `console` and `files` run a program in a pod. A WebSocket request is a get, and an SPDY request is a create.",
 		},
 		{Scope: Cluster, Resource: "pods/log", Verbs: []string{"get"}, Reason: "`logs` and `report` read logs. `backup` and `restore` show their progress from them."},
 		{
@@ -94,7 +102,7 @@ func adminPermissions() []Permission {
 		},
 		{
 			Scope: Cluster, Resource: "persistentvolumeclaims", Verbs: inspect,
-			Reason: "`orphans` and `doctor` read claims. The role cannot delete a claim.",
+			Reason: "`orphans`, `doctor` and `files` read claims. The role cannot delete a claim.",
 		},
 		{Scope: Cluster, Resource: "resourcequotas", Verbs: inspect, Reason: "`doctor` checks the quotas."},
 		{Scope: Cluster, Resource: "services", Verbs: inspect, Reason: "`doctor` checks the addresses of the proxies."},

@@ -153,7 +153,7 @@ func (s *State) describe(observed *claims.World, h *history) backups.World {
 		Title: observed.Title(), Members: podspec.MembersDigest(observed.Members()), Repository: s.repository.key,
 		Resting:   claims.MayRest(s.Group, observed.Ordinal) && object == nil,
 		StoppedAt: model.FromAPITime(claims.WorldStatus(s.Group, observed.Ordinal).StoppedAt),
-		Backups:   s.backupsOf(observed, h), Drills: s.drillsOf(observed, h),
+		Backups:   s.backupsOf(observed, h), Drills: s.drillsOf(observed, h), FilesChangedAt: claims.FilesChangedAt(claim, s.Now),
 	}
 	if observed.Mounted != "" {
 		world.Pod = s.podOf(object, server)

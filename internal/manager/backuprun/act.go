@@ -137,7 +137,7 @@ type Objects struct {
 // createPod tries again without the default user IDs if OpenShift refuses them, as for a server.
 func (d *Driver) createPod(ctx context.Context, in podspec.Inputs, pod *corev1.Pod) error {
 	err := d.Client.Create(ctx, pod)
-	if withoutIDs, ok := podspec.WithoutDefaultIDs(in, pod); ok && kube.IsSCCRefusal(err) {
+	if withoutIDs, ok := podspec.WithoutDefaultIDs(in, pod); ok && podspec.IsSCCRefusal(err) {
 		*pod = *withoutIDs
 		err = d.Client.Create(ctx, pod)
 	}

@@ -173,11 +173,14 @@ func (m Mount) FindUser(pods []corev1.Pod) *corev1.Pod {
 	return first
 }
 
-// conflictsWith reports whether a pod is another server on the claim, or can write to the world on
-// an existing claim. Other pods may share a claim that the operator created.
+// conflictsWith reports whether a pod is another server on the claim, holds it, or can write to the world
+// on an existing claim. Other pods may share a claim that the operator created.
 func (m Mount) conflictsWith(pod *corev1.Pod) bool {
 	if m.isWorldOf(pod) {
 		return true
+	}
+	if naming.IsFilesPod(pod) {
+		return m.IsHeldBy(pod)
 	}
 	return m.Existing && slices.ContainsFunc(pod.Spec.Volumes, func(volume corev1.Volume) bool {
 		source := volume.PersistentVolumeClaim
@@ -188,6 +191,13 @@ func (m Mount) conflictsWith(pod *corev1.Pod) bool {
 // isWorldOf reports whether a pod is a server that keeps its world on the claim.
 func (m Mount) isWorldOf(pod *corev1.Pod) bool {
 	return isServer(pod) && podspec.WorldClaim(pod) == m.Claim
+}
+
+// Mounts reports whether a pod has a claim in its volumes, and has not finished.
+func Mounts(pod *corev1.Pod, claim string) bool {
+	return !podstatus.Finished(pod) && slices.ContainsFunc(pod.Spec.Volumes, func(volume corev1.Volume) bool {
+		return volume.PersistentVolumeClaim != nil && volume.PersistentVolumeClaim.ClaimName == claim
+	})
 }
 
 func isServer(pod *corev1.Pod) bool {
@@ -216,6 +226,9 @@ func (m Mount) InUseBy(pod *corev1.Pod) Problem {
 	case pod.DeletionTimestamp != nil:
 		detail = fmt.Sprintf(", which is still terminating on node %q. Wait until it is gone. Force its deletion only "+
 			"if that node is permanently off, because it may still be writing to the world", pod.Spec.NodeName)
+	case naming.IsFilesPod(pod):
+		detail = ", because someone is working on its files with the plugin's files command. That pod ends with the command, " +
+			"or a minute after its last connection. To end it now, delete it"
 	case m.isWorldOf(pod):
 		detail = fmt.Sprintf(" of ServerGroup %s, and only one server can use a world. Give that ordinal another claim and wait "+
 			"until it has stopped, or delete its Server", pod.Labels[naming.LabelGroup])

@@ -50,13 +50,6 @@ func IsRejected(err error) bool {
 		!apierrors.IsTimeout(err) && !apierrors.IsServerTimeout(err) && !apierrors.IsInternalError(err))
 }
 
-// IsSCCRefusal reports whether OpenShift refused a pod because no security context constraint (SCC)
-// allows it. The error has no StatusCause, so only its text identifies it
-// (openshift/apiserver-library-go at a8019f39f, pkg/securitycontextconstraints/sccadmission).
-func IsSCCRefusal(err error) bool {
-	return apierrors.IsForbidden(err) && strings.Contains(err.Error(), "unable to validate against any security context constraint")
-}
-
 // IgnoreStale ignores the errors that mean that an object was deleted, replaced or changed since it
 // was read.
 func IgnoreStale(err error) error {

@@ -15,6 +15,8 @@ type Channel struct {
 	Endpoint string
 	// CA is a PEM bundle. It holds two certificates during a rotation.
 	CA []byte
+	// Image is the image that contains the agent.
+	Image string
 }
 
 // BuildServiceAccounts builds the ServiceAccounts of servers and proxies. They have no RBAC
@@ -38,6 +40,7 @@ func BuildChannelConfig(namespace string, channel Channel) *corev1.ConfigMap {
 		Data: map[string]string{
 			naming.ChannelEndpointKey: channel.Endpoint,
 			naming.ChannelCAKey:       string(channel.CA),
+			naming.ChannelImageKey:    channel.Image,
 		},
 	}
 }

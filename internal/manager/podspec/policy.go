@@ -68,9 +68,12 @@ func ingressRules(network string, group *v1alpha1.ServerGroup, open openPorts) [
 	if group.IsEphemeral() {
 		return rules
 	}
-	// A backup asks the agent to turn autosave off.
+	// A backup or an export asks the agent to turn autosave off.
 	return append(rules, networkingv1.NetworkPolicyIngressRule{
-		From:  []networkingv1.NetworkPolicyPeer{{PodSelector: &metav1.LabelSelector{MatchLabels: runLabels(naming.RunRoleBackup, group.Name)}}},
+		From: []networkingv1.NetworkPolicyPeer{
+			{PodSelector: &metav1.LabelSelector{MatchLabels: runLabels(naming.RunRoleBackup, group.Name)}},
+			{PodSelector: &metav1.LabelSelector{MatchLabels: runLabels(naming.RoleFiles, group.Name)}},
+		},
 		Ports: []networkingv1.NetworkPolicyPort{policyPort(corev1.ProtocolTCP, serverspec.Port)},
 	})
 }

@@ -60,6 +60,8 @@ type Run struct {
 	Group   *v1alpha1.ServerGroup
 	// Server is the untrimmed pod of the server that runs on Claim, or nil.
 	Server *corev1.Pod
+	// FilesChanged is true for the backup of a claim that a files pod has written to.
+	FilesChanged bool
 
 	Repository     v1alpha1.BackupRepository
 	Claim, SubPath string
@@ -119,30 +121,37 @@ func BuildRunPod(run Run, group string) (*corev1.Pod, error) {
 	if err != nil {
 		return nil, fmt.Errorf("encode the job: %w", err)
 	}
-	pod := &corev1.Pod{ObjectMeta: run.meta(group), Spec: corev1.PodSpec{
+	pod := &corev1.Pod{ObjectMeta: run.meta(group), Spec: run.basePod(in)}
+	pod.Spec.InitContainers = []corev1.Container{installContainer(run.OperatorImage, in)}
+	pod.Spec.Containers, pod.Spec.Volumes = []corev1.Container{run.container(string(document))}, run.volumes()
+	if run.Server != nil {
+		placeBeside(pod, run.Server.DeepCopy())
+	} else if run.FilesChanged && run.Group != nil {
+		run.settleImport(pod, in)
+	}
+	return pod, nil
+}
+
+// basePod returns a short-lived pod with the user and the nodes of the group's servers.
+func (r Run) basePod(in Inputs) corev1.PodSpec {
+	spec := corev1.PodSpec{
 		AutomountServiceAccountToken: new(false),
 		EnableServiceLinks:           new(false),
 		RestartPolicy:                corev1.RestartPolicyNever,
 		ActiveDeadlineSeconds:        new(int64(RunDeadline.Seconds())),
 		SecurityContext:              in.securityContext(),
 		ImagePullSecrets:             in.imagePullSecrets,
-		InitContainers:               []corev1.Container{installContainer(run.OperatorImage, in)},
-		Containers:                   []corev1.Container{run.container(string(document))},
-		Volumes:                      run.volumes(),
 		NodeSelector:                 in.scheduling.NodeSelector,
 		Tolerations:                  in.scheduling.Tolerations,
-	}}
-	if run.Network != nil {
+	}
+	if r.Network != nil {
 		// Pull secrets and OpenShift's constraints that a user gave the servers' account also apply here.
-		pod.Spec.ServiceAccountName = naming.ServerServiceAccount
+		spec.ServiceAccountName = naming.ServerServiceAccount
 	}
 	if affinity := in.scheduling.Affinity; affinity != nil && affinity.NodeAffinity != nil {
-		pod.Spec.Affinity = &corev1.Affinity{NodeAffinity: affinity.NodeAffinity}
+		spec.Affinity = &corev1.Affinity{NodeAffinity: affinity.NodeAffinity}
 	}
-	if run.Server != nil {
-		placeBeside(pod, run.Server.DeepCopy())
-	}
-	return pod, nil
+	return spec
 }
 
 // task returns the pod's role, the label that names its run, and its command.
@@ -219,19 +228,24 @@ func (r Run) volumes() []corev1.Volume {
 }
 
 // placeBeside gives a backup's pod the node and the user of a server's pod, which may have an older
-// spec than its group. It uses an affinity, because a claim that binds for its first pod needs the
-// scheduler. The node may be cordoned.
+// spec than its group.
 func placeBeside(pod, server *corev1.Pod) {
 	pod.Annotations[AnnotationServerPod] = string(server.UID)
 	pod.Spec.SecurityContext = server.Spec.SecurityContext
+	placeOnNodeOf(pod, server)
+}
+
+// placeOnNodeOf uses an affinity, because a claim that binds for its first pod needs the scheduler. The
+// node may be cordoned.
+func placeOnNodeOf(pod, other *corev1.Pod) {
 	pod.Spec.NodeSelector = nil
-	pod.Spec.Tolerations = slices.Concat(server.Spec.Tolerations, []corev1.Toleration{{
+	pod.Spec.Tolerations = slices.Concat(other.Spec.Tolerations, []corev1.Toleration{{
 		Key: corev1.TaintNodeUnschedulable, Operator: corev1.TolerationOpExists, Effect: corev1.TaintEffectNoSchedule,
 	}})
 	pod.Spec.Affinity = &corev1.Affinity{NodeAffinity: &corev1.NodeAffinity{
 		RequiredDuringSchedulingIgnoredDuringExecution: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{{
 			MatchFields: []corev1.NodeSelectorRequirement{{
-				Key: metav1.ObjectNameField, Operator: corev1.NodeSelectorOpIn, Values: []string{server.Spec.NodeName},
+				Key: metav1.ObjectNameField, Operator: corev1.NodeSelectorOpIn, Values: []string{other.Spec.NodeName},
 			}},
 		}}},
 	}}

@@ -2,7 +2,19 @@
 
 package podspec
 
-import corev1 "k8s.io/api/core/v1"
+import (
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+)
+
+// IsSCCRefusal reports whether OpenShift refused a pod because no security context constraint (SCC)
+// allows it. The error has no StatusCause, so only its text identifies it
+// (openshift/apiserver-library-go at a8019f39f, pkg/securitycontextconstraints/sccadmission).
+func IsSCCRefusal(err error) bool {
+	return apierrors.IsForbidden(err) && strings.Contains(err.Error(), "unable to validate against any security context constraint")
+}
 
 // WithoutDefaultIDs returns a copy of a server pod without runAsUser, runAsGroup and fsGroup, so
 // that a cluster such as OpenShift can assign them. It returns false if the group or the Network

@@ -46,7 +46,7 @@ func Remedy(cause v1alpha1.CrashCause, group *v1alpha1.ServerGroup) string {
 		if group.IsEphemeral() {
 			return "A disk is full. Free space on the node, or on the volume to which the game writes."
 		}
-		return "A disk is full. Expand the world's claim (spec.storage.size), or delete files from it."
+		return "A disk is full. Expand the world's claim (spec.storage.size), or delete files from it with the plugin's files command."
 	case v1alpha1.CrashEULANotAccepted:
 		return "The EULA was not accepted. Read https://aka.ms/MinecraftEULA, and set spec.server.acceptEula."
 	}

@@ -25,6 +25,8 @@ const (
 	ChannelEndpointKey = "endpoint"
 	// ChannelCAKey is the key of the PEM bundle that verifies the manager's certificate.
 	ChannelCAKey = "ca.crt"
+	// ChannelImageKey is the key of the operator's image, from which the plugin starts files pods.
+	ChannelImageKey = "image"
 	// ForwardingSecretKey is the key of the secret with which proxies sign player identities.
 	ForwardingSecretKey = "secret"
 )

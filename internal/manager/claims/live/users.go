@@ -19,7 +19,6 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
-	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
 // pageSize limits the memory that a list of unrelated pods takes.
@@ -132,9 +131,7 @@ func FindMounter(ctx context.Context, reader client.Reader, namespace, claim str
 	}
 	pods := slices.Concat(servers, writers, foreign)
 	for i := range pods {
-		if !podstatus.Finished(&pods[i]) && slices.ContainsFunc(pods[i].Spec.Volumes, func(volume corev1.Volume) bool {
-			return volume.PersistentVolumeClaim != nil && volume.PersistentVolumeClaim.ClaimName == claim
-		}) {
+		if claims.Mounts(&pods[i], claim) {
 			return &pods[i], nil
 		}
 	}

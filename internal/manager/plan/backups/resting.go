@@ -26,8 +26,9 @@ func (r *Record) updateStop(in *Input, world *World) {
 // isUnchanged reports whether the last successful backup holds the world as it is now. For a sleeping
 // or stopped world, any doubt means no: a failure since, or a Backup object that is gone.
 func isUnchanged(in *Input, world *World, record *Record) bool {
+	stillSince := model.Later(record.StoppedAt, world.FilesChangedAt)
 	switch {
-	case record.StoppedAt.IsZero() || record.LastSuccess.Before(record.StoppedAt):
+	case record.StoppedAt.IsZero() || record.LastSuccess.Before(stillSince):
 		return false
 	case world.Ordinal >= in.Replicas:
 		return !record.Failing()
@@ -38,7 +39,7 @@ func isUnchanged(in *Input, world *World, record *Record) bool {
 	}
 	// Both times are whole seconds, so a backup from the second of the stop may have begun before it.
 	last := newest(world, v1alpha1.RunSucceeded)
-	return last.StartedAt.After(record.StoppedAt) && last.Reason != v1alpha1.ReasonSnapshotRemoved && last.Members == world.Members
+	return last.StartedAt.After(stillSince) && last.Reason != v1alpha1.ReasonSnapshotRemoved && last.Members == world.Members
 }
 
 // describeUnchanged explains why the backups of some worlds below replicas may be old.

@@ -56,6 +56,7 @@ func TestSleepingWorldIsBackedUpOnceInCaseOfDoubt(t *testing.T) {
 			g.expect()
 			g.world.Pod = backups.PodNone
 		},
+		"its files were changed":  func(g *group) { g.world.FilesChangedAt = g.Now },
 		"another claim":           func(g *group) { g.world.Claim = "restored" },
 		"a claim that came back":  func(g *group) { g.world.Record.Claim = "other" },
 		"another repository":      func(g *group) { g.world.Repository, g.last().Obsolete = "other", true },

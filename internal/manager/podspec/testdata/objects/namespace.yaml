@@ -2,6 +2,7 @@ data:
   ca.crt: |
     PEM
   endpoint: manager.test:9443
+  image: ""
 metadata:
   labels:
     spawnery.cloud/managed-by: spawnery-operator
