@@ -117,6 +117,10 @@ bench-wake: ## Compare the wake of a world with the start of its pod alone (ROUN
 bench-crashes: ## Compare how fast a world and a plain Deployment recover from crashes. It needs root and an idle machine.
 	@$(MAKE) --no-print-directory e2e RUN='The time to recover'
 
+.PHONY: bench-files
+bench-files: ## Compare kubectl spawnery files with kubectl cp. It needs root, an idle machine and 6 GB of disk.
+	@$(MAKE) --no-print-directory e2e RUN='The speed of files'
+
 .PHONY: chaos
 chaos: cluster-tool test-images restic-image ## Break a two-node cluster at random while 100 bots play (MINUTES=30, SEED=…). It needs root.
 	@hack/compile.sh -o $(BIN)/ ./cmd/kubectl-spawnery

@@ -17,6 +17,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/console"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert"
 	"github.com/spawnery/spawnery-operator/internal/cli/doctor"
+	"github.com/spawnery/spawnery-operator/internal/cli/files"
 	"github.com/spawnery/spawnery-operator/internal/cli/lifecycle"
 	"github.com/spawnery/spawnery-operator/internal/cli/logs"
 	"github.com/spawnery/spawnery-operator/internal/cli/orphans"
@@ -108,6 +109,7 @@ func addCommands(root *cobra.Command, connection *cluster.Connection) {
 		console.NewExecCommand(connection),
 		console.NewCommand(connection),
 		logs.NewCommand(connection),
+		files.NewCommand(connection),
 	)
 	addGroup(root, "Troubleshoot:",
 		doctor.NewCommand(connection),

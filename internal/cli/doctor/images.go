@@ -18,8 +18,8 @@ func checkImages(facts *Facts, namespace *Namespace, found *findings) {
 	seen := map[[2]string]bool{}
 	for i := range namespace.Pods.Items {
 		pod := &namespace.Pods.Items[i]
-		if naming.IsRunPod(pod) {
-			// Its Backup or Restore reports the image.
+		if naming.IsRunPod(pod) || naming.IsFilesPod(pod) {
+			// Its Backup, Restore or command reports the image.
 			continue
 		}
 		object := named(ownerKind(pod), pod.Namespace, pod.Labels[naming.LabelGroup])

@@ -44,6 +44,8 @@ type Process struct {
 	Pod, Container string
 	Command        []string
 	Stdout, Stderr io.Writer
+	// Stdin may be nil.
+	Stdin io.Reader
 }
 
 // Runner runs a process and waits for it.
@@ -53,8 +55,9 @@ type Runner func(ctx context.Context, process Process) error
 // SPDY only if the connection was not established. A process therefore never runs twice.
 func NewRunner(c *cluster.Client) Runner {
 	return func(ctx context.Context, process Process) error {
+		options := &corev1.PodExecOptions{Container: process.Container, Command: process.Command, Stdin: process.Stdin != nil, Stdout: true, Stderr: true}
 		address := c.Kube.CoreV1().RESTClient().Post().Namespace(c.Namespace).Resource("pods").Name(process.Pod).SubResource("exec").
-			VersionedParams(&corev1.PodExecOptions{Container: process.Container, Command: process.Command, Stdout: true, Stderr: true}, scheme.ParameterCodec).URL()
+			VersionedParams(options, scheme.ParameterCodec).URL()
 		websocket, websocketErr := remotecommand.NewWebSocketExecutor(c.Config, http.MethodGet, address.String())
 		spdy, spdyErr := remotecommand.NewSPDYExecutor(c.Config, http.MethodPost, address)
 		executor, err := remotecommand.NewFallbackExecutor(websocket, spdy, func(err error) bool {
@@ -63,7 +66,7 @@ func NewRunner(c *cluster.Client) Runner {
 		if err := errors.Join(websocketErr, spdyErr, err); err != nil {
 			return fmt.Errorf("preparing the connection: %w", err)
 		}
-		return executor.StreamWithContext(ctx, remotecommand.StreamOptions{Stdout: process.Stdout, Stderr: process.Stderr})
+		return executor.StreamWithContext(ctx, remotecommand.StreamOptions{Stdin: process.Stdin, Stdout: process.Stdout, Stderr: process.Stderr})
 	}
 }
 
@@ -92,7 +95,7 @@ func (run Runner) ask(ctx context.Context, process Process, timeout time.Duratio
 	process.Stdout, process.Stderr = stdout, stderr
 	err := run.untilDone(ctx, process)
 	var response admin.Response
-	switch complaint := strings.TrimSpace(stderr.String()); {
+	switch {
 	case json.Unmarshal([]byte(stdout.String()), &response) == nil:
 		if response.Error != "" {
 			return admin.Response{}, errors.New(response.Error)
@@ -102,13 +105,22 @@ func (run Runner) ask(ctx context.Context, process Process, timeout time.Duratio
 		err = context.Cause(ctx)
 	case err == nil:
 		err = errors.New("the pod's answer is not valid JSON")
+	default:
+		return admin.Response{}, ExplainExit(err, stderr.String())
+	}
+	return admin.Response{}, Explain(err)
+}
+
+// ExplainExit returns the cause for which a program has failed with err.
+func ExplainExit(err error, stderr string) error {
+	switch complaint := strings.TrimSpace(stderr); {
 	case isOlderProgram(complaint):
 		err = errors.New("the pod runs an older Spawnery image without this command; replace it with kubectl spawnery restart GROUP, and update spec.image first if a ProxyGroup sets it")
 	case complaint != "":
 		first, _, _ := strings.Cut(complaint, "\n")
 		err = errors.New(first)
 	}
-	return admin.Response{}, Explain(err)
+	return Explain(err)
 }
 
 // untilDone returns as soon as ctx ends. An executor does not while it waits for an unreachable node.

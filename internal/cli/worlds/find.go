@@ -66,13 +66,13 @@ func Select(ctx context.Context, c *cluster.Client, argument string) (Selection,
 	return selection, nil
 }
 
-// Find returns the one world that an argument names.
+// Find returns the one world that an argument names. A group with one world stands for it.
 func Find(ctx context.Context, c *cluster.Client, argument string) (cluster.World, error) {
 	selection, err := Select(ctx, c, argument)
 	if err != nil {
 		return cluster.World{}, err
 	}
-	if selection.Ordinal == nil {
+	if selection.Ordinal == nil && (len(selection.Worlds()) != 1 || selection.Group.HasPrivateWorlds()) {
 		return cluster.World{}, fmt.Errorf("%s is a group; name one of its worlds, such as %[1]s-0", selection.Name())
 	}
 	return selection.Worlds()[0], nil

@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package files has the commands that work on the files of a world or a claim.
+package files
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+
+	"github.com/spf13/cobra"
+
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/cli/files/remote"
+	"github.com/spawnery/spawnery-operator/internal/cli/lifecycle"
+	"github.com/spawnery/spawnery-operator/internal/cli/podexec"
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+	"github.com/spawnery/spawnery-operator/internal/files"
+)
+
+// NewCommand returns the files command.
+func NewCommand(connection *cluster.Connection) *cobra.Command {
+	return newCommand(connection, podexec.NewRunner)
+}
+
+func newCommand(connection *cluster.Connection, newRunner func(*cluster.Client) podexec.Runner) *cobra.Command {
+	root := &cobra.Command{
+		Use:   "files",
+		Short: "List, copy, edit and remove the files of a world, or import and export it",
+		Long: "TARGET is a world such as survival-0, a group with one world, or a claim as pvc/NAME. The world may\n" +
+			"be running, crashing, asleep or stopped. An ephemeral server can only be read. Paths start at the\n" +
+			"game's data directory. A change in the world's own folders needs a stopped game, or --restart.",
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+	}
+	for _, define := range []func(*invocation) (*cobra.Command, action){
+		listCommand, catCommand, getCommand, putCommand, editCommand, removeCommand, sftpCommand, importCommand, exportCommand,
+	} {
+		in := &invocation{}
+		cmd, act := define(in)
+		cmd.ValidArgsFunction = completeTarget(connection)
+		cmd.RunE = connection.Run(func(cmd *cobra.Command, c *cluster.Client, args []string) error {
+			in.cmd, in.connector = cmd, remote.Connector{Client: c, Run: newRunner(c), Note: in.note}
+			var err error
+			if in.target, err = remote.Find(cmd.Context(), c, args[0]); err != nil {
+				return err
+			}
+			return act(cmd.Context(), args[1:])
+		})
+		root.AddCommand(cmd)
+	}
+	return root
+}
+
+// action carries out a subcommand with the arguments after TARGET.
+type action func(ctx context.Context, args []string) error
+
+// completeTarget leaves the other arguments to the shell, which completes local files.
+func completeTarget(connection *cluster.Connection) cobra.CompletionFunc {
+	return func(cmd *cobra.Command, args []string, prefix string) ([]string, cobra.ShellCompDirective) {
+		if len(args) > 0 {
+			return nil, cobra.ShellCompDirectiveDefault
+		}
+		return connection.CompleteNames(0, cluster.Worlds, cluster.Server)(cmd, args, prefix)
+	}
+}
+
+// arguments requires the named arguments, and allows some more.
+func arguments(more int, names ...string) cobra.PositionalArgs {
+	return func(cmd *cobra.Command, args []string) error {
+		return cluster.Arguments(names...)(cmd, args[min(more, max(0, len(args)-len(names))):])
+	}
+}
+
+// invocation is one run of a subcommand.
+type invocation struct {
+	cmd       *cobra.Command
+	connector remote.Connector
+	// target is as it was at the start.
+	target  *remote.Target
+	restart lifecycle.Restart
+
+	// stderr orders the notes of several connections and the progress.
+	stderr sync.Mutex
+}
+
+func (in *invocation) say(format string, arguments ...any) {
+	_, _ = fmt.Fprintln(in.cmd.OutOrStdout(), terminal.Clean(fmt.Sprintf(format, arguments...)))
+}
+
+func (in *invocation) note(text string) {
+	in.printStatus(terminal.Clean(cluster.HintsOf(in.cmd.Flags()).Complete(text)) + "\n")
+}
+
+// printStatus replaces the line of progress, if there is one.
+func (in *invocation) printStatus(text string) {
+	in.stderr.Lock()
+	defer in.stderr.Unlock()
+	if terminal.IsTerminal(in.cmd.ErrOrStderr()) {
+		text = "\r\x1b[K" + text
+	}
+	in.cmd.PrintErr(text)
+}
+
+func (in *invocation) hint(args ...string) string { return cluster.HintsOf(in.cmd.Flags()).Line(args) }
+
+// request builds a request for paths as the owner has typed them.
+func (in *invocation) request(operation files.Operation, given ...string) (files.Request, error) {
+	request := files.Request{Operation: operation}
+	for _, name := range given {
+		clean, err := in.target.Path(name)
+		if err != nil {
+			return files.Request{}, err
+		}
+		request.Paths = append(request.Paths, clean)
+	}
+	return request, nil
+}
+
+func (in *invocation) with(ctx context.Context, access remote.Access, work func(*remote.Session) error) error {
+	session, err := in.connector.Open(ctx, in.target.Name, access)
+	if err != nil {
+		return err
+	}
+	defer session.Close(ctx)
+	return work(session)
+}
+
+func (in *invocation) read(ctx context.Context, request files.Request, talk func(files.Stream) error) error {
+	return in.with(ctx, remote.Read, func(s *remote.Session) error { return s.Call(ctx, request, talk) })
+}
+
+// change runs work with the right to write. With --restart, the world is stopped meanwhile.
+func (in *invocation) change(ctx context.Context, work func(*remote.Session) error) error {
+	write := func() error { return in.with(ctx, remote.Write, work) }
+	world := in.target.World
+	switch {
+	case world == nil && in.restart.Wanted:
+		return fmt.Errorf("%s is no world of a Persistent group, so there is nothing to restart; leave out --restart", in.target.Name)
+	case in.restart.Wanted:
+		return in.restart.Around(ctx, in.connector.Client, *world, write)
+	}
+	err := write()
+	switch {
+	case err != nil, world == nil:
+	case world.IsStopped():
+		in.say("To start the world: %s", in.hint("start", world.Name()))
+	case in.target.Server() != "":
+		in.say("The game reads most files only at its start. To restart it: %s", in.hint("restart", world.Name()))
+	}
+	return err
+}
+
+// receiveEntry reads a Reply with one entry.
+func receiveEntry(stream files.Stream) (files.Entry, error) {
+	var reply files.Reply
+	if err := stream.Receive(&reply); err != nil {
+		return files.Entry{}, err
+	}
+	if len(reply.Entries) != 1 {
+		return files.Entry{}, errBadReply
+	}
+	return reply.Entries[0], nil
+}
+
+// receivePaths reads a Reply with a number of paths.
+func receivePaths(stream files.Stream, count int) ([]string, error) {
+	var reply files.Reply
+	if err := stream.Receive(&reply); err != nil {
+		return nil, err
+	}
+	if len(reply.Paths) != count {
+		return nil, errBadReply
+	}
+	return reply.Paths, nil
+}
+
+var errBadReply = errors.New("the pod's answer does not fit the request; use the plugin of the operator's version")

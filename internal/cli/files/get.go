@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package files
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+	"github.com/spawnery/spawnery-operator/internal/files"
+)
+
+func catCommand(in *invocation) (*cobra.Command, action) {
+	cmd := &cobra.Command{
+		Use:     "cat TARGET PATH",
+		Short:   "Print a file",
+		Example: "  kubectl spawnery files cat survival logs/latest.log",
+		Args:    arguments(0, "TARGET", "PATH"),
+	}
+	return cmd, func(ctx context.Context, args []string) error {
+		request, err := in.request(files.Get, args[0])
+		if err != nil {
+			return err
+		}
+		return in.read(ctx, request, func(stream files.Stream) error {
+			entry, err := receiveEntry(stream)
+			if err != nil {
+				return err
+			}
+			return printFile(cmd.OutOrStdout(), io.LimitReader(stream, entry.Size))
+		})
+	}
+}
+
+// printFile keeps the control characters of a log away from a terminal. A pipe gets the exact bytes.
+func printFile(out io.Writer, content io.Reader) error {
+	if !terminal.IsTerminal(out) {
+		_, err := io.Copy(out, content)
+		return err
+	}
+	spaces := strings.NewReplacer("\t", "    ", "\r\n", "\n")
+	for lines := bufio.NewReaderSize(content, files.BufferSize); ; {
+		line, err := lines.ReadSlice('\n')
+		_, _ = io.WriteString(out, terminal.CleanLines(spaces.Replace(string(line))))
+		if errors.Is(err, io.EOF) {
+			return nil
+		} else if err != nil && !errors.Is(err, bufio.ErrBufferFull) {
+			return err
+		}
+	}
+}
+
+func getCommand(in *invocation) (*cobra.Command, action) {
+	cmd := &cobra.Command{
+		Use:   "get TARGET PATH [LOCAL]",
+		Short: "Copy a file or a folder to this machine",
+		Long: "If LOCAL is a folder, the copy goes into it. The default is the current folder. Each file is\n" +
+			"replaced whole, so an interrupted copy leaves the old one.",
+		Example: "  kubectl spawnery files get survival crash-reports",
+		Args:    arguments(1, "TARGET", "PATH"),
+	}
+	asTar := cmd.Flags().Bool("tar", false, "write the folder's content to the tar archive LOCAL, with all its links")
+	return cmd, func(ctx context.Context, args []string) error {
+		request, err := in.request(files.Get, args[0])
+		if err != nil {
+			return err
+		}
+		request.Folder = true
+		name, save := path.Base(request.Paths[0]), in.save
+		if *asTar {
+			name, save = cmp.Or(strings.Trim(name, "."), "files")+".tar", saveTar
+		}
+		local := localPath(args[1:], name)
+		return in.read(ctx, request, func(stream files.Stream) error {
+			entry, err := in.receive(stream, local, save)
+			if err == nil {
+				in.say("Copied %s to %s.", amount(entry), local)
+			}
+			return err
+		})
+	}
+}
+
+// localPath returns the optional argument, or a name in it if it is a folder.
+func localPath(args []string, name string) string {
+	given := cmp.Or(cmp.Or(args...), ".")
+	if info, err := os.Stat(given); err == nil && info.IsDir() || os.IsPathSeparator(given[len(given)-1]) {
+		return filepath.Join(given, name)
+	}
+	return given
+}
+
+// saver stores what follows an entry in a stream.
+type saver func(entry files.Entry, content io.Reader, local string) error
+
+func (in *invocation) receive(stream files.Stream, local string, save saver) (files.Entry, error) {
+	entry, err := receiveEntry(stream)
+	if err != nil {
+		return files.Entry{}, err
+	}
+	progress := in.newProgress(entry.Size)
+	defer progress.end()
+	return entry, save(entry, io.TeeReader(stream, progress), local)
+}
+
+// save writes nothing outside local, whatever names the pod sends.
+func (in *invocation) save(entry files.Entry, content io.Reader, local string) error {
+	if !entry.Mode.IsDir() {
+		return writeLocal(local, entry, func(out io.Writer) error {
+			_, err := io.CopyN(out, content, entry.Size)
+			return err
+		})
+	}
+	dir, err := makeLocal(local)
+	if err != nil {
+		return err
+	}
+	defer dir.Close()
+	if entry.IsWorld && dir.IsWorld(".") {
+		return fmt.Errorf("%s holds a world already, and a copy would mix the two; name another folder", local)
+	}
+	dir.Note = in.note
+	return dir.Unpack(content)
+}
+
+func saveTar(entry files.Entry, content io.Reader, local string) error {
+	if !entry.Mode.IsDir() {
+		return fmt.Errorf("%s is a file, and --tar takes a folder", entry.Name)
+	}
+	return writeLocal(local, files.Entry{}, func(out io.Writer) error {
+		packer := files.NewPacker(out)
+		return cmp.Or(files.EachEntry(content, packer.Copy), packer.Close())
+	})
+}
+
+func makeLocal(folder string) (*files.Dir, error) {
+	if err := os.MkdirAll(folder, 0o777); err != nil {
+		return nil, err
+	}
+	return files.Open(folder)
+}
+
+// writeLocal replaces a file on this machine, if write succeeds. The file gets the mode and the time of like.
+func writeLocal(local string, like files.Entry, write func(io.Writer) error) error {
+	dir, err := makeLocal(filepath.Dir(local))
+	if err != nil {
+		return err
+	}
+	defer dir.Close()
+	pending, err := dir.Create(filepath.Base(local), like.Mode)
+	if err != nil {
+		return err
+	}
+	defer pending.Discard()
+	if err := write(pending); err != nil {
+		return pending.Explain(err)
+	}
+	pending.Modified = like.Modified
+	return pending.Commit()
+}

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package remote
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/spawnery/spawnery-operator/internal/files"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
+)
+
+// Access is what a Session needs.
+type Access int
+
+const (
+	// Read takes the files as they are. It needs no manager.
+	Read Access = iota
+	// ReadStill needs a world that holds still: no game runs, or its agent can pause autosave.
+	ReadStill
+	// Write changes files, and changes worlds while no game runs.
+	Write
+)
+
+const ephemeralFiles = "%s is ephemeral, so its files can only be listed and read; change its template or its image instead"
+
+// Check finds out whether a files pod could give an access.
+func (t *Target) Check(access Access) error {
+	if t.IsEphemeral() {
+		return fmt.Errorf(ephemeralFiles, t.Name)
+	}
+	if err := t.checkClaim(); err != nil || access == Read {
+		return err
+	}
+	switch server := t.inputs.Server; {
+	case claims.IsRestoring(t.claim):
+		return errors.New(t.mount.Check(t.claim).Message)
+	case t.writer != nil && (access == ReadStill || t.writer.Labels[naming.LabelManagedBy] != naming.ManagedBy):
+		return errors.New(t.mount.InUseBy(t.writer).Message)
+	case access == ReadStill && server != nil && !podstatus.Ready(server):
+		return fmt.Errorf("%s is not ready, so it cannot pause autosave; wait for it, or stop it: kubectl spawnery stop %[1]s", server.Name)
+	}
+	return nil
+}
+
+func (t *Target) checkClaim() error {
+	switch problem := claims.CheckVolume(t.claim); {
+	case problem.Found():
+		return errors.New(problem.Message)
+	case t.claim.DeletionTimestamp != nil:
+		return fmt.Errorf("claim %s is being deleted, and Kubernetes starts no new pod on it; while its server runs, files get still reads it", t.claim.Name)
+	case t.inputs.Server != nil && slices.Contains(t.claim.Spec.AccessModes, corev1.ReadWriteOncePod):
+		return fmt.Errorf("claim %s has the access mode ReadWriteOncePod, so no second pod can mount it while %s runs; "+
+			"stop it first: kubectl spawnery stop %[2]s", t.claim.Name, t.Server())
+	}
+	return nil
+}
+
+// place describes the directory in a files pod.
+func (t *Target) place(access Access) files.Place {
+	place := t.inputs.Place()
+	if access != Write {
+		place.ReadOnly = "this connection only reads"
+	}
+	if t.World == nil && t.Server() == "" {
+		place.OtherVolumes = nil
+	}
+	switch {
+	case t.Server() != "":
+		place.InUse = "Add --restart to put, rm, edit or import. Or stop the game, and then connect or try again: kubectl spawnery stop " + t.Server()
+	case t.writer != nil:
+		place.InUse = "The " + t.mount.InUseBy(t.writer).Message
+	}
+	return place
+}
+
+// placeInAgent describes the directory in the server's own pod.
+func (t *Target) placeInAgent() files.Place {
+	place := t.place(Read)
+	place.Mount, place.SubPath = t.inputs.DataDir(), ""
+	if t.IsEphemeral() {
+		place.ReadOnly, place.InUse = fmt.Sprintf(ephemeralFiles, t.Name), ""
+	}
+	return place
+}

@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package remote
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
+)
+
+const (
+	pollInterval = 150 * time.Millisecond
+	// quietTime is how long a pod may take before the wait is explained, and the polls slow down.
+	quietTime = 5 * time.Second
+	// networkTimeout is the time in which the manager prepares the namespace of a new Network.
+	networkTimeout = 15 * time.Second
+	deleteTimeout  = 10 * time.Second
+)
+
+// errServerStarted means that a game has started just before the files pod was created.
+var errServerStarted = errors.New("the world has just started; try again")
+
+// startPod creates a files pod, and returns it when it may be used.
+func (c Connector) startPod(ctx context.Context, t *Target, access Access) (*corev1.Pod, error) {
+	inputs := t.inputs
+	inputs.Writes = access == Write
+	var err error
+	if inputs.Network, err = c.findNetwork(ctx, inputs.Group); err != nil {
+		return nil, err
+	}
+	if inputs.OperatorImage, err = c.findImage(ctx); err != nil {
+		return nil, err
+	}
+	pod := podspec.BuildFilesPod(inputs)
+	err = c.Client.Create(ctx, pod)
+	if withoutIDs, ok := podspec.WithoutDefaultIDs(inputs.Inputs(), pod); ok && podspec.IsSCCRefusal(err) {
+		pod = withoutIDs
+		err = c.Client.Create(ctx, pod)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("creating a pod on claim %s: %w", inputs.Claim, err)
+	}
+	if err := c.awaitPod(ctx, t, pod.Name, access); err != nil {
+		c.deletePod(ctx, pod)
+		return nil, err
+	}
+	return pod, nil
+}
+
+func (c Connector) findNetwork(ctx context.Context, group *v1alpha1.ServerGroup) (*v1alpha1.Network, error) {
+	var networks v1alpha1.NetworkList
+	if err := c.Client.List(ctx, &networks, client.InNamespace(c.Client.Namespace)); err != nil {
+		return nil, err
+	}
+	if len(networks.Items) == 0 {
+		return nil, fmt.Errorf("namespace %s has no Network, from which the pod gets its user and its image; apply the Network first", c.Client.Namespace)
+	}
+	name := cmp.Or(group, &v1alpha1.ServerGroup{}).Spec.NetworkRef.Name
+	return &networks.Items[max(0, slices.IndexFunc(networks.Items, func(network v1alpha1.Network) bool { return network.Name == name }))], nil
+}
+
+// findImage also proves that the manager is new enough to keep servers off a claim that a files pod holds.
+func (c Connector) findImage(ctx context.Context) (string, error) {
+	var config corev1.ConfigMap
+	err := wait.PollUntilContextTimeout(ctx, time.Second, networkTimeout, true, func(context.Context) (bool, error) {
+		err := c.Client.Get(ctx, client.ObjectKey{Namespace: c.Client.Namespace, Name: naming.ChannelConfigMap}, &config)
+		return config.Data[naming.ChannelImageKey] != "", client.IgnoreNotFound(err)
+	})
+	if wait.Interrupted(err) && ctx.Err() == nil {
+		return "", fmt.Errorf("the ConfigMap %s names no image, so the operator is older than this plugin or does not watch the namespace; "+
+			"to check it: kubectl spawnery doctor", naming.ChannelConfigMap)
+	}
+	return config.Data[naming.ChannelImageKey], err
+}
+
+func (c Connector) awaitPod(ctx context.Context, t *Target, name string, access Access) error {
+	var said string
+	for began, delay := time.Now(), pollInterval; ; {
+		cause, err := c.obstacle(ctx, t, name, access)
+		if cause == "" || err != nil {
+			return err
+		}
+		if time.Since(began) >= quietTime && cause != said {
+			c.Note("Waiting: " + cause)
+			said, delay = cause, time.Second
+		}
+		select {
+		case <-ctx.Done():
+			return errInterrupted
+		case <-time.After(delay):
+		}
+	}
+}
+
+// obstacle says why a pod cannot be used yet, or returns "".
+func (c Connector) obstacle(ctx context.Context, t *Target, name string, access Access) (string, error) {
+	pod, err := getPod(ctx, c.Client, name)
+	switch {
+	case err != nil:
+		return "", err
+	case pod == nil:
+		return "", fmt.Errorf("pod %s was deleted before it could be used; for the cause: kubectl events -n %s --for pod/%[1]s", name, c.Client.Namespace)
+	case podstatus.Finished(pod):
+		return "", fmt.Errorf("pod %s has ended: %s", name, describe(pod))
+	case access != Read && t.mount.IsHeldBy(pod) && pod.Annotations[naming.AnnotationAdmitted] == "":
+		return c.whyNotAdmitted(ctx, t, pod)
+	case pod.Status.Phase == corev1.PodRunning:
+		return "", nil
+	case pod.Spec.NodeName != "" && c.answers(ctx, pod):
+		// The kubelet reports a start up to a second late.
+		return "", nil
+	}
+	return fmt.Sprintf("pod %s has not started: %s", name, describe(pod)), nil
+}
+
+func (c Connector) answers(ctx context.Context, pod *corev1.Pod) bool {
+	return (&Session{Connector: c, pod: pod.Name, container: naming.ContainerFiles}).ping(ctx) == nil
+}
+
+func (c Connector) whyNotAdmitted(ctx context.Context, t *Target, pod *corev1.Pod) (string, error) {
+	pods, err := live.WorldPods(ctx, c.Client, t.mount)
+	switch {
+	case err != nil:
+		return "", err
+	case t.mount.FindServer(pods) != nil:
+		return "", errServerStarted
+	case t.mount.CheckBackups(pods).Found():
+		// A backup can outlast the pod's lease, which any request renews.
+		c.answers(ctx, pod)
+		return "a Backup is copying this world; to see it: kubectl spawnery backups", nil
+	}
+	return "the manager has not confirmed that the world stays stopped; to check it: kubectl spawnery doctor", nil
+}
+
+// describe returns the most specific message in a pod's status.
+func describe(pod *corev1.Pod) string {
+	messages := []string{pod.Status.Message, podstatus.Condition(pod, corev1.PodScheduled).Message}
+	for _, status := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
+		messages = append(messages, cmp.Or(status.State.Terminated, &corev1.ContainerStateTerminated{}).Message,
+			cmp.Or(status.State.Waiting, &corev1.ContainerStateWaiting{}).Message)
+	}
+	return strings.TrimSpace(cmp.Or(append(messages, fmt.Sprintf("see kubectl events -n %s --for pod/%s", pod.Namespace, pod.Name))...))
+}
+
+// deletePod also works after Ctrl-C.
+func (c Connector) deletePod(ctx context.Context, pod *corev1.Pod) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), deleteTimeout)
+	defer cancel()
+	if err := client.IgnoreNotFound(c.Client.Delete(ctx, pod)); err != nil {
+		c.Note(fmt.Sprintf("Pod %s could not be deleted, and ends by itself within a minute: %v", pod.Name, err))
+	}
+}

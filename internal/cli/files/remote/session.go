@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package remote
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/cli/podexec"
+	"github.com/spawnery/spawnery-operator/internal/files"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+)
+
+const (
+	role = "spawnery-admin"
+	// renewInterval lets a pod survive two lost renewals.
+	renewInterval = files.Lease / 4
+)
+
+// Connector opens Sessions.
+type Connector struct {
+	Client *cluster.Client
+	Run    podexec.Runner
+	// Note receives sentences for the owner, from any goroutine.
+	Note func(string)
+}
+
+// Session is a container that serves a Target. It may be used concurrently.
+type Session struct {
+	Connector
+
+	Target *Target
+	Place  files.Place
+
+	pod, container string
+	// created is nil if the server's agent serves the files.
+	created *corev1.Pod
+}
+
+// Open connects to what an argument names. The caller must close the Session.
+func (c Connector) Open(ctx context.Context, argument string, access Access) (*Session, error) {
+	session, err := c.open(ctx, argument, access)
+	if errors.Is(err, errServerStarted) {
+		return c.open(ctx, argument, access)
+	}
+	return session, err
+}
+
+func (c Connector) open(ctx context.Context, argument string, access Access) (*Session, error) {
+	t, err := Find(ctx, c.Client, argument)
+	if err != nil {
+		return nil, err
+	}
+	if access == Read && agentRuns(t.inputs.Server) {
+		s := &Session{Connector: c, Target: t, Place: t.placeInAgent(), pod: t.Server(), container: naming.ContainerAgent}
+		// The agent of an earlier release fails, and a world then gets a pod.
+		if err := s.ping(ctx); err == nil || t.IsEphemeral() {
+			return s, err
+		}
+	}
+	if err := t.Check(access); err != nil {
+		return nil, err
+	}
+	pod, err := c.startPod(ctx, t, access)
+	if err != nil {
+		return nil, cluster.NameRole(err, role)
+	}
+	return &Session{Connector: c, Target: t, Place: t.place(access), pod: pod.Name, container: naming.ContainerFiles, created: pod}, nil
+}
+
+// Close ends the Session's pod.
+func (s *Session) Close(ctx context.Context) {
+	if s.created != nil {
+		s.deletePod(ctx, s.created)
+	}
+}
+
+// IsCurrent reports whether the Session still answers, and no game has started or stopped since it began.
+func (s *Session) IsCurrent(ctx context.Context) bool {
+	now, err := Find(ctx, s.Client, s.Target.Name)
+	none := &corev1.Pod{}
+	return err == nil && now.mount == s.Target.mount &&
+		cmp.Or(now.inputs.Server, none).UID == cmp.Or(s.Target.inputs.Server, none).UID && s.ping(ctx) == nil
+}
+
+// Call sends a request, and lets talk carry on from there. It keeps the pod alive meanwhile.
+func (s *Session) Call(ctx context.Context, request files.Request, talk func(files.Stream) error) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	if s.created != nil {
+		go s.renew(ctx)
+	}
+	return s.exchange(ctx, request, talk)
+}
+
+func (s *Session) renew(ctx context.Context) {
+	ticker := time.NewTicker(renewInterval)
+	defer ticker.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-ticker.C:
+			// If this keeps failing, the pod ends, and the call reports that.
+			_ = s.ping(ctx)
+		}
+	}
+}
+
+func (s *Session) ping(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, renewInterval)
+	defer cancel()
+	return s.exchange(ctx, files.Request{Operation: files.Ping}, func(stream files.Stream) error { return stream.Receive(&files.Reply{}) })
+}

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package files
+
+import (
+	"context"
+	"math"
+
+	"github.com/spf13/cobra"
+
+	"github.com/spawnery/spawnery-operator/internal/cli/files/remote"
+	"github.com/spawnery/spawnery-operator/internal/files"
+)
+
+func removeCommand(in *invocation) (*cobra.Command, action) {
+	cmd := &cobra.Command{
+		Use:     "rm TARGET PATH...",
+		Short:   "Remove files or folders",
+		Long:    "Removes the paths for good. If one of them is missing or in use, it removes none. It works on a full disk.",
+		Example: "  kubectl spawnery files rm survival mods/broken.jar --restart",
+		Args:    arguments(math.MaxInt, "TARGET", "PATH"),
+	}
+	in.restart.AddFlags(cmd)
+	recursive := cmd.Flags().BoolP("recursive", "r", false, "also remove folders, with all their files")
+	ignoreMissing := cmd.Flags().Bool("ignore-not-found", false, "pass over paths that do not exist")
+	return cmd, func(ctx context.Context, args []string) error {
+		request, err := in.request(files.Remove, args...)
+		if err != nil {
+			return err
+		}
+		request.Folder, request.IgnoreMissing = *recursive, *ignoreMissing
+		return in.change(ctx, func(s *remote.Session) error {
+			var reply files.Reply
+			if err := s.Call(ctx, request, func(stream files.Stream) error { return stream.Receive(&reply) }); err != nil {
+				return err
+			}
+			for _, name := range reply.Paths {
+				in.say("Removed %s from %s.", name, in.target.Name)
+			}
+			if len(reply.Paths) == 0 {
+				in.say("None of these paths exists in %s.", in.target.Name)
+			}
+			return nil
+		})
+	}
+}
