@@ -16,7 +16,6 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 
-	"github.com/spawnery/spawnery-operator/internal/cli/convert/translate"
 	"github.com/spawnery/spawnery-operator/internal/testing/loopback"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
@@ -86,9 +85,7 @@ type move struct {
 func newMove(ctx context.Context, namespace string) *move {
 	GinkgoHelper()
 	m := &move{folder: GinkgoT().TempDir(), namespace: namespace}
-	build := exec.CommandContext(ctx, "go", "build", "-o", m.folder, modulePath+"/cmd/kubectl-spawnery")
-	build.Stderr = GinkgoWriter
-	Expect(build.Run()).To(Succeed())
+	buildPlugin(ctx, m.folder)
 	m.write("docker", "#!/bin/sh\necho \"$*\" >> docker.log\n")
 	DeferCleanup(func(ctx context.Context) {
 		kubectl(ctx, "delete", "servergroup,network", "--all", "-n", namespace, "--cascade=foreground", timeoutArg)
@@ -119,14 +116,14 @@ func (m *move) run(ctx context.Context, line string) string {
 	return string(out)
 }
 
-// follow runs the printed commands below a title. The cluster has its own busybox, and a spec waits less long.
+// follow runs the printed commands below a title. A spec waits less long.
 func (m *move) follow(ctx context.Context, title string) {
 	GinkgoHelper()
 	By("following the steps: " + title)
 	_, part, found := strings.Cut(m.instructions, title)
 	Expect(found).To(BeTrue(), m.instructions)
 	part, _, _ = strings.Cut(part, "\n\n")
-	for line := range strings.Lines(strings.NewReplacer(translate.CopyImage, "spawnery.test/busybox:1", "--timeout=15m", timeoutArg).Replace(part)) {
+	for line := range strings.Lines(strings.ReplaceAll(part, "--timeout=15m", timeoutArg)) {
 		if command, isCommand := strings.CutPrefix(line, "     "); isCommand {
 			m.run(ctx, command)
 		}

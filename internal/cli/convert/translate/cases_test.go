@@ -132,7 +132,7 @@ func TestConversions(t *testing.T) {
 		"the host's network is a public port": {input: service("network_mode: host"), want: []string{"type: LoadBalancer"}},
 		"a user beats UID":                    {input: service(`user: "568:569", environment: {UID: 5}`), want: []string{"uid: 568\n      gid: 569\n      fsGroup: 569"}},
 		"a folder inside the world is copied to its place": {
-			input: service("volumes: [./w:/data/, ./mods:/data/mods]"), want: []string{"cp ./mods mc-copy:/claim/data/mods", "!volumeMounts:", "cp --archive - mc:/data"},
+			input: service("volumes: [./w:/data/, ./mods:/data/mods]"), want: []string{"files put pvc/mc-world ./mods mods", "!volumeMounts:", "cp --archive - mc:/data"},
 		},
 		"the flags settle the rest": {
 			input: "services: {mc: {build: ., environment: {UID: 0, VERSION: LATEST}}}", only: []string{"mc"},

@@ -69,18 +69,29 @@ func (t *translation) move() []Step {
 	t.addKeepClaims(&s)
 	s.add("Copy the Secrets and ConfigMaps that helm uninstall would delete.", t.copyObjects()...)
 	s.add("Put the passwords into Secrets. These commands read them from the old setup.", t.each((*group).createSecrets)...)
-	s.add("Create a claim for the world, and a pod that fills it.", t.each((*group).createClaims)...)
+	s.add("Create a claim for the world.", t.each((*group).createClaims)...)
 	s.add("The world is not on a claim, and may be lost when its pod stops. Ask the players to leave, run save-off and save-all flush "+
 		"in the game's console, and pack the world. Go on only if tar succeeds.", t.each((*group).packRunningWorld)...)
 	s.add("Stop the old server. It is down from here on.", t.stopOld()...)
 	s.add("Pack the world. Keep the archive as your backup. Go on only if tar succeeds; it may need sudo.", t.each((*group).packFolder)...)
-	s.add("Copy the world onto the claim.", t.each((*group).fillClaim)...)
 	s.add("Save and delete the old Services, to free their addresses.", t.freeServices()...)
-	s.add("Hand the claim over, and start the new server.", slices.Concat(t.each((*group).handOver), []string{terminal.Shell("kubectl", "apply", "-f", ManifestFile)})...)
+	t.addStart(&s)
 	s.add("Wait for it, and look up its address. If it does not start, the second command says why.",
 		t.kubectl(slices.Concat([]string{"wait"}, t.groupNames(), []string{"--for=jsonpath={.status.phase}=Ready", "--timeout=15m"})...),
 		t.kubectl("spawnery", "status"))
 	return s
+}
+
+// addStart applies the manifest before a copy, because the group gives the copy its user and its node.
+func (t *translation) addStart(s *steps) {
+	apply, start := terminal.Shell("kubectl", "apply", "-f", ManifestFile), t.each((*group).handOver)
+	if fill := t.each((*group).fillClaim); len(fill) > 0 {
+		s.add("Apply the manifest, and copy the world onto the claim. The new server waits for the next step. "+
+			"Go on only if each copy succeeds. A claim that was handed over before gets no copy.", append([]string{apply}, fill...)...)
+	} else {
+		start = append(start, apply)
+	}
+	s.add("Hand the claim over, and start the new server.", start...)
 }
 
 func (t *translation) addCheck(s *steps) {
@@ -194,6 +205,11 @@ func (t *translation) back() []Step {
 		names = append(names, "proxygroup/"+proxy.Name)
 	}
 	var s steps
+	pack := "Stop the game, and pack the world. If the new server never ran, neither pack the world nor copy it back."
+	if t.Compose == "" {
+		pack += " Unpack this archive into the old volume, or give the old server the claim."
+	}
+	s.add(pack, t.each((*group).packClaim)...)
 	s.add("Stop the new server. This keeps the claim.", append(
 		[]string{t.kubectl(slices.Concat([]string{"delete"}, names, []string{"--cascade=foreground", "--ignore-not-found"})...)},
 		t.each(func(g *group) []string {
@@ -201,8 +217,6 @@ func (t *translation) back() []Step {
 		})...)...)
 	if t.Compose != "" {
 		s.add("Copy the world back. Without this step, the old server has the world as it was before the move.", t.each((*group).copyBack)...)
-	} else {
-		s.add("Pack the world. Unpack this archive into the old volume, or give the old server the claim.", t.each((*group).packClaim)...)
 	}
 	text := "Start the old server."
 	if slices.ContainsFunc(t.groups, func(g *group) bool { return g.spec.Server.Authentication == "" }) {

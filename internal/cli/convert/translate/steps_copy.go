@@ -4,71 +4,34 @@ package translate
 
 import (
 	"encoding/json"
-	"path"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
-// CopyImage is the image of the pod that fills a claim.
-const CopyImage = "docker.io/library/busybox:1.37"
-
-// copiedDir is the world's directory in that pod.
-const copiedDir = "/claim/" + copiedSubPath
-
-func (g *group) copyPod() string { return g.name + "-copy" }
 func (g *group) archive() string { return g.name + "-world.tar" }
-
-func (g *group) create(kind, name string, spec any) string {
-	// API types have a JSON form.
-	encoded, _ := json.Marshal(map[string]any{"apiVersion": "v1", "kind": kind, "metadata": map[string]string{"name": name}, "spec": spec})
-	return terminal.Shell("printf", "%s", string(encoded)) + " | " + g.kubectl("create", "-f", "-")
-}
 
 // createClaim is a step and not a part of the manifest, so that deleting the manifest keeps the world.
 func (g *group) createClaim(name string) string {
-	return g.create("PersistentVolumeClaim", name, corev1.PersistentVolumeClaimSpec{
+	spec := corev1.PersistentVolumeClaimSpec{
 		AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce}, StorageClassName: g.spec.Storage.StorageClassName,
 		Resources: corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: *g.spec.Storage.Size}},
-	})
+	}
+	// API types have a JSON form.
+	encoded, _ := json.Marshal(map[string]any{"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": map[string]string{"name": name}, "spec": spec})
+	return terminal.Shell("printf", "%s", string(encoded)) + " | " + g.kubectl("create", "-f", "-")
 }
 
-// createPod schedules the pod like the game, because the claim may bind to its node.
-func (g *group) createPod() string {
-	scheduling := ptr.Deref(g.spec.Scheduling, v1alpha1.Scheduling{})
-	return g.create("Pod", g.copyPod(), corev1.PodSpec{
-		NodeSelector: scheduling.NodeSelector, Tolerations: scheduling.Tolerations, Affinity: scheduling.Affinity,
-		TerminationGracePeriodSeconds: new(int64(1)),
-		SecurityContext: &corev1.PodSecurityContext{
-			RunAsUser: &g.user.UID, RunAsGroup: &g.user.GID, FSGroup: &g.user.FSGroup, RunAsNonRoot: new(true),
-			SeccompProfile: &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault},
-		},
-		Containers: []corev1.Container{{
-			Name: "copy", Image: CopyImage, Command: []string{"sleep", "86400"},
-			SecurityContext: &corev1.SecurityContext{AllowPrivilegeEscalation: new(false), Capabilities: &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}}},
-			VolumeMounts:    []corev1.VolumeMount{{Name: "claim", MountPath: path.Dir(copiedDir)}},
-		}},
-		Volumes: []corev1.Volume{{Name: "claim", VolumeSource: corev1.VolumeSource{
-			PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: g.world.claim},
-		}}},
-	})
-}
-
-func (g *group) waitForPod() string {
-	return g.kubectl("wait", "--for=condition=Ready", "pod/"+g.copyPod(), "--timeout=5m")
-}
-
-// createClaims creates no pod for a claim that exists, so that repeated steps cannot overwrite a world.
 func (g *group) createClaims() []string {
 	if !g.world.isCopied {
 		return nil
 	}
-	commands := []string{g.createClaim(g.world.claim) + " && " + g.createPod(), g.waitForPod()}
+	commands := []string{g.createClaim(g.world.claim)}
 	if g.backupClaim != "" {
 		commands = append(commands, g.createClaim(g.backupClaim))
 	}
@@ -104,22 +67,29 @@ func (g *group) packFolder() []string {
 	return append(commands, terminal.Shell("tar", "-cf", g.archive(), "-C", place, "."))
 }
 
+// files returns a command of the plugin for the world's directory.
+func (g *group) files(verb string, words ...string) string {
+	return g.kubectl(append([]string{"spawnery", "files", verb, "pvc/" + g.world.claim}, words...)...)
+}
+
+// fillClaim writes only to a claim that is not handed over yet, so that repeated steps cannot overwrite a world.
 func (g *group) fillClaim() []string {
 	if !g.world.isCopied {
 		return nil
 	}
-	commands := []string{g.kubectl("exec", "-i", g.copyPod(), "--", "sh", "-c", `mkdir -p "$0" && tar -xf - -C "$0"`, copiedDir) + " < " + g.archive()}
+	ifUnused := g.kubectl("get", "pvc", "-l", "!"+v1alpha1.LabelWorldOf, "-o", "name") + " | " +
+		terminal.Shell("grep", "-qx", "persistentvolumeclaim/"+g.world.claim) + " && "
+	commands := []string{ifUnused + g.files("put", "--tar", g.archive(), "/")}
 	for _, folder := range g.old.Folders {
 		if folder.Target == setup.DataDir {
 			continue
 		}
 		place, fetch := g.onHost(folder)
-		target := path.Join(copiedDir, placeOf(folder))
 		// The mount has hidden whatever the archive has in its place.
 		commands = append(append(commands, fetch...),
-			g.kubectl("exec", g.copyPod(), "--", "sh", "-c", `rm -rf "$0" && mkdir -p "${0%/*}"`, target), g.kubectl("cp", place, g.copyPod()+":"+target))
+			ifUnused+g.files("rm", "-r", "--ignore-not-found", placeOf(folder))+" && "+g.files("put", place, placeOf(folder)))
 	}
-	return append(commands, g.kubectl("delete", "pod", g.copyPod()))
+	return commands
 }
 
 func (g *group) returnArchive() string { return g.name + "-return.tar" }
@@ -128,11 +98,8 @@ func (g *group) packClaim() []string {
 	if !g.world.isCopied {
 		return nil
 	}
-	return []string{
-		g.createPod(), g.waitForPod(),
-		g.kubectl("exec", g.copyPod(), "--", "tar", "-cf", "-", "-C", copiedDir, ".") + " > " + g.returnArchive(),
-		g.kubectl("delete", "pod", g.copyPod()),
-	}
+	// The group gives the copy its user, so it must still exist.
+	return []string{g.kubectl("spawnery", "stop", naming.PersistentServerName(g.name, 0), "--yes"), g.files("get", "--tar", "/", g.returnArchive())}
 }
 
 // copyBack lets Docker unpack the archive unless the world is one plain folder, because Docker
@@ -142,5 +109,5 @@ func (g *group) copyBack() []string {
 	if g.dataFolder().Path == "" || slices.ContainsFunc(g.old.Folders, func(f setup.Folder) bool { return isBelow(f.Target, setup.DataDir) }) {
 		unpack = g.compose("cp", "--archive", "-", g.old.Name+":"+setup.DataDir) + " < " + g.returnArchive()
 	}
-	return append(g.packClaim(), unpack)
+	return []string{unpack}
 }
