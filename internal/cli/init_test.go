@@ -18,6 +18,7 @@ func TestInitWritesWhatTheFlagsSelect(t *testing.T) {
 		"Fabric needs two mods":           {"--type Fabric", []string{"flavor: Fabric", `"fabric-api,fabricproxy-lite"`}},
 		"Folia has no management server":  {"--type folia", []string{"value: FOLIA", "managementServer: Disabled"}},
 		"vanilla has no forwarding":       {"--type vanilla --authentication proxy", []string{"kind: ProxyGroup", "forwarding: None", "warning: vanilla has no forwarding"}},
+		"Pufferfish":                      {"--type pufferfish", []string{`{name: PUFFERFISH_CONFIG_REPO, value: ""}`}},
 		"a load balancer":                 {"--load-balancer", []string{"type: LoadBalancer"}},
 		"an unusual node port":            {"--node-port 25565", []string{"port: 25565", "warning: most clusters allow only"}},
 		"offline mode":                    {"--offline", []string{"onlineMode: false"}},

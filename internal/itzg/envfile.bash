@@ -66,7 +66,7 @@ spawnery_game_dir() {
 
 # spawnery_current KEY prints a property as it is before the pack is installed.
 spawnery_current() {
-	sed -n "s/\r\$//; s/^ *$1 *= *//p" "$(spawnery_game_dir)/server.properties" 2>/dev/null | tail -n 1
+	tr '\r\t' '\n ' 2>/dev/null <"$(spawnery_game_dir)/server.properties" | sed -n "s/^ *$1 *[=:] *//p" | tail -n 1
 }
 
 # spawnery_level is spawnery_property for level-name. A server pack with its own directory keeps its world.
@@ -85,5 +85,5 @@ spawnery_keep_world() {
 
 # spawnery_keep_on KEY VARIABLE... keeps an update of the pack from turning a setting off.
 spawnery_keep_on() {
-	if [[ $(spawnery_current "$1") == true ]]; then spawnery_property "$1" true "${@:2}"; fi
+	if [[ $(spawnery_current "$1") == [Tt][Rr][Uu][Ee] ]]; then spawnery_property "$1" true "${@:2}"; fi
 }

@@ -23,6 +23,8 @@ type Type struct {
 	Modpack bool
 	// Needs names the variables without which the type does not start.
 	Needs []string
+	// Unbound names a variable that may be empty, but without which the type's script fails.
+	Unbound string
 	// Minecraft is the only version that the type runs, or empty.
 	Minecraft string
 	// Memory and Disk are the memory limit and the claim that the type needs, or empty.
@@ -52,7 +54,7 @@ var types = map[string]Type{
 	"PAPER":      {Flavor: flavorPaper, jars: []string{"PAPER_CUSTOM_JAR", "PAPER_DOWNLOAD_URL"}},
 	"FOLIA":      {Flavor: flavorPaper, BreaksManagement: true, jars: []string{"PAPER_CUSTOM_JAR", "PAPER_DOWNLOAD_URL", "FOLIA_DOWNLOAD_URL"}},
 	"PURPUR":     {Flavor: flavorPaper, jars: []string{"PURPUR_DOWNLOAD_URL"}},
-	"PUFFERFISH": {Flavor: flavorPaper},
+	"PUFFERFISH": {Flavor: flavorPaper, Unbound: "PUFFERFISH_CONFIG_REPO"},
 	"LEAF":       {Flavor: flavorPaper},
 
 	"FABRIC":        {Flavor: "Fabric", jars: []string{"FABRIC_LAUNCHER", "FABRIC_LAUNCHER_URL"}},

@@ -89,7 +89,7 @@ func TestLevelNameAppliesWithoutAPack(t *testing.T) {
 func TestAnUpdateOfAPackKeepsTheWorldAndTheWhitelist(t *testing.T) {
 	for serverType, dir := range map[string]string{"MODRINTH": "", "CURSEFORGE": "FeedTheBeast/Sky 4/"} {
 		cfg := newPack(t, serverType, map[string]string{
-			dir + "server.properties": "level-name=sky\r\nwhite-list=true\r\n", dir + "sky/level.dat": "", dir + "eula.txt": "", dir + "mods/a.jar": "",
+			dir + "server.properties": "level-name=sky\rwhite-list : TRUE\r\n", dir + "sky/level.dat": "", dir + "eula.txt": "", dir + "mods/a.jar": "",
 		})
 		if dir != "" {
 			cfg.Spec.Properties = map[string]string{"level-name": "base"}

@@ -52,6 +52,9 @@ func softwareOf(serverType string) (software, error) {
 	return found, nil
 }
 
+// Unbound returns the variable that the manifest must set to an empty value, or "".
+func (s software) Unbound() string { return s.image.Unbound }
+
 // warnings names the variables that only the user can set.
 func (s software) warnings(version string) []string {
 	var warnings []string
