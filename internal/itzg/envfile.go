@@ -26,7 +26,7 @@ const (
 	levelKey = "level-name"
 )
 
-//go:embed envfile.bash
+//go:embed envfile.sh
 var envFileFunctions string
 
 // Setup tells the container prepare what the manager has found in the game's variables.
