@@ -34,6 +34,9 @@ func (p *Pauser) serve(op operation) http.HandlerFunc {
 		case errors.Is(err, errBusy):
 			http.Error(w, err.Error(), http.StatusConflict)
 		case errors.Is(err, errBroken):
+			if errors.Is(err, errTurnedOn) {
+				w.Header().Set("Retry-After", "0")
+			}
 			http.Error(w, err.Error(), http.StatusGone)
 		default:
 			http.Error(w, err.Error(), http.StatusServiceUnavailable)

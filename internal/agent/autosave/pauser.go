@@ -34,6 +34,7 @@ const (
 var (
 	errBusy     = errors.New("another backup of this world is running")
 	errBroken   = errors.New("the pause ended early")
+	errTurnedOn = errors.New("a command, a plugin or a restart of the game turned autosave on")
 	errStopping = errors.New("the game is stopping")
 )
 
@@ -187,7 +188,7 @@ func (p *Pauser) renew(ctx context.Context, id string) error {
 	if wasOn {
 		// Without the marker, this agent still turns autosave on.
 		_ = p.owe()
-		p.interrupt(ctx, errors.New("a command, a plugin or a restart of the game turned autosave on"))
+		p.interrupt(ctx, errTurnedOn)
 	}
 	return p.pause.broken
 }

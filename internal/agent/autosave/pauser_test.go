@@ -100,13 +100,14 @@ func (f *fixture) failOn(failing string) {
 	})
 }
 
-func (f *fixture) expect(method, id string, want int) {
+func (f *fixture) expect(method, id string, want int) http.Header {
 	f.t.Helper()
 	request, response := httptest.NewRequest(method, job.PausePath+id, http.NoBody), httptest.NewRecorder()
 	request.Header.Set("Authorization", "Bearer token")
 	if f.mux.ServeHTTP(response, request); response.Code != want {
 		f.t.Errorf("%s %s = %d %s, want %d", method, id, response.Code, response.Body, want)
 	}
+	return response.Header()
 }
 
 // expectAfter lets time pass, and checks that autosave is "on" or "off".
@@ -175,7 +176,10 @@ func TestBrokenPauseTurnsAutosaveOnAndIsNeverConfirmed(t *testing.T) {
 				f.expect("POST", "a", http.StatusNoContent)
 				breakPause(f)
 				f.expect("PUT", "a", http.StatusGone)
-				f.expect("DELETE", "a", http.StatusGone)
+				retry := f.expect("DELETE", "a", http.StatusGone).Get("Retry-After") != ""
+				if want := name == "somebody turns autosave on"; retry != want {
+					f.t.Errorf("the agent suggests a new pause: %t, want %t", retry, want)
+				}
 				f.expectAfter(tick, "on")
 			})
 		})

@@ -79,6 +79,29 @@ func TestCopyWithBrokenPauseIsNeverTheNewestAndIsRemoved(t *testing.T) {
 	}
 }
 
+func TestCopyIsRepeatedIfTheGameTurnsAutosaveOn(t *testing.T) {
+	f := newFixture(t)
+	var releases atomic.Int32
+	agent := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodDelete && releases.Add(1) <= maxPauses+1 {
+			w.Header().Set("Retry-After", "0")
+			w.WriteHeader(http.StatusGone)
+			return
+		}
+		w.WriteHeader(http.StatusNoContent)
+	}))
+	defer agent.Close()
+	f.Spec.Agent = &job.Agent{Address: agent.Listener.Addr().String(), Token: "token"}
+	f.expect(Backup(t.Context(), f.Config), job.AutosaveNotPaused, "does not count")
+	if releases.Load() != maxPauses {
+		t.Errorf("the backup gave up after %d pauses, want %d", releases.Load(), maxPauses)
+	}
+	good := f.backUp()
+	if result, _ := f.restore(); result.SnapshotID != good.SnapshotID || releases.Load() != maxPauses+2 {
+		t.Errorf("restored %+v after %d pauses, want the second copy of the second backup", result, releases.Load())
+	}
+}
+
 func TestBrokenPauseEndsTheCopyAndItsLock(t *testing.T) {
 	f := newFixture(t)
 	f.setenv("BEFORE_COPY", endlessCopy)

@@ -12,7 +12,7 @@ import "time"
 //	403  the token is wrong
 //	404  the agent is too old
 //	409  another pause is active
-//	410  the pause is broken, and a copy made during it may be inconsistent
+//	410  the pause is broken, and a copy made during it may be inconsistent; with Retry-After, a new pause may hold
 //	503  the game did not confirm the request; the caller may repeat it
 const PausePath = "/v1/autosave-pauses/"
 

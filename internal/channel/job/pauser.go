@@ -64,6 +64,8 @@ type pause struct {
 type answer struct {
 	status int
 	text   string
+	// retry is true if the agent expects a new pause to hold.
+	retry bool
 }
 
 func (a answer) confirmed() bool { return a.status == http.StatusNoContent }
@@ -135,6 +137,20 @@ func (a answer) refusal() error {
 	return notPaused("Autosave cannot be paused: %s. Try again when that is solved, or copy the world while it is stopped.", a.text)
 }
 
+// RepeatableError wraps the NotPausedError of a copy that may succeed in a new pause.
+type RepeatableError struct{ error }
+
+// Unwrap returns the NotPausedError.
+func (e RepeatableError) Unwrap() error { return e.error }
+
+func (a answer) breach() error {
+	err := notPaused("The copy does not count, because autosave may have been on during it: %s. Try again.", a.text)
+	if a.retry {
+		return RepeatableError{err}
+	}
+	return err
+}
+
 // hold renews the pause until done is closed, and then releases it. It also releases the pause after
 // ctx has ended, without waiting for restic to exit.
 func (p pause) hold(ctx context.Context, done <-chan struct{}) error {
@@ -154,7 +170,7 @@ func (p pause) hold(ctx context.Context, done <-chan struct{}) error {
 		case got.confirmed():
 			confirmedAt = p.Clock.Now()
 		case !got.temporary() || p.Clock.Since(confirmedAt) >= p.Limits.Agent || method == http.MethodDelete && ctx.Err() != nil:
-			return notPaused("The copy does not count, because autosave may have been on during it: %s. Try again.", got.text)
+			return got.breach()
 		}
 	}
 }
@@ -174,5 +190,5 @@ func (p pause) send(ctx context.Context, method string, timeout time.Duration) a
 	defer func() { _ = response.Body.Close() }()
 	// The status is enough if the text is lost.
 	text, _ := io.ReadAll(io.LimitReader(response.Body, maxAnswerBytes))
-	return answer{response.StatusCode, strings.TrimSpace(string(text))}
+	return answer{response.StatusCode, strings.TrimSpace(string(text)), response.Header.Get("Retry-After") != ""}
 }
