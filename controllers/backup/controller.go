@@ -4,6 +4,7 @@ package backup
 
 import (
 	"context"
+	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -105,6 +106,7 @@ func (r *Reconciler) start(ctx context.Context, lock *backuprun.Lock, observed *
 		return backuprun.Decision{}, err
 	}
 	inputs := podInputs(observed)
+	inputs.SettlesImport = slices.ContainsFunc(failed, observed.wasUnreadable)
 	inputs.Job.EndedPods = observed.endedPods(failed)
 	return r.Launch(ctx, lock, observed.Observation, backuprun.Objects{Pod: inputs})
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
@@ -183,7 +184,6 @@ func podInputs(o *observation) podspec.Run {
 	policy := backuprun.PolicyOf(o.Group)
 	inputs := o.PodInputs()
 	inputs.Server, inputs.SubPath = o.serverPod, o.mount.SubPath
-	inputs.FilesChanged = !claims.FilesChangedAt(o.claim, o.Now).IsZero()
 	inputs.Job = job.Spec{
 		World:    job.World{Namespace: o.backup.Namespace, Group: o.Run.Group, Ordinal: o.Ordinal, Claim: o.Claim, Title: claims.TitleOf(o.claim)},
 		ClaimUID: string(o.claim.UID), Members: o.members, Exclude: policy.Exclude, BeforeImageChange: o.beforeImageChange(),
@@ -203,6 +203,12 @@ func (o *observation) seriesStart() time.Time {
 		return due
 	}
 	return o.backup.CreationTimestamp.Add(time.Second).UTC()
+}
+
+// wasUnreadable reports whether a Backup could not read this world, which an interrupted import can cause.
+func (o *observation) wasUnreadable(failed v1alpha1.Backup) bool {
+	condition := apimeta.FindStatusCondition(failed.Status.Conditions, v1alpha1.ConditionSucceeded)
+	return failed.Status.ClaimName == o.Claim && condition != nil && condition.Reason == v1alpha1.ReasonWorldUnreadable
 }
 
 // endedPods names the newest pods of failed Backups that have finished or are gone.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package filespod looks after the pods that "kubectl spawnery files" creates. It confirms that such a
-// pod has its world to itself, records that the files may have changed, and deletes abandoned pods.
+// pod has its world to itself, and deletes abandoned pods.
 package filespod
 
 import (
@@ -13,11 +13,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
-	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
-	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
@@ -42,13 +41,11 @@ type Reconciler struct {
 }
 
 // +kubebuilder:rbac:groups="",resources=pods,verbs=get;list;watch;patch;delete
-// +kubebuilder:rbac:groups="",resources=persistentvolumeclaims,verbs=get;list;watch;patch
+// +kubebuilder:rbac:groups=spawnery.cloud,resources=servergroups,verbs=get;list;watch
 
 // SetupWithManager registers the controller.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
-	isMarked := predicate.NewPredicateFuncs(func(claim client.Object) bool { return claim.GetAnnotations()[naming.AnnotationFilesChanged] != "" })
 	err := ctrl.NewControllerManagedBy(mgr).
-		For(&corev1.PersistentVolumeClaim{}, builder.WithPredicates(isMarked)).
 		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(claimOfPod)).
 		WithOptions(kube.ControllerOptions()).
 		Named("filespod").
@@ -80,33 +77,23 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		return ctrl.Result{}, err
 	}
 	d := decide(observed)
-	if err := r.act(ctx, observed, d); err != nil {
+	if err := r.act(ctx, d); err != nil {
 		return ctrl.Result{}, err
 	}
 	return ctrl.Result{RequeueAfter: d.recheck}, nil
 }
 
 func (r *Reconciler) observe(ctx context.Context, reader client.Reader, mount claims.Mount) (observation, error) {
-	claim, claimErr := live.Claim(ctx, reader, mount.Namespace, mount.Claim)
-	if claim != nil && claim.Labels[naming.LabelManagedBy] != naming.ManagedBy {
-		claim = nil
-	}
+	var groups v1alpha1.ServerGroupList
+	listErr := kube.Wrap(r.Client.List(ctx, &groups, client.InNamespace(mount.Namespace), client.UnsafeDisableDeepCopy), "list the groups")
 	pods, err := live.WorldPods(ctx, reader, mount)
-	return observation{mount: mount, claim: claim, pods: pods, now: r.Clock.Now()}, errors.Join(claimErr, err)
+	return observation{mount: mount, groups: groups.Items, pods: pods, now: r.Clock.Now()}, errors.Join(listErr, err)
 }
 
-// act marks the claim before it admits a pod, so that no change of a world goes unrecorded.
-func (r *Reconciler) act(ctx context.Context, observed observation, d decision) error {
+func (r *Reconciler) act(ctx context.Context, d decision) error {
 	var errs []error
 	for _, pod := range d.remove {
 		errs = append(errs, kube.DeleteChild(ctx, r.Client, pod))
-	}
-	if d.mark != "" {
-		claim := observed.claim.DeepCopy()
-		metav1.SetMetaDataAnnotation(&claim.ObjectMeta, naming.AnnotationFilesChanged, d.mark)
-		if err := r.Client.Patch(ctx, claim, client.MergeFrom(observed.claim), fieldOwner); client.IgnoreNotFound(err) != nil {
-			return errors.Join(append(errs, kube.Wrap(err, "mark claim %s", claim.Name))...)
-		}
 	}
 	for _, pod := range d.admit {
 		admitted := pod.DeepCopy()

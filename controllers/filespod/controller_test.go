@@ -9,11 +9,13 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	clocktesting "k8s.io/utils/clock/testing"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/controllers/filespod"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
@@ -47,6 +49,13 @@ func asBackup(p *corev1.Pod) {
 	reading(p)
 }
 
+func restingGroup() *v1alpha1.ServerGroup {
+	group := &v1alpha1.ServerGroup{ObjectMeta: metav1.ObjectMeta{Namespace: mount.Namespace, Name: "survival"}}
+	group.Status.Backup.Worlds = []v1alpha1.WorldBackupStatus{{Ordinal: new(int32(0)), ClaimName: mount.Claim, StoppedAt: new(metav1.NewTime(now))}}
+	return group
+}
+
+func fresh(p *corev1.Pod)     { p.CreationTimestamp.Time = now }
 func reading(p *corev1.Pod)   { p.Spec.Volumes[0].PersistentVolumeClaim.ReadOnly = true }
 func beside(p *corev1.Pod)    { p.Annotations[podspec.AnnotationServerPod] = "uid" }
 func elsewhere(p *corev1.Pod) { p.Spec.NodeName = "node-2" }
@@ -58,52 +67,51 @@ func terminating(p *corev1.Pod) {
 
 type outcome struct {
 	admitted, deleted, holds bool
-	mark                     string
 }
 
 func TestReconcile(t *testing.T) {
-	const open, ended = naming.FilesOpen, "2027-01-01T00:00:00Z"
+	scheme := runtime.NewScheme()
+	if err := errors.Join(corev1.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)); err != nil {
+		t.Fatal(err)
+	}
 	type pods = []client.Object
 	for name, test := range map[string]struct {
 		cached, onlyLive pods
-		mark             string
 		locked           bool
 		want             outcome
 	}{
-		"a writer on a resting world":    {cached: pods{newPod()}, want: outcome{admitted: true, holds: true, mark: open}},
+		"a writer on a resting world":    {cached: pods{newPod()}, want: outcome{admitted: true, holds: true}},
 		"a reader":                       {cached: pods{newPod(reading)}, want: outcome{admitted: true, holds: true}},
-		"a server that the cache lacks":  {cached: pods{newPod()}, onlyLive: pods{newPod(asServer)}, want: outcome{holds: true, mark: open}},
+		"a server that the cache lacks":  {cached: pods{newPod()}, onlyLive: pods{newPod(asServer)}, want: outcome{holds: true}},
 		"a server that is being created": {cached: pods{newPod()}, locked: true, want: outcome{holds: true}},
-		"a server that is still saving":  {cached: pods{newPod(), newPod(asServer, terminating)}, want: outcome{holds: true, mark: open}},
-		"a backup":                       {cached: pods{newPod(), newPod(asBackup)}, want: outcome{holds: true, mark: open}},
-		"beside a game that restarts":    {cached: pods{newPod(beside)}, want: outcome{mark: open}},
-		"beside a game that has moved":   {cached: pods{newPod(beside), newPod(asServer, elsewhere)}, want: outcome{deleted: true, mark: open}},
-		"a pod that cannot start":        {cached: pods{newPod(pending)}, want: outcome{deleted: true, mark: open}},
-		"a pod that has ended":           {cached: pods{newPod(finished)}, mark: open, want: outcome{deleted: true, mark: ended}},
-		"an end that was missed":         {mark: open, want: outcome{deleted: true, mark: ended}},
-		"a writer on a dead node":        {cached: pods{newPod(terminating)}, mark: open, want: outcome{holds: true, mark: open}},
+		"a server that is still saving":  {cached: pods{newPod(), newPod(asServer, terminating)}, want: outcome{holds: true}},
+		"a backup":                       {cached: pods{newPod(), newPod(asBackup)}, want: outcome{holds: true}},
+		"beside a game that restarts":    {cached: pods{newPod(beside)}},
+		"beside a game that has moved":   {cached: pods{newPod(beside), newPod(asServer, elsewhere)}, want: outcome{deleted: true}},
+		"a pod that cannot start":        {cached: pods{newPod(pending)}, want: outcome{deleted: true}},
+		"a pod that has ended":           {cached: pods{newPod(finished)}, want: outcome{deleted: true}},
+		"a record that the world rests":  {cached: pods{newPod(fresh), restingGroup()}, want: outcome{holds: true}},
+		"a record that stays so":         {cached: pods{newPod(), restingGroup()}, want: outcome{admitted: true, holds: true}},
+		"a writer on a dead node":        {cached: pods{newPod(terminating)}, want: outcome{holds: true}},
 		"a reader on a dead node":        {cached: pods{newPod(reading, terminating)}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{
-				Namespace: mount.Namespace, Name: mount.Claim, Labels: naming.ManagedLabels(), Annotations: map[string]string{naming.AnnotationFilesChanged: test.mark},
-			}}
-			cache := fake.NewClientBuilder().WithObjects(claim).WithObjects(test.cached...).Build()
+			cache := fake.NewClientBuilder().WithScheme(scheme).WithObjects(test.cached...).Build()
 			r := &filespod.Reconciler{
-				Client: cache, Live: fake.NewClientBuilder().WithObjects(claim).WithObjects(test.cached...).WithObjects(test.onlyLive...).Build(),
+				Client: cache, Live: fake.NewClientBuilder().WithScheme(scheme).WithObjects(test.cached...).WithObjects(test.onlyLive...).Build(),
 				Clock: clocktesting.NewFakePassiveClock(now), ClaimLocks: &claims.Locks{},
 			}
 			if test.locked {
 				r.ClaimLocks.Lock(mount, now)
 			}
-			key, pod := client.ObjectKeyFromObject(claim), &corev1.Pod{}
+			key, pod := client.ObjectKey{Namespace: mount.Namespace, Name: mount.Claim}, &corev1.Pod{}
 			_, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: key})
 			problem, checkErr := live.CheckUsers(t.Context(), cache, mount)
 			getErr := client.IgnoreNotFound(cache.Get(t.Context(), client.ObjectKeyFromObject(newPod()), pod))
-			if err := errors.Join(err, checkErr, getErr, cache.Get(t.Context(), key, claim)); err != nil {
+			if err := errors.Join(err, checkErr, getErr); err != nil {
 				t.Fatal(err)
 			}
-			got := outcome{pod.Annotations[naming.AnnotationAdmitted] != "", pod.Name == "", problem.Found(), claim.Annotations[naming.AnnotationFilesChanged]}
+			got := outcome{pod.Annotations[naming.AnnotationAdmitted] != "", pod.Name == "", problem.Found()}
 			if got != test.want {
 				t.Errorf("got %+v, want %+v", got, test.want)
 			}

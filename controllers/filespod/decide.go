@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
@@ -17,30 +18,30 @@ import (
 const (
 	// startTimeout ends a pod that cannot start, and therefore cannot end by itself.
 	startTimeout = 5 * time.Minute
+	// recordTimeout keeps a group whose status cannot be written from locking its owner out.
+	recordTimeout = time.Minute
 	// minAge lets the plugin read why its pod has failed at the start.
 	minAge = time.Minute
 	// pollInterval is the time between two checks of a claim that has files pods.
-	pollInterval = 2 * time.Second
+	pollInterval = time.Second
 )
 
 // observation is a claim with its servers, backups and files pods.
 type observation struct {
 	mount claims.Mount
-	// claim is nil if it does not exist, or was not handed to the operator.
-	claim *corev1.PersistentVolumeClaim
-	pods  []corev1.Pod
-	now   time.Time
+	// groups are those of the namespace. They share memory with the cache.
+	groups []v1alpha1.ServerGroup
+	pods   []corev1.Pod
+	now    time.Time
 }
 
 type decision struct {
-	// mark is the claim's new naming.AnnotationFilesChanged, or "" to keep it.
-	mark          string
 	admit, remove []*corev1.Pod
 	recheck       time.Duration
 }
 
 func decide(o observation) decision {
-	d := decision{mark: o.mark()}
+	var d decision
 	isFree := o.mount.FindServer(o.pods) == nil && !o.mount.CheckBackups(o.pods).Found()
 	for i := range o.pods {
 		pod := &o.pods[i]
@@ -50,23 +51,21 @@ func decide(o observation) decision {
 		d.recheck = pollInterval
 		if o.mustEnd(pod) {
 			d.remove = append(d.remove, pod)
-		} else if isFree && o.mount.IsHeldBy(pod) && pod.Annotations[naming.AnnotationAdmitted] == "" {
+		} else if isFree && o.mount.IsHeldBy(pod) && pod.Annotations[naming.AnnotationAdmitted] == "" && !o.awaitsRecord(pod) {
 			d.admit = append(d.admit, pod)
 		}
 	}
 	return d
 }
 
-// mark records on the claim that it is open, so that a manager that misses the pod's end still notices it.
-func (o observation) mark() string {
-	isOpen := slices.ContainsFunc(o.pods, func(pod corev1.Pod) bool { return podspec.WritesFiles(&pod) && !podstatus.Finished(&pod) })
-	switch {
-	case o.claim == nil, isOpen == (o.claim.Annotations[naming.AnnotationFilesChanged] == naming.FilesOpen):
-		return ""
-	case isOpen:
-		return naming.FilesOpen
+// awaitsRecord reports whether a group's status still says that the world has not changed since its stop.
+// A writer waits until the group has noticed it, so that the next backup is not skipped.
+func (o observation) awaitsRecord(pod *corev1.Pod) bool {
+	rests := func(world v1alpha1.WorldBackupStatus) bool {
+		return world.ClaimName == o.mount.Claim && world.StoppedAt != nil
 	}
-	return o.now.UTC().Format(time.RFC3339)
+	return podspec.WritesFiles(pod) && o.now.Sub(pod.CreationTimestamp.Time) < recordTimeout &&
+		slices.ContainsFunc(o.groups, func(group v1alpha1.ServerGroup) bool { return slices.ContainsFunc(group.Status.Backup.Worlds, rests) })
 }
 
 // mustEnd reports whether a pod has finished, cannot start, or may keep the volume from a server's new node.

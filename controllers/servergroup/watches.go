@@ -62,6 +62,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes, seats source.Sour
 		Watches(&policyv1.PodDisruptionBudget{}, kube.EnqueueFormerGroup()).
 		Watches(&networkingv1.NetworkPolicy{}, kube.EnqueueFormerGroup()).
 		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(groupForWaitingPod)).
+		Watches(&corev1.Pod{}, kube.EnqueueNamed(groupOfFilesPod)).
 		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(r.groupsThatNeedProxies), builder.WithPredicates(proxyDeleted())).
 		Watches(&v1alpha1.ProxyGroup{}, handler.EnqueueRequestsFromMapFunc(r.groupsThatNeedProxies), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		Watches(&v1alpha1.JoinRule{}, handler.EnqueueRequestsFromMapFunc(r.groupsForAllowlist)).
@@ -78,6 +79,14 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes, seats source.Sour
 		Named("servergroup").
 		Complete(r.spacer.Reconciler(reconcile.AsReconciler(mgr.GetClient(), r)))
 	return kube.Wrap(err, "set up the servergroup controller")
+}
+
+// groupOfFilesPod names the group whose world an owner may be changing, so that it plans a new backup.
+func groupOfFilesPod(pod *corev1.Pod) string {
+	if !naming.IsFilesPod(pod) {
+		return ""
+	}
+	return pod.Labels[v1alpha1.LabelWorldOf]
 }
 
 // forgetOnDelete is needed because a group without a finalizer is not reconciled after its deletion.

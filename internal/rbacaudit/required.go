@@ -92,7 +92,7 @@ func workloadPermissions() []Permission {
 			Scope: Cluster, Resource: "persistentvolumeclaims",
 			Verbs: []string{"create", "get", "list", "watch", "patch"},
 			Reason: "The manager creates a claim for each world and expands it by patching its requested size. It also creates the claim " +
-				"of a Restore, and removes one label from it when the files are verified. It notes on a claim when its files were changed. It has no " +
+				"of a Restore, and removes one label from it when the files are verified. It has no " +
 				"delete, because only a user may delete a world. It has no update, because expanding a claim must not change its other fields.",
 		},
 		{

@@ -7,11 +7,13 @@ package e2e
 import (
 	"os"
 	"syscall"
+	"time"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/testing/filetree"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
@@ -96,8 +98,14 @@ var _ = Describe("An owner's files", Label("files"), orderContent, func() {
 	It("have a whole world before a backup or a start follows an interrupted import", Label(slowLabel), func(ctx SpecContext) {
 		createBackedUpGroup(ctx, persistentGroup{name: group, replicas: 1}, createRepositoryClaim(ctx, "settled-repository"))
 		runToEnd(ctx, "stop", group)
+		restsSince := func() time.Time { return model.FromAPITime(getGroup(ctx, group).Status.Backup.Worlds[0].StoppedAt) }
+		Eventually(ctx, restsSince).ShouldNot(BeZero())
+		stopped := restsSince()
 		Expect(onFiles(ctx, "rm", group, "latest")).To(HavePrefix("Removed"))
+		Eventually(ctx, restsSince).Should(BeTemporally(">", stopped), "a change must make the next backup due")
+
 		Expect(onClaim(ctx, framework.Namespace, claim, halfSwapped, false)).To(HavePrefix("done"))
+		Expect(errorOf(spawnery(ctx, "backup", server, timeoutArg))).To(MatchError(ContainSubstring("An import of the world was interrupted")))
 		backup := findIn(runToEnd(ctx, "backup", server), createdBackup)
 		restored := findIn(runToEnd(ctx, "restore", backup), restoredClaim)
 		Expect(onFiles(ctx, "cat", "pvc/"+restored, "world/note")).To(Equal("imported\n"))

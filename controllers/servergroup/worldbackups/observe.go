@@ -37,6 +37,7 @@ type State struct {
 	backups  []v1alpha1.Backup
 	restores []v1alpha1.Restore
 	// The other fields are empty for a group without spec.backup.
+	filesPods                     []corev1.Pod
 	repository                    repository
 	schedule, drillSchedule       *cron.Schedule
 	invalidBackups, invalidDrills error
@@ -61,6 +62,9 @@ func Observe(ctx context.Context, reader client.Reader, observed *worlds.State) 
 		return s, nil
 	}
 	if s.restores, err = kube.ListRestores(ctx, reader, group.Namespace, kube.RunsOfGroup(group.Name)); err != nil {
+		return nil, err
+	}
+	if s.filesPods, err = kube.ListFilesPods(ctx, reader, group.Namespace); err != nil {
 		return nil, err
 	}
 	policy := &group.Spec.Backup
@@ -153,7 +157,7 @@ func (s *State) describe(observed *claims.World, h *history) backups.World {
 		Title: observed.Title(), Members: podspec.MembersDigest(observed.Members()), Repository: s.repository.key,
 		Resting:   claims.MayRest(s.Group, observed.Ordinal) && object == nil,
 		StoppedAt: model.FromAPITime(claims.WorldStatus(s.Group, observed.Ordinal).StoppedAt),
-		Backups:   s.backupsOf(observed, h), Drills: s.drillsOf(observed, h), FilesChangedAt: claims.FilesChangedAt(claim, s.Now),
+		Backups:   s.backupsOf(observed, h), Drills: s.drillsOf(observed, h), Edited: claims.IsEdited(claim.Name, s.filesPods),
 	}
 	if observed.Mounted != "" {
 		world.Pod = s.podOf(object, server)

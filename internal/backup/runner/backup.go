@@ -14,7 +14,6 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/backup/restic"
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 )
 
 // maxPasses limits how often the world is copied because files changed during the copy. Paper writes
@@ -105,8 +104,8 @@ func (b *backup) scan() (files, error) {
 	switch {
 	case err != nil:
 		return nil, unreadable(err)
-	case world[datadir.ImportPlan] != nil:
-		return nil, fail(job.WorldUnreadable, "An import of the world was interrupted. Start the world once, which finishes it.")
+	case isHalfImported(b.WorldDir):
+		return nil, fail(job.WorldUnreadable, "An import of the world was interrupted. The next backup or start finishes it, so try again.")
 	case len(world) == 0 && isEmpty(b.WorldDir):
 		return nil, fail(job.WorldEmpty, "The claim has no files to back up. Start the server or restore its world.")
 	case len(world) == 0:

@@ -6,6 +6,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 )
 
 // excludes are restic's patterns, anchored at the world's directory. restic matches absolute paths,
@@ -18,9 +20,9 @@ type exclude struct {
 	negation string
 }
 
-// newExcludes adds lostAndFound to the owner's patterns.
+// newExcludes adds lostAndFound and the remains of an import to the owner's patterns.
 func newExcludes(patterns []string) excludes {
-	return parseExcludes(append(slices.Clone(patterns), "/"+lostAndFound)...)
+	return parseExcludes(append(slices.Clone(patterns), "/"+lostAndFound, "/"+datadir.ImportDir)...)
 }
 
 func parseExcludes(patterns ...string) excludes {

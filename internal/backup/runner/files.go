@@ -46,6 +46,11 @@ func scan(root string, patterns excludes) (files, error) {
 	return found, err
 }
 
+func isHalfImported(root string) bool {
+	_, err := os.Lstat(filepath.Join(root, datadir.ImportPlan))
+	return err == nil
+}
+
 // isEmpty reports whether root certainly holds nothing but directories and lostAndFound.
 func isEmpty(root string) bool {
 	return fs.WalkDir(os.DirFS(root), ".", func(name string, entry fs.DirEntry, err error) error {

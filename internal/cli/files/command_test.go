@@ -120,6 +120,17 @@ func TestOlderAgentIsBypassedWithAPodOnItsNode(t *testing.T) {
 	}
 }
 
+func TestWriterChecksSELinuxFirstUnlessTheAgentHas(t *testing.T) {
+	h := newHarness(t, tree{"a": "", "b": ""}, nil)
+	h.startWorld()
+	h.succeeds("rm survival a", "Removed")
+	h.oldAgent = true
+	h.succeeds("rm survival b", "Removed")
+	if checks := h.pods[1].Spec.InitContainers; len(h.pods[0].Spec.InitContainers) > 0 || len(checks) != 1 || len(checks[0].VolumeMounts) > 0 {
+		t.Errorf("want one check without a mount, in the second pod; got %v", h.pods)
+	}
+}
+
 func TestEphemeralServerIsOnlyRead(t *testing.T) {
 	h := newHarness(t, tree{"a": "content"}, nil)
 	h.startServer("hub-x7k2", nil)

@@ -105,6 +105,9 @@ func (h *harness) exec(ctx context.Context, process podexec.Process) error {
 		_, _ = io.WriteString(process.Stderr, "usage: agent <prepare|run>\n")
 		return errors.New("exit code 2")
 	}
+	if process.Command[1] == files.CommandSELinux {
+		return nil
+	}
 	var first bytes.Buffer
 	var request files.Request
 	stream := files.Stream{Reader: bufio.NewReader(process.Stdin), Writer: &first}

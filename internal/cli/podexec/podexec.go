@@ -93,7 +93,7 @@ func (run Runner) ask(ctx context.Context, process Process, timeout time.Duratio
 	stdout := &limitedBuffer{limit: maxStdout, full: func() { abort(errTooLong) }}
 	stderr := &limitedBuffer{limit: maxStderr, full: func() {}}
 	process.Stdout, process.Stderr = stdout, stderr
-	err := run.untilDone(ctx, process)
+	err := run.UntilDone(ctx, process)
 	var response admin.Response
 	switch {
 	case json.Unmarshal([]byte(stdout.String()), &response) == nil:
@@ -123,8 +123,8 @@ func ExplainExit(err error, stderr string) error {
 	return Explain(err)
 }
 
-// untilDone returns as soon as ctx ends. An executor does not while it waits for an unreachable node.
-func (run Runner) untilDone(ctx context.Context, process Process) error {
+// UntilDone returns as soon as ctx ends. An executor does not while it waits for an unreachable node.
+func (run Runner) UntilDone(ctx context.Context, process Process) error {
 	ended := make(chan error, 1)
 	go func() { ended <- run(ctx, process) }()
 	select {

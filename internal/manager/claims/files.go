@@ -3,12 +3,11 @@
 package claims
 
 import (
-	"time"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
-	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
@@ -20,12 +19,7 @@ func (m Mount) IsHeldBy(pod *corev1.Pod) bool {
 		!podstatus.Finished(pod) && (pod.DeletionTimestamp == nil || podspec.WritesFiles(pod))
 }
 
-// FilesChangedAt returns the last time at which a files pod could write to a claim, or zero.
-func FilesChangedAt(claim *corev1.PersistentVolumeClaim, now time.Time) time.Time {
-	value := claim.Annotations[naming.AnnotationFilesChanged]
-	if value == naming.FilesOpen {
-		return now
-	}
-	at, _ := time.Parse(time.RFC3339, value)
-	return at
+// IsEdited reports whether one of the pods is a files pod that can write to a claim.
+func IsEdited(claim string, pods []corev1.Pod) bool {
+	return slices.ContainsFunc(pods, func(pod corev1.Pod) bool { return podspec.WritesFiles(&pod) && Mounts(&pod, claim) })
 }

@@ -79,6 +79,11 @@ func ListGroupPods(ctx context.Context, reader client.Reader, namespace string, 
 	return list.Items, Wrap(err, "list %s pods of group %s", role, group)
 }
 
+// ListFilesPods is ListGroupPods for the files pods of a namespace, which have no naming.LabelGroup.
+func ListFilesPods(ctx context.Context, reader client.Reader, namespace string) ([]corev1.Pod, error) {
+	return ListGroupPods(ctx, reader, namespace, naming.RoleFiles, "")
+}
+
 // ListProxyPods returns the proxy pods of one Network. They share memory with the cache and must not
 // be modified.
 func ListProxyPods(ctx context.Context, reader client.Reader, namespace, network string) ([]corev1.Pod, error) {

@@ -22,6 +22,8 @@ type Files struct {
 
 	Namespace string
 	Writes    bool
+	// WithoutSELinux is true if the Server's agent has passed files.CommandSELinux.
+	WithoutSELinux bool
 	// Neighbour is a pod that has the claim on its node, or nil. It counts only without a Server.
 	Neighbour *corev1.Pod
 }
@@ -55,7 +57,7 @@ func (f Files) shareWith(pod, other *corev1.Pod) {
 	if other.Labels[naming.LabelManagedBy] == naming.ManagedBy && other.Spec.SecurityContext != nil {
 		pod.Spec.SecurityContext = other.Spec.SecurityContext
 	}
-	if f.Writes && !naming.IsFilesPod(other) && cmp.Or(pod.Spec.SecurityContext.SELinuxOptions, &corev1.SELinuxOptions{}).Level == "" {
+	if f.Writes && !f.WithoutSELinux && !naming.IsFilesPod(other) && cmp.Or(pod.Spec.SecurityContext.SELinuxOptions, &corev1.SELinuxOptions{}).Level == "" {
 		pod.Spec.InitContainers = []corev1.Container{agentCommand("selinux", f.OperatorImage, files.CommandSELinux, pod.Spec.Containers[0].Resources)}
 	}
 }

@@ -60,8 +60,8 @@ type Run struct {
 	Group   *v1alpha1.ServerGroup
 	// Server is the untrimmed pod of the server that runs on Claim, or nil.
 	Server *corev1.Pod
-	// FilesChanged is true for the backup of a claim that a files pod has written to.
-	FilesChanged bool
+	// SettlesImport lets the backup of a resting world finish an interrupted import, which needs a writable mount.
+	SettlesImport bool
 
 	Repository     v1alpha1.BackupRepository
 	Claim, SubPath string
@@ -126,7 +126,7 @@ func BuildRunPod(run Run, group string) (*corev1.Pod, error) {
 	pod.Spec.Containers, pod.Spec.Volumes = []corev1.Container{run.container(string(document))}, run.volumes()
 	if run.Server != nil {
 		placeBeside(pod, run.Server.DeepCopy())
-	} else if run.FilesChanged && run.Group != nil {
+	} else if run.SettlesImport && run.Group != nil {
 		run.settleImport(pod, in)
 	}
 	return pod, nil

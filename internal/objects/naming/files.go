@@ -12,10 +12,6 @@ const (
 	ContainerFiles = "files"
 	// AnnotationAdmitted is set by the manager when no game and no backup can use the claim until the pod ends.
 	AnnotationAdmitted = Prefix + "admitted"
-	// AnnotationFilesChanged is on the claim. It is FilesOpen while a files pod can write, and then the
-	// time at which the last one ended, in RFC 3339 format.
-	AnnotationFilesChanged = Prefix + "files-changed"
-	FilesOpen              = "open"
 )
 
 // IsFilesPod reports whether a pod was built for "kubectl spawnery files".

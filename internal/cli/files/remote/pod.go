@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"time"
@@ -16,6 +17,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/podexec"
+	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
@@ -38,6 +41,7 @@ var errServerStarted = errors.New("the world has just started; try again")
 func (c Connector) startPod(ctx context.Context, t *Target, access Access) (*corev1.Pod, error) {
 	inputs := t.inputs
 	inputs.Writes = access == Write
+	inputs.WithoutSELinux = inputs.Writes && c.agentSeesNoSELinux(ctx, t)
 	var err error
 	if inputs.Network, err = c.findNetwork(ctx, inputs.Group); err != nil {
 		return nil, err
@@ -59,6 +63,15 @@ func (c Connector) startPod(ctx context.Context, t *Target, access Access) (*cor
 		return nil, err
 	}
 	return pod, nil
+}
+
+// agentSeesNoSELinux saves the pod an init container, which costs more than a second.
+func (c Connector) agentSeesNoSELinux(ctx context.Context, t *Target) bool {
+	ctx, cancel := context.WithTimeout(ctx, quietTime)
+	defer cancel()
+	return agentRuns(t.inputs.Server) && c.Run.UntilDone(ctx, podexec.Process{
+		Pod: t.Server(), Container: naming.ContainerAgent, Command: []string{"/agent", files.CommandSELinux}, Stdout: io.Discard, Stderr: io.Discard,
+	}) == nil
 }
 
 func (c Connector) findNetwork(ctx context.Context, group *v1alpha1.ServerGroup) (*v1alpha1.Network, error) {
@@ -132,6 +145,10 @@ func (c Connector) answers(ctx context.Context, pod *corev1.Pod) bool {
 }
 
 func (c Connector) whyNotAdmitted(ctx context.Context, t *Target, pod *corev1.Pod) (string, error) {
+	if pod.Status.Phase == corev1.PodRunning {
+		// The wait can outlast the pod's lease, which any request renews.
+		c.answers(ctx, pod)
+	}
 	pods, err := live.WorldPods(ctx, c.Client, t.mount)
 	switch {
 	case err != nil:
@@ -139,8 +156,6 @@ func (c Connector) whyNotAdmitted(ctx context.Context, t *Target, pod *corev1.Po
 	case t.mount.FindServer(pods) != nil:
 		return "", errServerStarted
 	case t.mount.CheckBackups(pods).Found():
-		// A backup can outlast the pod's lease, which any request renews.
-		c.answers(ctx, pod)
 		return "a Backup is copying this world; to see it: kubectl spawnery backups", nil
 	}
 	return "the manager has not confirmed that the world stays stopped; to check it: kubectl spawnery doctor", nil

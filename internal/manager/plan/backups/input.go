@@ -54,8 +54,8 @@ type World struct {
 	// status.worlds, and may be zero.
 	Resting   bool
 	StoppedAt time.Time
-	// FilesChangedAt is the last time at which the owner could change its files, or zero.
-	FilesChangedAt time.Time
+	// Edited is true while the owner can change its files.
+	Edited bool
 	// Record is the world's entry in the group's status, or the zero value.
 	Record Record
 	// Backups are the Backups of the ordinal or the claim that name no repository of their own.

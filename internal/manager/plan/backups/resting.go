@@ -10,11 +10,11 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 )
 
-// updateStop records since when no game has run on a world's claim. A new record begins now, because
+// updateStop records since when no game and no owner could write to a world's claim. A new record begins now, because
 // the ordinal's own stop says nothing about a claim that it has just been given.
 func (r *Record) updateStop(in *Input, world *World) {
 	switch {
-	case world.Pod != PodNone || world.Ordinal < in.Replicas && !world.Resting:
+	case world.Pod != PodNone || world.Edited || world.Ordinal < in.Replicas && !world.Resting:
 		r.StoppedAt = time.Time{}
 	case r.StoppedAt.IsZero():
 		r.StoppedAt = model.Later(in.Now.Truncate(time.Second), world.StoppedAt)
@@ -26,9 +26,8 @@ func (r *Record) updateStop(in *Input, world *World) {
 // isUnchanged reports whether the last successful backup holds the world as it is now. For a sleeping
 // or stopped world, any doubt means no: a failure since, or a Backup object that is gone.
 func isUnchanged(in *Input, world *World, record *Record) bool {
-	stillSince := model.Later(record.StoppedAt, world.FilesChangedAt)
 	switch {
-	case record.StoppedAt.IsZero() || record.LastSuccess.Before(stillSince):
+	case record.StoppedAt.IsZero() || record.LastSuccess.Before(record.StoppedAt):
 		return false
 	case world.Ordinal >= in.Replicas:
 		return !record.Failing()
@@ -39,7 +38,7 @@ func isUnchanged(in *Input, world *World, record *Record) bool {
 	}
 	// Both times are whole seconds, so a backup from the second of the stop may have begun before it.
 	last := newest(world, v1alpha1.RunSucceeded)
-	return last.StartedAt.After(stillSince) && last.Reason != v1alpha1.ReasonSnapshotRemoved && last.Members == world.Members
+	return last.StartedAt.After(record.StoppedAt) && last.Reason != v1alpha1.ReasonSnapshotRemoved && last.Members == world.Members
 }
 
 // describeUnchanged explains why the backups of some worlds below replicas may be old.

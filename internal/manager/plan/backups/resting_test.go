@@ -56,7 +56,11 @@ func TestSleepingWorldIsBackedUpOnceInCaseOfDoubt(t *testing.T) {
 			g.expect()
 			g.world.Pod = backups.PodNone
 		},
-		"its files were changed":  func(g *group) { g.world.FilesChangedAt = g.Now },
+		"its files were changed": func(g *group) {
+			g.world.Edited = true
+			g.expect()
+			g.world.Edited = false
+		},
 		"another claim":           func(g *group) { g.world.Claim = "restored" },
 		"a claim that came back":  func(g *group) { g.world.Record.Claim = "other" },
 		"another repository":      func(g *group) { g.world.Repository, g.last().Obsolete = "other", true },
