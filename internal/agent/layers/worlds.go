@@ -13,19 +13,16 @@ import (
 	"strings"
 
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 const (
-	levelFile = "level.dat"
 	// originPrefix and a hash name an empty file in a world. It says which layer's world this is.
 	originPrefix = serverspec.InternalFileMarker + "origin-"
 	// maxNamedWorlds limits the note about the worlds that were left out.
 	maxNamedWorlds = 3
 )
-
-// dimensionSuffixes lead from the name of a world to Bukkit's three folders. The first is the main one.
-var dimensionSuffixes = []string{"", "_nether", "_the_end"}
 
 // terrainPatterns match the region files of all dimensions.
 var terrainPatterns = []string{"region/*.mca", "DIM*/region/*.mca", "dimensions/*/*/region/*.mca"}
@@ -46,7 +43,7 @@ func inspect(tree *os.Root, name string) folder {
 		return folder{}
 	}
 	defer func() { _ = dir.Close() }()
-	level, err := dir.Stat(levelFile)
+	level, err := dir.Stat(datadir.LevelFile)
 	found := folder{hasLevel: err == nil && level.Mode().IsRegular()}
 	for _, pattern := range terrainPatterns {
 		matches, _ := fs.Glob(dir.FS(), pattern)
@@ -64,8 +61,8 @@ func (f folder) replaces(earlier folder) bool {
 
 // mainFolder returns the main folder of the world to which a folder belongs.
 func mainFolder(name string) string {
-	for _, suffix := range dimensionSuffixes[1:] {
-		if main, found := strings.CutSuffix(name, suffix); found && path.Base(name) != suffix {
+	for _, dimension := range datadir.BukkitDimensions {
+		if main, found := strings.CutSuffix(name, dimension.Suffix); found && path.Base(name) != dimension.Suffix {
 			return main
 		}
 	}
@@ -88,7 +85,7 @@ func (c *layerCopier) admitWorld(name string) error {
 	}
 	origin, err := c.originOf(main)
 	if err != nil {
-		return readError(path.Join(main, levelFile), err)
+		return readError(path.Join(main, datadir.LevelFile), err)
 	}
 	if _, err := c.data.Lstat(origin); err == nil {
 		return nil
@@ -107,9 +104,9 @@ func (c *layerCopier) replacedLater(name string) bool {
 
 // existingFolder returns the first folder of a world that the data directory has, or "".
 func (c *layerCopier) existingFolder(main string) string {
-	for _, suffix := range dimensionSuffixes {
-		if inspect(c.data.Root, main+suffix).isWorld() {
-			return main + suffix
+	for _, name := range datadir.WorldFolders(main) {
+		if inspect(c.data.Root, name).isWorld() {
+			return name
 		}
 	}
 	return ""
@@ -119,11 +116,11 @@ func (c *layerCopier) existingFolder(main string) string {
 // because it runs at each start.
 func (c *layerCopier) originOf(main string) (string, error) {
 	hash := sha256.New()
-	for _, suffix := range dimensionSuffixes {
-		_, _ = fmt.Fprintln(hash, inspect(c.tree, main+suffix).terrain)
+	for _, name := range datadir.WorldFolders(main) {
+		_, _ = fmt.Fprintln(hash, inspect(c.tree, name).terrain)
 	}
 	if inspect(c.tree, main).hasLevel {
-		level, err := c.tree.Open(path.Join(main, levelFile))
+		level, err := c.tree.Open(path.Join(main, datadir.LevelFile))
 		if err != nil {
 			return "", err
 		}

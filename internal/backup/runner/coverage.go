@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 )
 
 // maxListedPaths limits the paths in one warning.
@@ -19,7 +20,7 @@ const maxListedPaths = 5
 
 // essentials are the parts of the main world without which a snapshot is useless. The game keeps its
 // terrain in one of the two directories, depending on its version.
-var essentials = []string{levelFile, "region", "dimensions/minecraft/overworld/region"}
+var essentials = []string{datadir.LevelFile, "region", "dimensions/minecraft/overworld/region"}
 
 // checkCoverage fails if the main world is not on the claim, and warns about whatever else the game
 // sees and the snapshot lacks. An entry in backup.exclude accepts such a gap.

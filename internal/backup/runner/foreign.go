@@ -12,6 +12,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 )
 
 // hoist moves the data directory in another tool's snapshot to the root. restic restores a snapshot
@@ -54,7 +56,7 @@ func findDataDir(root string, paths []string) string {
 		if info, err := os.Lstat(filepath.Join(root, next)); err != nil || info.Mode().Type() != fs.ModeDir || slices.ContainsFunc(paths, leadsElsewhere) {
 			return found
 		}
-		if _, err := os.Lstat(filepath.Join(root, next, levelFile)); err == nil {
+		if _, err := os.Lstat(filepath.Join(root, next, datadir.LevelFile)); err == nil {
 			return found
 		}
 		found = next
@@ -64,13 +66,13 @@ func findDataDir(root string, paths []string) string {
 // checkLevel warns if a server would not find the restored world, and would generate a new one.
 func (r *run) checkLevel(restored files) {
 	view := layout{root: r.WorldDir}
-	want := path.Join(view.levelName(), levelFile)
+	want := path.Join(view.levelName(), datadir.LevelFile)
 	if name, _ := view.trace(want); restored[name] != nil {
 		return
 	}
-	levels := slices.DeleteFunc(slices.Sorted(maps.Keys(restored)), func(name string) bool { return path.Base(name) != levelFile })
+	levels := slices.DeleteFunc(slices.Sorted(maps.Keys(restored)), func(name string) bool { return path.Base(name) != datadir.LevelFile })
 	if len(levels) == 0 {
-		r.warn("The snapshot has no %s, so a server would generate a new world. Check source.snapshotID.", levelFile)
+		r.warn("The snapshot has no %s, so a server would generate a new world. Check source.snapshotID.", datadir.LevelFile)
 		return
 	}
 	r.warn("A server would look for %s and generate a new world, but the snapshot has %s. Move the files, or set level-name, before you use the claim.",

@@ -15,12 +15,8 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 )
 
-const (
-	// levelFile is in the directory of each world.
-	levelFile = "level.dat"
-	// maxLinks ends a loop of links.
-	maxLinks = 40
-)
+// maxLinks ends a loop of links.
+const maxLinks = 40
 
 // layout follows paths as the game does. The game sees the claim at another path than this pod, and
 // may see other volumes inside it.
