@@ -27,7 +27,11 @@ func runJob(command string, args []string) int {
 	flags.StringVar(&cfg.RepositoryDir, "repository-dir", job.RepositoryDir, "directory of a repository on a claim")
 	flags.StringVar(&cfg.ScratchDir, "scratch-dir", job.ScratchDir, "directory for restic's cache and temporary files")
 	terminationLog := flags.String("termination-log", serverspec.TerminationLog, "file that receives the result")
+	fetch := flags.Bool(job.FetchFlag, false, "print the files that the drill in this container reads")
 	_ = flags.Parse(args) // exits on error
+	if *fetch {
+		return fetchFiles(cfg.ScratchDir)
+	}
 	if json.Unmarshal([]byte(os.Getenv(job.Variable)), &cfg.Spec) != nil {
 		fmt.Fprintf(os.Stderr, "agent %s: the environment variable %s must hold the job as JSON\n", command, job.Variable)
 		return 2
@@ -52,6 +56,15 @@ func runJob(command string, args []string) int {
 		fmt.Fprintf(os.Stderr, "agent %s: writing the result: %v\n", command, err)
 	}
 	if err != nil || result.Failure != "" {
+		return 1
+	}
+	return 0
+}
+
+// fetchFiles returns the exit code.
+func fetchFiles(scratchDir string) int {
+	if err := runner.Fetch(scratchDir, os.Stdin, os.Stdout); err != nil {
+		fmt.Fprintln(os.Stderr, "fetching the files:", err)
 		return 1
 	}
 	return 0

@@ -13,6 +13,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/backuprun"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backups"
@@ -189,11 +190,24 @@ func podInputs(o *observation) podspec.Run {
 		ClaimUID: string(o.claim.UID), Members: o.members, Exclude: policy.Exclude, BeforeImageChange: o.beforeImageChange(),
 		SeriesStart: o.seriesStart(),
 	}
+	inputs.Job.Software = o.runningSoftware()
 	own := policy.Repository.SecretRef == o.Repository.SecretRef && policy.Repository.ClaimName == o.Repository.ClaimName
 	if own && !gitops.Tracks(o.backup) {
 		inputs.Job.Keep = policy.Keep
 	}
 	return inputs
+}
+
+// runningSoftware returns the software of the server on the claim, or zero. The spec may already name the next.
+func (o *observation) runningSoftware() serverspec.Software {
+	if o.serverPod == nil {
+		return serverspec.Software{}
+	}
+	software := podspec.SoftwareOfPod(o.serverPod)
+	if o.server != nil {
+		software.Version = cmp.Or(software.Version, o.server.Status.Game.Version)
+	}
+	return software
 }
 
 // seriesStart is the due time for the first attempt of a scheduled Backup. Any other Backup needs a check

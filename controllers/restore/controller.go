@@ -56,6 +56,8 @@ func (r *Reconciler) modeOf(restore *v1alpha1.Restore) mode {
 	switch {
 	case restore.ListsWorlds():
 		return mode{decideDrill, r.startListing, finishListing}
+	case restore.FetchesFiles():
+		return mode{decideDrill, r.startDrill, finishFetch}
 	case restore.IsDrill():
 		return mode{decideDrill, r.startDrill, finishDrill}
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/backuprun"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
@@ -66,7 +67,7 @@ func (o *observation) checkClaim() backuprun.Decision {
 
 // awaitGroup waits for a group that may be applied together with the Restore.
 func (o *observation) awaitGroup() backuprun.Decision {
-	if o.Group == nil && (o.Repository.SecretRef.Name == "" || o.restore.Spec.Size == nil) {
+	if o.Group == nil && (o.Repository.SecretRef.Name == "" || o.restore.Spec.Size == nil && !o.restore.FetchesFiles()) {
 		return backuprun.Block(v1alpha1.ReasonGroupNotFound, fmt.Sprintf("namespace %s has no Persistent ServerGroup %s. Create it, or set "+
 			"spec.repository and spec.size in a new Restore", o.restore.Namespace, o.Run.Group))
 	}
@@ -102,6 +103,7 @@ func (o *observation) describeSuccess(success backuprun.Decision, target *int32)
 	if success.Message != "" {
 		message += strings.TrimSuffix(success.Message, ".") + ". "
 	}
+	message += o.describeSoftware(success.Result.Software)
 	for _, entry := range cmp.Or(o.Group, &v1alpha1.ServerGroup{}).Spec.Storage.ExistingClaims {
 		switch {
 		case entry.Name != o.Claim:
@@ -124,6 +126,14 @@ func (o *observation) describeSuccess(success backuprun.Decision, target *int32)
 	return message + fmt.Sprintf("To use it, add this entry to spec.storage.existingClaims of ServerGroup %s: {ordinal: %s, name: %s}", o.Run.Group, ordinal, o.Claim)
 }
 
+// describeSoftware returns a sentence if the group would open the world with other software.
+func (o *observation) describeSoftware(last serverspec.Software) string {
+	if o.Group == nil || last.Image == "" || last.SameSettings(podspec.SoftwareOfGroup(o.Group)) {
+		return ""
+	}
+	return "The group has other software than status.software, and may convert the world. To go back, change its image and env together with the claim. "
+}
+
 // addRemedy says what becomes of the claim of a Restore that fails.
 func (o *observation) addRemedy(decision backuprun.Decision) backuprun.Decision {
 	if decision.Phase == v1alpha1.RunFailed && o.ownsClaim() && claims.IsRestoring(o.claim) && o.claim.DeletionTimestamp == nil {
@@ -140,7 +150,7 @@ func podInputs(o *observation, claim *corev1.PersistentVolumeClaim) podspec.Run 
 		World: job.World{
 			Namespace: cmp.Or(source.Namespace, o.restore.Namespace), Group: cmp.Or(source.Group, o.Run.Group), Ordinal: source.Ordinal, Title: source.Title,
 		},
-		SnapshotID: source.SnapshotID, CapacityBytes: claim.Spec.Resources.Requests.Storage().Value(),
+		SnapshotID: source.SnapshotID, CapacityBytes: claim.Spec.Resources.Requests.Storage().Value(), Paths: o.restore.Spec.Paths,
 	}
 	if source.Before != nil {
 		inputs.Job.Before = source.Before.UTC()

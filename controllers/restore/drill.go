@@ -5,6 +5,7 @@ package restore
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -52,6 +53,11 @@ func finishDrill(_ context.Context, _ *observation, success backuprun.Decision) 
 
 func finishListing(_ context.Context, _ *observation, success backuprun.Decision) (backuprun.Decision, error) {
 	return pass(success, "the repository's list of snapshots was read"), nil
+}
+
+func finishFetch(_ context.Context, _ *observation, success backuprun.Decision) (backuprun.Decision, error) {
+	success.Message = strings.TrimSpace(fmt.Sprintf("the files of %s were sent, and no claim was changed. %s", backuprun.Describe(success.Result), success.Message))
+	return success, nil
 }
 
 func pass(success backuprun.Decision, done string) backuprun.Decision {

@@ -79,6 +79,7 @@ func Run(ctx context.Context, cfg Config) error {
 	if err := dir.apply(log, changes); err != nil {
 		return err
 	}
+	dir.recordSoftware(log)
 	return dir.checkWorld()
 }
 

@@ -10,8 +10,11 @@ import (
 	"path"
 	"syscall"
 
+	"github.com/go-logr/logr"
+
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/lastrun"
 )
 
 // checkWorld refuses an existing world that the game could not lock or save, such as one that root
@@ -41,4 +44,11 @@ func (d dataDir) tryOpen(name string) error {
 		return err
 	}
 	return file.Close()
+}
+
+// recordSoftware notes for later backups what runs the world. A failure does not keep the game from starting.
+func (d dataDir) recordSoftware(log logr.Logger) {
+	if err := lastrun.Start(d.root, d.spec.Software); err != nil {
+		log.Error(err, "could not record the software of the world")
+	}
 }

@@ -95,7 +95,7 @@ func (r *run) backup(ctx context.Context) (job.Result, error) {
 	}
 	return job.Result{
 		SnapshotID: made.ID, SnapshotTime: made.Time.UTC(), SizeBytes: best.Bytes, AddedBytes: b.added, Files: best.Files,
-		Removed: b.retain(ctx, all, made),
+		Software: made.software(), Removed: b.retain(ctx, all, made),
 	}, nil
 }
 
@@ -205,8 +205,9 @@ func (p pass) check(copyErr error, after files) error {
 
 // copyOnce writes one snapshot. The relative path puts the world's files at the snapshot's root.
 func (b *backup) copyOnce(ctx context.Context) (pass, error) {
-	copyID := rand.Text()
-	args := append([]string{"backup", "--json", "--host", b.host, "--tag", tagsOf(b.Spec, copyID)}, b.excludes.flags(b.WorldDir)...)
+	copyID, spec := rand.Text(), b.Spec
+	spec.Software = b.lastSoftware()
+	args := append([]string{"backup", "--json", "--host", b.host, "--tag", tagsOf(spec, copyID)}, b.excludes.flags(b.WorldDir)...)
 	var summary pass
 	_, err := b.restic.Run(ctx, restic.Command{Args: append(args, "."), Dir: b.WorldDir, OnLine: func(line []byte) {
 		b.progress.observe(line)

@@ -139,6 +139,7 @@ func tagsOf(spec job.Spec, copyID string) string {
 	add("claim", spec.World.Claim)
 	add(claimUIDKey, spec.ClaimUID)
 	add("backup", spec.Name)
+	add(softwareKey, softwareTag(spec.Software))
 	if spec.BeforeImageChange {
 		tags = append(tags, imageChangeTag)
 	}

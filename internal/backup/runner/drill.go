@@ -22,7 +22,12 @@ const maxDrillAttempts = 3
 
 // Drill reads the snapshot that Restore would select, and keeps none of its files. It takes no lock
 // and writes nothing to the repository, so no other run waits for it.
-func Drill(ctx context.Context, cfg Config) job.Result { return execute(ctx, cfg, (*run).drill) }
+func Drill(ctx context.Context, cfg Config) job.Result {
+	if len(cfg.Spec.Paths) > 0 {
+		return execute(ctx, cfg, (*run).sendFiles)
+	}
+	return execute(ctx, cfg, (*run).drill)
+}
 
 func (r *run) drill(ctx context.Context) (job.Result, error) {
 	switch err := r.open(ctx); {
@@ -165,7 +170,7 @@ func (r *run) checkNewest(all catalog) error {
 // because it ends without an error at a directory that it cannot read (internal/dump/common.go).
 func (r *run) readDirectories(ctx context.Context, chosen snapshot) (job.Result, error) {
 	r.progress.step(fmt.Sprintf("Reading the directories of snapshot %s", chosen))
-	listed := job.Result{SnapshotID: chosen.ID, SnapshotTime: chosen.Time.UTC()}
+	listed := job.Result{SnapshotID: chosen.ID, SnapshotTime: chosen.Time.UTC(), Software: chosen.software()}
 	_, err := r.restic.Run(ctx, restic.Command{Args: []string{"ls", chosen.ID, "--json", "--no-lock"}, OnLine: func(line []byte) {
 		var node struct {
 			Type string `json:"type"`

@@ -39,7 +39,11 @@ func (r *run) listWorlds(ctx context.Context) (job.Result, error) {
 	if len(worlds) == 0 && r.Spec.World.Title == "" {
 		r.warn("There is no good snapshot of %s/%s. %s", r.Spec.World.Namespace, r.Spec.World.Group, all.overview())
 	}
-	return job.Result{Worlds: page(worlds, *cmp.Or(r.Spec.World.Ordinal, new(int32)))}, nil
+	result := job.Result{Worlds: page(worlds, *cmp.Or(r.Spec.World.Ordinal, new(int32)))}
+	if good := candidates.goodInGroup(r.Spec.World); len(good) > 0 {
+		result.Software = good[0].software()
+	}
+	return result, nil
 }
 
 // worldsOf returns the newest copy of each ordinal of a group, by ordinal. If several of them have one

@@ -55,11 +55,12 @@ func (r *run) restore(ctx context.Context) (job.Result, error) {
 	}
 	err = hoist(r.WorldDir, chosen)
 	restored, scanErr := scan(r.WorldDir, newExcludes(nil))
-	if err := errors.Join(err, scanErr, volume.Sync(ctx, r.WorldDir)); err != nil {
+	software, recordErr := r.restoreSoftware(chosen)
+	if err := errors.Join(err, scanErr, recordErr, volume.Sync(ctx, r.WorldDir)); err != nil {
 		return job.Result{}, fail(job.VerificationFailed, "The restored files are not usable. Check the claim's storage, and restore to another claim. Details: %v", err)
 	}
 	r.checkContent(chosen, restored)
-	return job.Result{SnapshotID: chosen.ID, SnapshotTime: chosen.Time.UTC(), SizeBytes: size, Files: int64(len(restored))}, nil
+	return job.Result{SnapshotID: chosen.ID, SnapshotTime: chosen.Time.UTC(), SizeBytes: size, Files: int64(len(restored)), Software: software}, nil
 }
 
 // checkContent warns if the restored files match their snapshot, but may not be the world.

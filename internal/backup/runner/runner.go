@@ -50,6 +50,8 @@ type Limits struct {
 	Renewal time.Duration
 	// OtherBackup limits the wait for another backup to end.
 	OtherBackup time.Duration
+	// Client limits the wait for the client that fetches files, at the start and for each write.
+	Client time.Duration
 	// Settle is the time that other runs get to finish initializing the same repository.
 	Settle time.Duration
 	// WarmUpBytes is the amount of changed data from which it is uploaded before autosave is paused.
@@ -62,7 +64,7 @@ func DefaultLimits() Limits {
 	return Limits{
 		Interval: pause.Interval, Connect: 30 * time.Second, Agent: pause.Agent, Request: 2 * time.Minute,
 		Lock: 35 * time.Minute, ShortLock: 10 * time.Second, Renewal: 6 * time.Minute, OtherBackup: pause.OtherPause,
-		Settle: 5 * time.Second, WarmUpBytes: 1 << 30,
+		Client: 2 * time.Minute, Settle: 5 * time.Second, WarmUpBytes: 1 << 30,
 	}
 }
 

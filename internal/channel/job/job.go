@@ -4,7 +4,11 @@
 // reports back. The pod runs the agent's program in the restic image.
 package job
 
-import "time"
+import (
+	"time"
+
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+)
 
 // Subcommands of the agent's program. Each reads a Spec from Variable, and writes a Result to the
 // container's termination message.
@@ -20,6 +24,10 @@ const (
 	CommandProbe = "probe"
 	LockMarker   = "waiting-for-lock"
 )
+
+// FetchFlag makes CommandDrill print the files of Spec.Paths as a tar archive. A client runs it with
+// pods/exec, and it gets the files from the drill in the same container.
+const FetchFlag = "fetch"
 
 // Variable is the environment variable that holds the Spec as JSON.
 const Variable = "SPAWNERY_JOB"
@@ -56,6 +64,8 @@ type Spec struct {
 
 	// Agent is set if a server runs on the world that is backed up.
 	Agent *Agent `json:"agent,omitempty"`
+	// Software is that of the running server. Without one, the backup reads the record on the claim.
+	Software serverspec.Software `json:"software,omitzero"`
 	// ClaimUID tells the claim that is backed up from an earlier claim of the same world. The last
 	// snapshot of an earlier claim is never removed.
 	ClaimUID string `json:"claimUID,omitempty"`
@@ -87,6 +97,8 @@ type Spec struct {
 	LastBackup time.Time `json:"lastBackup,omitzero"`
 	// ListWorlds makes a drill list the worlds of World's group, from its ordinal on, and read none.
 	ListWorlds bool `json:"listWorlds,omitempty"`
+	// Paths makes a drill read only these files, and hand them to FetchFlag.
+	Paths []string `json:"paths,omitempty"`
 }
 
 // Agent is the agent that turns the game's autosave off for a backup.
@@ -139,6 +151,8 @@ type Result struct {
 	SizeBytes    int64     `json:"sizeBytes,omitempty"`
 	AddedBytes   int64     `json:"addedBytes,omitempty"`
 	Files        int64     `json:"files,omitempty"`
+	// Software is what last ran the world. With Worlds, it is that of the group's newest snapshot.
+	Software serverspec.Software `json:"software,omitzero"`
 	// Removed lists the good snapshots that a backup has removed, by the first ShortID digits of their IDs.
 	Removed []string `json:"removed,omitempty"`
 	// Worlds is the result of Spec.ListWorlds. It is nil for any other run.

@@ -194,6 +194,8 @@ type Spec struct {
 	Layers []Layer `json:"layers,omitempty"`
 	// Itzg says what the game needs if it runs itzg's image.
 	Itzg itzg.Setup `json:"itzg,omitzero"`
+	// Software is recorded in the data directory. It is zero in an Ephemeral group.
+	Software Software `json:"software,omitzero"`
 	// EnvFrom describes the game's envFrom, which the prepare container checks.
 	EnvFrom EnvFromCheck `json:"envFrom,omitzero"`
 	// MemoryBytes is the memory limit of the prepare container. Zero means DefaultMemoryBytes.

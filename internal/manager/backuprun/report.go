@@ -110,6 +110,7 @@ func (o *Observation) recordResult(next *Status, snapshot job.Result) {
 		next.Worlds = append(next.Worlds, v1alpha1.StoredWorld{Ordinal: &world.Ordinal, SnapshotID: world.SnapshotID, Title: world.Title, Players: world.Members})
 	}
 	next.SnapshotID, next.SizeBytes, next.Files = snapshot.SnapshotID, new(max(0, snapshot.SizeBytes)), new(max(0, snapshot.Files))
+	next.Software = v1alpha1.WorldSoftware(snapshot.Software.Checked())
 	if year := snapshot.SnapshotTime.Year(); year >= 1970 && year < 9999 {
 		next.SnapshotTime = timeOf(snapshot.SnapshotTime)
 	}

@@ -46,6 +46,7 @@ func OfRestore(restore *v1alpha1.Restore) *Run {
 		Conditions: s.Conditions, ObservedGeneration: s.ObservedGeneration, Phase: s.Phase, BlockedSince: s.BlockedSince,
 		PodName: s.PodName, StartedAt: s.StartedAt, CompletedAt: s.CompletedAt, SnapshotID: s.SnapshotID,
 		SnapshotTime: s.SnapshotTime, SizeBytes: s.SizeBytes, Files: s.Files, ClaimName: s.ClaimName, Repository: s.Repository, RepositoryID: s.RepositoryID,
+		Software: s.Software,
 	}
 	return &Run{Object: restore, Kind: podspec.KindRestore, Drill: restore.IsDrill(), Group: restore.Spec.GroupRef.Name, Status: Status{shared, s.Worlds}}
 }

@@ -43,7 +43,7 @@ func BuildListing(group *v1alpha1.ServerGroup, from int32) *v1alpha1.Restore {
 func DrilledOrdinal(restore *v1alpha1.Restore) (int32, bool) {
 	source := restore.Spec.Source
 	newest := source.Ordinal != nil && source == v1alpha1.RestoreSource{Ordinal: source.Ordinal, Title: source.Title}
-	if !newest || !restore.IsDrill() || restore.ListsWorlds() || restore.Spec.Repository.SecretRef.Name != "" {
+	if !newest || !restore.IsDrill() || restore.ListsWorlds() || restore.FetchesFiles() || restore.Spec.Repository.SecretRef.Name != "" {
 		return 0, false
 	}
 	return *source.Ordinal, true

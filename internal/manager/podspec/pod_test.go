@@ -158,6 +158,7 @@ func TestPodPassesSpecToAgent(t *testing.T) {
 			Port: 25570, MaxPlayers: 20, Forwarding: "Velocity", OnlineMode: true, AcceptEULA: true,
 			Properties:   map[string]string{"motd": `Win $$$ with $(SPAWNERY_SERVER)!`},
 			GraceSeconds: 180, StopToken: "a-stop-token",
+			Software: serverspec.Software{Image: "images.test/purpur:26.1"},
 		}, spec)
 	}
 }

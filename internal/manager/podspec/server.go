@@ -59,6 +59,9 @@ func BuildServerPod(in Inputs, runtime Runtime) (*corev1.Pod, error) {
 	pod := serverPod{Inputs: in, Runtime: runtime, spec: agentSpec(in, runtime)}
 	pod.spec.EnvFrom = in.envFromCheck(pod.spec)
 	pod.spec.Itzg = in.gameConfigInput().Setup()
+	if runtime.Server.Spec.Ordinal != nil {
+		pod.spec.Software = softwareOf(in.image, in.env)
+	}
 	pod.configMaps = pod.followedConfigMaps()
 	pod.spec.ConfigMaps = agentConfigMaps(pod.configMaps)
 	document, err := pod.spec.Encode()

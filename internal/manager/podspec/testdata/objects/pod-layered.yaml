@@ -109,7 +109,7 @@ spec:
         game''s image","root":"/","path":"/data","mode":"IfMissing"},{"origin":"image
         images.test/plugins@sha256:4355a46b19d348dc2f57c046f8ef63d4538ebb936000f3c9ee954a27460dd865","root":"/spawnery/layers/2","path":"/survival","mode":"Always"},{"origin":"claim
         maps","root":"/spawnery/layers/3","path":"/base","mode":"IfMissing"},{"origin":"claim
-        maps","root":"/spawnery/layers/3","path":"/season-4","mode":"IfMissing"}]}'
+        maps","root":"/spawnery/layers/3","path":"/season-4","mode":"IfMissing"}],"software":{"image":"images.test/purpur:26.1"}}'
     image: images.test/purpur:26.1
     name: template
     resources:
@@ -150,7 +150,7 @@ spec:
         game''s image","root":"/","path":"/data","mode":"IfMissing"},{"origin":"image
         images.test/plugins@sha256:4355a46b19d348dc2f57c046f8ef63d4538ebb936000f3c9ee954a27460dd865","root":"/spawnery/layers/2","path":"/survival","mode":"Always"},{"origin":"claim
         maps","root":"/spawnery/layers/3","path":"/base","mode":"IfMissing"},{"origin":"claim
-        maps","root":"/spawnery/layers/3","path":"/season-4","mode":"IfMissing"}]}'
+        maps","root":"/spawnery/layers/3","path":"/season-4","mode":"IfMissing"}],"software":{"image":"images.test/purpur:26.1"}}'
     image: images.test/spawnery-operator:v1.2.3
     name: prepare
     resources:
@@ -186,7 +186,7 @@ spec:
         game''s image","root":"/","path":"/data","mode":"IfMissing"},{"origin":"image
         images.test/plugins@sha256:4355a46b19d348dc2f57c046f8ef63d4538ebb936000f3c9ee954a27460dd865","root":"/spawnery/layers/2","path":"/survival","mode":"Always"},{"origin":"claim
         maps","root":"/spawnery/layers/3","path":"/base","mode":"IfMissing"},{"origin":"claim
-        maps","root":"/spawnery/layers/3","path":"/season-4","mode":"IfMissing"}]}'
+        maps","root":"/spawnery/layers/3","path":"/season-4","mode":"IfMissing"}],"software":{"image":"images.test/purpur:26.1"}}'
     image: images.test/spawnery-operator:v1.2.3
     name: agent
     ports:

@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package runner
+
+import (
+	"archive/tar"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"net"
+	"path"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/spawnery/spawnery-operator/internal/backup/restic"
+	"github.com/spawnery/spawnery-operator/internal/channel/job"
+	"github.com/spawnery/spawnery-operator/internal/shorten"
+)
+
+// fetchSocket in the scratch directory connects Fetch with the drill.
+const fetchSocket = "fetch"
+
+// maxListedEntries limits the names in the message about a missing file.
+const maxListedEntries = 20
+
+var errNoClient = fail(job.Interrupted, "No client has fetched the files. Run kubectl spawnery restore --file, and keep it running.")
+
+// Fetch copies the archive of the drill in this container to output. Only the drill's result says whether it
+// is complete. Fetch fails before any output if the drill does not listen yet.
+func Fetch(scratchDir string, input io.Reader, output io.Writer) error {
+	conn, err := net.Dial("unix", filepath.Join(scratchDir, fetchSocket))
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	if _, err = io.Copy(output, conn); err == nil {
+		// The client ends the input when it has everything. Until then, the pod must not end.
+		_, err = io.Copy(io.Discard, input)
+	}
+	return err
+}
+
+// sendFiles streams the files of Spec.Paths to one client, and stores none of them.
+func (r *run) sendFiles(ctx context.Context) (job.Result, error) {
+	conn, err := r.awaitClient(ctx)
+	if err != nil {
+		return job.Result{}, err
+	}
+	defer func() { _ = conn.Close() }()
+	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
+	if err := r.open(ctx); err != nil {
+		return job.Result{}, err
+	}
+	all, err := r.list(ctx, "--no-lock")
+	if err != nil {
+		return job.Result{}, err
+	}
+	chosen, err := r.choose(all)
+	if err != nil {
+		return job.Result{}, err
+	}
+	headers, err := r.findFiles(ctx, chosen)
+	if err != nil {
+		return job.Result{}, err
+	}
+	return r.writeArchive(ctx, &fetcher{run: r, conn: conn}, chosen, headers)
+}
+
+func (r *run) awaitClient(ctx context.Context) (*net.UnixConn, error) {
+	listener, err := net.ListenUnix("unix", &net.UnixAddr{Name: filepath.Join(r.ScratchDir, fetchSocket)})
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, r.Limits.Client)
+	defer cancel()
+	context.AfterFunc(ctx, func() { _ = listener.Close() })
+	conn, err := listener.AcceptUnix()
+	if err != nil {
+		return nil, errNoClient
+	}
+	return conn, nil
+}
+
+// node is a line of restic ls.
+type node struct {
+	Type    string    `json:"type"`
+	Path    string    `json:"path"`
+	Size    int64     `json:"size"`
+	ModTime time.Time `json:"mtime"`
+}
+
+// findFiles checks all paths before the first file is sent.
+func (r *run) findFiles(ctx context.Context, chosen snapshot) ([]*tar.Header, error) {
+	args := []string{"ls", chosen.ID, "--json", "--no-lock", "/"}
+	for _, name := range r.Spec.Paths {
+		for at := path.Join("/", name); at != "/"; at = path.Dir(at) {
+			args = append(args, at)
+		}
+	}
+	nodes := map[string]node{}
+	if _, err := r.restic.Run(ctx, restic.Command{Args: args, OnLine: func(line []byte) {
+		var found node
+		if json.Unmarshal(line, &found) == nil && found.Path != "" {
+			nodes[found.Path] = found
+		}
+	}}); err != nil {
+		return nil, err
+	}
+	var headers []*tar.Header
+	for _, name := range r.Spec.Paths {
+		found := nodes[path.Join("/", name)]
+		if found.Type != "file" {
+			return nil, fail(job.SnapshotNotFound, "Snapshot %s has no regular file %s. Correct the path, or choose another snapshot. %s",
+				chosen, name, describeNearest(nodes, path.Join("/", name)))
+		}
+		headers = append(headers, &tar.Header{Name: found.Path[1:], Size: found.Size, Mode: 0o644, ModTime: found.ModTime})
+	}
+	return headers, nil
+}
+
+// describeNearest lists the deepest directory on a path that has entries.
+func describeNearest(nodes map[string]node, at string) string {
+	for ; ; at = path.Dir(at) {
+		inside := slices.DeleteFunc(slices.Sorted(maps.Keys(nodes)), func(name string) bool { return path.Dir(name) != at })
+		if len(inside) > 0 || at == "/" {
+			return "It has " + shorten.Join(inside, maxListedEntries) + "."
+		}
+	}
+}
+
+func (r *run) writeArchive(ctx context.Context, client *fetcher, chosen snapshot, headers []*tar.Header) (job.Result, error) {
+	result := job.Result{SnapshotID: chosen.ID, SnapshotTime: chosen.Time.UTC(), Files: int64(len(headers)), Software: chosen.software()}
+	archive := tar.NewWriter(client)
+	for _, header := range headers {
+		err := archive.WriteHeader(header)
+		if err == nil {
+			_, err = r.restic.Run(ctx, restic.Command{Args: []string{"dump", chosen.ID, "/" + header.Name, "--no-lock"}, Output: archive})
+		}
+		switch {
+		case client.lost:
+			return job.Result{}, errNoClient
+		case err != nil:
+			return job.Result{}, explainDamage(fmt.Errorf("reading %s: %w", header.Name, err))
+		}
+		result.SizeBytes += header.Size
+	}
+	if err := archive.Close(); err != nil {
+		return job.Result{}, err
+	}
+	return result, client.awaitEnd()
+}
+
+// fetcher is the connection to Fetch. It gives up on a client that has stopped reading.
+type fetcher struct {
+	run  *run
+	conn *net.UnixConn
+	lost bool
+}
+
+func (f *fetcher) Write(data []byte) (int, error) {
+	// The write reports a closed connection.
+	_ = f.conn.SetDeadline(f.run.Clock.Now().Add(f.run.Limits.Client))
+	written, err := f.conn.Write(data)
+	f.lost = err != nil
+	return written, err
+}
+
+// awaitEnd waits until Fetch has passed everything on, because the end of the drill would kill it.
+func (f *fetcher) awaitEnd() error {
+	closeErr := f.conn.CloseWrite()
+	if _, err := io.Copy(io.Discard, f.conn); errors.Join(closeErr, err) != nil {
+		return errNoClient
+	}
+	return nil
+}

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package runner
+
+import (
+	"encoding/json"
+	"net/url"
+	"os"
+
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/lastrun"
+)
+
+// softwareKey tags a copy with a serverspec.Software as JSON. It is escaped like memberKey.
+const softwareKey = "software"
+
+// softwareTag returns the value of that tag, or "" if the software is unknown.
+func softwareTag(software serverspec.Software) string {
+	if software.Image == "" && software.Version == "" {
+		return ""
+	}
+	// Strings can always be encoded.
+	encoded, _ := json.Marshal(software)
+	return url.QueryEscape(string(encoded))
+}
+
+// software returns zero for a snapshot of another tool or of an earlier release.
+func (s snapshot) software() serverspec.Software {
+	var software serverspec.Software
+	if text, err := url.QueryUnescape(s.tag(softwareKey)); err != nil || json.Unmarshal([]byte(text), &software) != nil {
+		return serverspec.Software{}
+	}
+	return software.Checked()
+}
+
+// lastSoftware returns what last ran the world that is backed up.
+func (b *backup) lastSoftware() serverspec.Software {
+	software := b.Spec.Software
+	if software.Image == "" {
+		software = lastrun.Read(b.layout)
+	}
+	return lastrun.WithSavedVersion(b.layout, software)
+}
+
+// restoreSoftware returns what last ran a restored world, and records it on the claim. The files lack that
+// record if it was excluded, or if the server's pod was of an earlier release.
+func (r *run) restoreSoftware(chosen snapshot) (serverspec.Software, error) {
+	data, err := os.OpenRoot(r.WorldDir)
+	if err != nil {
+		return serverspec.Software{}, err
+	}
+	defer func() { _ = data.Close() }()
+	return lastrun.WithSavedVersion(data.FS(), chosen.software()), lastrun.Set(data, chosen.software())
+}

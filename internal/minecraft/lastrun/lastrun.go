@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package lastrun records in a data directory which software last ran its world. The record stays with
+// the world when it rests, is restored or goes to another group.
+package lastrun
+
+import (
+	"cmp"
+	"compress/gzip"
+	"encoding/json"
+	"errors"
+	"io"
+	"io/fs"
+	"os"
+	"path"
+	"time"
+
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+)
+
+const (
+	maxRecordBytes = 4 * serverspec.MaxSoftwareBytes
+	maxLevelBytes  = 16 << 20
+)
+
+// record is the content of serverspec.SoftwareFile. The file's time is that of the start.
+type record struct {
+	Started serverspec.Software `json:"started"`
+	// Earlier counts until Started has written to the world. A start may fail before it opens the world.
+	Earlier serverspec.Software `json:"earlier,omitzero"`
+}
+
+// Start records that software is about to start on a world.
+func Start(data *os.Root, software serverspec.Software) error {
+	if old, _ := load(data.FS()); old.Started.SameSettings(software) {
+		return nil
+	}
+	return store(data, record{Started: software, Earlier: Read(data.FS())})
+}
+
+// Set records that software has run a world.
+func Set(data *os.Root, software serverspec.Software) error {
+	if software.Image == "" || Read(data.FS()).SameSettings(software) {
+		return nil
+	}
+	return store(data, record{Started: software, Earlier: software})
+}
+
+// Read returns the software that last ran a world. It is zero if that is unknown.
+func Read(data fs.FS) serverspec.Software {
+	found, started := load(data)
+	if found.Started.Image != "" && isUntouched(data, started) {
+		return found.Earlier.Checked()
+	}
+	return found.Started.Checked()
+}
+
+// WithSavedVersion returns software with the version that last saved the world, if level.dat names one.
+// Only that file knows what LATEST or a modpack stood for.
+func WithSavedVersion(data fs.FS, software serverspec.Software) serverspec.Software {
+	if file, _ := openRegular(data, path.Join(datadir.MainWorld(data), datadir.LevelFile)); file != nil {
+		defer func() { _ = file.Close() }()
+		if unpacked, err := gzip.NewReader(file); err == nil {
+			// The version may be in the part that could be read.
+			level, _ := io.ReadAll(io.LimitReader(unpacked, maxLevelBytes))
+			software.Version = cmp.Or(protocol.LevelVersion(level), software.Version)
+		}
+	}
+	return software.Checked()
+}
+
+// isUntouched reports whether the main world has files, and all are older than a time.
+func isUntouched(data fs.FS, since time.Time) bool {
+	untouched := false
+	// What cannot be read is no evidence.
+	_ = fs.WalkDir(data, datadir.MainWorld(data), func(_ string, entry fs.DirEntry, _ error) error {
+		if entry == nil || !entry.Type().IsRegular() || entry.Name() == datadir.SessionLock {
+			return nil
+		}
+		if info, err := entry.Info(); err == nil {
+			if untouched = info.ModTime().Before(since); !untouched {
+				return fs.SkipAll
+			}
+		}
+		return nil
+	})
+	return untouched
+}
+
+// openRegular returns a file and its time, or nil. Opening a named pipe would block.
+func openRegular(data fs.FS, name string) (fs.File, time.Time) {
+	if info, err := fs.Stat(data, name); err == nil && info.Mode().IsRegular() {
+		if file, err := data.Open(name); err == nil {
+			return file, info.ModTime()
+		}
+	}
+	return nil, time.Time{}
+}
+
+func load(data fs.FS) (record, time.Time) {
+	file, written := openRegular(data, serverspec.SoftwareFile)
+	if file == nil {
+		return record{}, written
+	}
+	defer func() { _ = file.Close() }()
+	var found record
+	if json.NewDecoder(io.LimitReader(file, maxRecordBytes)).Decode(&found) != nil {
+		return record{}, written
+	}
+	return found, written
+}
+
+// store removes the old record first. After a failure, the software is then unknown, and not wrong.
+func store(data *os.Root, next record) error {
+	content, err := json.Marshal(next)
+	if err := errors.Join(err, data.RemoveAll(serverspec.SoftwareFile)); err != nil {
+		return err
+	}
+	return data.WriteFile(serverspec.SoftwareFile, content, 0o664)
+}
