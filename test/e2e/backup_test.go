@@ -8,6 +8,8 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"os"
+	"path/filepath"
 	"strings"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -29,6 +31,27 @@ var _ = Describe(backupSpecs+" on a claim", Label("backup"), orderBackups, func(
 	It("bring back a world that was backed up under players and then damaged", Label(smokeLabel), func(ctx SpecContext) {
 		createBackedUpGroup(ctx, persistentGroup{name: "on-claim", replicas: 1}, createRepositoryClaim(ctx, "repository"))
 		restoreDamagedWorld(ctx, "on-claim")
+	})
+
+	It("give one file back, and undo an update", Label(slowLabel), func(ctx SpecContext) {
+		const group, server, file = "undone", "undone-0", "world/notes.txt"
+		createBackedUpGroup(ctx, persistentGroup{name: group, replicas: 1}, createRepositoryClaim(ctx, "undone-repository"))
+		inWorld(ctx, framework.Namespace, server, "echo old >"+file)
+		pod := podUID(ctx, server)
+		patchGroup(ctx, group, `{"spec":{"backup":{"beforeImageChange":true},"env":[{"name":"VERSION","value":"26.1.2"}]}}`)
+		waitForNewPod(ctx, server, pod)
+		inWorld(ctx, framework.Namespace, server, "echo converted >"+file)
+
+		By("fetching one file of the backup before the update")
+		local := GinkgoT().TempDir()
+		Expect(runToEnd(ctx, "restore", group, "--file", file, "--to", local)).To(ContainSubstring("files put " + server))
+		Expect(os.ReadFile(filepath.Join(local, file))).To(BeEquivalentTo("old\n"))
+
+		By("running the printed edit")
+		pod = podUID(ctx, server)
+		kubectl(ctx, "patch", "servergroup", group, inNetwork, "--type=json", "-p", findIn(runToEnd(ctx, "restore", group), printedPatch))
+		waitForNewPod(ctx, server, pod)
+		Expect(inWorld(ctx, framework.Namespace, server, "echo $(cat "+file+") ${VERSION:-unset}")).To(ContainSubstring("old unset"))
 	})
 
 	It("name a world on a second claim, and have a drill that finds a damaged repository", Label(slowLabel), func(ctx SpecContext) {

@@ -53,7 +53,7 @@ func TestBackupWithoutItsSnapshotIsNotListedAsSucceeded(t *testing.T) {
 		Conditions: []metav1.Condition{{Type: v1alpha1.ConditionSucceeded, Reason: v1alpha1.ReasonSnapshotRemoved, Message: "by keep"}},
 	}}
 	row := strings.Join(strings.Fields((&listOptions{}).table([]v1alpha1.Backup{backup}, time.Time{})), " ")
-	if want := " Removed - - SnapshotRemoved: by keep"; !strings.HasSuffix(row, want) {
+	if want := " Removed - - - SnapshotRemoved: by keep"; !strings.HasSuffix(row, want) {
 		t.Errorf("the table is %q, want it to end in %q", row, want)
 	}
 }

@@ -88,11 +88,13 @@ func arrange(list *v1alpha1.BackupList) {
 }
 
 func (o *listOptions) table(listed []v1alpha1.Backup, now time.Time) string {
-	rows := [][]string{{"NAMESPACE", "NAME", "WORLD", "AGE", "PHASE", "SIZE", "SNAPSHOT", "CAUSE"}}
+	rows := [][]string{{"NAMESPACE", "NAME", "WORLD", "AGE", "PHASE", "SIZE", "SNAPSHOT", "VERSION", "CAUSE"}}
 	for i := range listed {
 		backup, s := &listed[i], summarizeBackup(&listed[i])
 		world := withTitle(worldOf(&backup.Spec), backup.Annotations[v1alpha1.AnnotationWorldTitle])
-		rows = append(rows, []string{backup.Namespace, s.Name, world, duration.HumanDuration(now.Sub(s.Time)), s.Phase, s.Size, s.Snapshot, s.Cause})
+		rows = append(rows, []string{
+			backup.Namespace, s.Name, world, duration.HumanDuration(now.Sub(s.Time)), s.Phase, s.Size, s.Snapshot, backup.Status.Software.Version, s.Cause,
+		})
 	}
 	if !o.allNamespaces {
 		for i := range rows {

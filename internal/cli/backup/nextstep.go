@@ -4,7 +4,6 @@ package backup
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
@@ -27,15 +27,43 @@ type nextStep struct {
 	claim   string
 	// title is that of a private world.
 	title string
+	// software is what last ran the restored world.
+	software v1alpha1.WorldSoftware
 	// command turns arguments into a kubectl command line.
 	command func(arguments string) string
 }
 
 func (n nextStep) text() string {
+	switch way := findWayBack(n.group, n.software); {
+	case n.group == nil && n.software.Image+n.software.Version != "":
+		return "The world last ran with " + describeSoftware(serverspec.Software(n.software)) + ".\n" + n.claimOnly()
+	case way == nil:
+		return n.claimOnly()
+	case n.user() != nil:
+		return way.notice() + n.claimOnly() + "If that server has started, going back needs another restore.\n"
+	case n.ordinal == nil || n.lacksTitle():
+		return way.notice() + n.claimOnly() + "\nTo take the software of all worlds of the group back, change this in the same edit:\n\n" + way.manifest(nil)
+	case way.hasOtherWorlds(*n.ordinal):
+		return way.notice() + otherWorldsWarning + " Restore them all, and add their entries to this one edit:\n\n" + way.manifest(n.entries()) +
+			"\nThe rest is for keeping the group's software.\n" + n.claimOnly()
+	default:
+		return way.notice() + "To take the claim and the software back, make this one edit in the group's manifest.\n" +
+			"To keep the group's software, change only existingClaims.\n\n" + way.edit(n.entries(), n.command) + n.outcome()
+	}
+}
+
+const otherWorldsWarning = "Going back changes the software of all worlds of the group, and an older version can damage\nthose that a newer one has opened."
+
+func (n nextStep) lacksTitle() bool {
+	return n.title == "" && n.group != nil && n.group.HasPrivateWorlds()
+}
+
+// claimOnly returns the change that leaves the software as it is.
+func (n nextStep) claimOnly() string {
 	if ordinal := n.user(); ordinal != nil {
 		return fmt.Sprintf("ServerGroup %s already gives the claim to %s.\n", n.name, naming.PersistentServerName(n.name, *ordinal))
 	}
-	if n.title == "" && n.group != nil && n.group.HasPrivateWorlds() {
+	if n.lacksTitle() {
 		return "The claim has no title, so no private world can use it. To give the snapshot to a player, restore it again with --title.\n"
 	}
 	if n.ordinal == nil {
@@ -47,20 +75,24 @@ func (n nextStep) text() string {
 	if n.group == nil {
 		return text + "Add the entries of the group's other worlds before you apply it. An ordinal without an entry gets an empty world.\n"
 	}
-	// The entries hold only strings and numbers.
-	list, _ := json.Marshal(entries)
-	patch := fmt.Sprintf(`patch servergroup %s --type merge -p '{"spec":{"storage":{"existingClaims":%s}}}'`,
-		n.name, strings.ReplaceAll(string(list), "'", `'\''`))
+	patch := fmt.Sprintf("patch servergroup %s --type merge -p %s", n.name,
+		quoteJSON(map[string]any{"spec": map[string]any{"storage": map[string]any{"existingClaims": entries}}}))
 	text += fmt.Sprintf("If no tool applies that manifest, this command makes the same change. Edit the manifest too,\n"+
 		"because a group that is created again without the entry uses %s.\n\n%s\n\n", naming.DataClaimName(server), n.command(patch))
+	return text + n.outcome()
+}
+
+// outcome says when the server starts on the claim.
+func (n nextStep) outcome() string {
+	server := naming.PersistentServerName(n.name, *n.ordinal)
 	if *n.ordinal >= ptr.Deref(n.group.Spec.Replicas, 0) {
-		return text + fmt.Sprintf("%s starts when replicas is at least %d.\n", server, *n.ordinal+1)
+		return fmt.Sprintf("%s starts when replicas is at least %d.\n", server, *n.ordinal+1)
 	}
 	if n.title != "" && !hasClaim(claims.WorldStatus(n.group, *n.ordinal)) || claims.WorldStatus(n.group, *n.ordinal).State == v1alpha1.WorldUnassigned {
-		return text + server + " uses the new claim at its next visit.\n"
+		return server + " uses the new claim at its next visit.\n"
 	}
 	old := claims.MountOf(n.group, *n.ordinal).Claim
-	return text + fmt.Sprintf("%s %s. Its claim %s is kept, so you can undo the change.\n", server, n.effect(), old)
+	return fmt.Sprintf("%s %s. Its claim %s is kept, so you can undo the change.\n", server, n.effect(), old)
 }
 
 // user returns the ordinal to which the group's spec gives the claim, or nil.

@@ -17,6 +17,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
@@ -32,8 +33,11 @@ const strict = client.FieldValidation(metav1.FieldValidationStrict)
 type recoverOptions struct {
 	follower
 
-	file, before string
-	source       v1alpha1.RestoreSource
+	file, before       string
+	source             v1alpha1.RestoreSource
+	allowOtherSoftware bool
+	// software is that of the newest snapshot. The listing sets it.
+	software v1alpha1.WorldSoftware
 }
 
 // NewRecoverCommand returns the recover command.
@@ -56,6 +60,7 @@ func NewRecoverCommand(connection *cluster.Connection) *cobra.Command {
 	flags.StringVar(&o.before, "before", "", `ignore snapshots after this local time, such as "2026-10-09 17:00", or younger than an age, such as 3h or 2d`)
 	flags.StringVar(&o.source.Namespace, "source-namespace", "", "the namespace in which the snapshots were made; the default is the current one")
 	flags.StringVar(&o.source.Group, "source-group", "", "the group in which the snapshots were made; the default is GROUP")
+	flags.BoolVar(&o.allowOtherSoftware, "allow-other-software", false, "go on if the group has another image, version or modpack than its newest snapshot")
 	o.Cmd = cmd
 	return cmd
 }
@@ -72,11 +77,39 @@ func (o *recoverOptions) run(ctx context.Context, connection *cluster.Connection
 	if err != nil {
 		return err
 	}
-	if err := o.restoreAll(ctx, group); err != nil {
+	plan, err := o.plan(ctx, group)
+	if err == nil {
+		err = o.restoreAll(ctx, plan)
+	}
+	if err != nil {
 		return fmt.Errorf("%w\nThe recovery is not complete, so %s creates no new world. Run this command again to go on. To give up the missing worlds: %s",
 			err, name, o.command("annotate servergroup "+name+" "+v1alpha1.AnnotationRecovering+"-"))
 	}
-	return o.annotate(ctx, group, "null")
+	if err := o.annotate(ctx, group, "null"); err != nil || !plan.isInVain() {
+		return err
+	}
+	return fmt.Errorf("nothing was restored, because the claims exist. If the group has started with an empty world, get the old one with: %s",
+		o.command("spawnery restore "+plan.occupied[0]))
+}
+
+// checkSoftware comes before the first Restore, because a world starts as soon as it is restored. A copy in
+// another group is meant for other software.
+func (o *recoverOptions) checkSoftware(group *v1alpha1.ServerGroup) error {
+	way := findWayBack(group, o.software)
+	if way == nil {
+		return nil
+	}
+	out := o.Cmd.OutOrStdout()
+	_, _ = fmt.Fprint(out, terminal.CleanLines(way.notice()))
+	if o.allowOtherSoftware || cmp.Or(o.source.Group, group.Name) != group.Name {
+		o.Say("The worlds start with the group's software. The snapshots stay as they are.")
+		return nil
+	}
+	if way.hasOtherWorlds(0) {
+		_, _ = fmt.Fprintln(out, otherWorldsWarning)
+	}
+	_, _ = fmt.Fprint(out, "To take the software back, make this edit in the group's manifest:\n\n", terminal.CleanLines(way.edit(nil, o.command)))
+	return errors.New("nothing was restored; take the software back, or add --allow-other-software")
 }
 
 // hold makes sure that the group exists, and that it creates no world. It returns the group as it will be
@@ -147,6 +180,9 @@ func (o *recoverOptions) listPage(ctx context.Context, group *v1alpha1.ServerGro
 	}
 	// The group owns the listing, so one that stays does no harm.
 	_ = o.Client.Delete(ctx, listing.DeepCopy())
+	if title == "" {
+		o.software = listing.Status.Software
+	}
 	return listing.Status.Worlds, nil
 }
 
@@ -174,15 +210,14 @@ func (o *recoverOptions) plan(ctx context.Context, group *v1alpha1.ServerGroup) 
 	}
 	plan := planRecovery(recoveryInput{group: group, survey: survey, stored: stored, restores: restores.Items})
 	o.Say("The repository has %s, of which %d must be restored.", english.Plural(len(stored), "world", ""), len(plan.steps))
-	return plan, nil
+	if len(plan.steps) == 0 {
+		return plan, nil
+	}
+	return plan, o.checkSoftware(group)
 }
 
 // restoreAll goes on after a world has failed, because the others may be intact.
-func (o *recoverOptions) restoreAll(ctx context.Context, group *v1alpha1.ServerGroup) error {
-	plan, err := o.plan(ctx, group)
-	if err != nil {
-		return err
-	}
+func (o *recoverOptions) restoreAll(ctx context.Context, plan recovery) error {
 	started := 0
 	for i, step := range plan.steps {
 		for ; started < min(i+restoresAhead, len(plan.steps)); started++ {

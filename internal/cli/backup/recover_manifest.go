@@ -15,9 +15,11 @@ import (
 
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/yaml"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
@@ -25,6 +27,9 @@ import (
 
 // maxManifestBytes is the limit of the file that --filename names.
 const maxManifestBytes = 8 << 20
+
+// applyOwner is the field manager of kubectl apply, whose fields kubectl apply --server-side takes over.
+const applyOwner = client.FieldOwner("kubectl-client-side-apply")
 
 // createGroup creates the group of --filename with AnnotationRecovering, so that it never runs without it.
 func (o *recoverOptions) createGroup(ctx context.Context, name string) (*v1alpha1.ServerGroup, error) {
@@ -42,10 +47,16 @@ func (o *recoverOptions) createGroup(ctx context.Context, name string) (*v1alpha
 		return nil, fmt.Errorf("ServerGroup %s in %s has no repository; set spec.backup.repository", name, o.file)
 	}
 	manifest.SetNamespace(o.Client.Namespace)
-	annotations := map[string]string{v1alpha1.AnnotationRecovering: "true"}
+	// kubectl apply removes only the fields that this annotation has.
+	unstructured.RemoveNestedField(manifest.Object, "metadata", "annotations", corev1.LastAppliedConfigAnnotation)
+	applied, err := manifest.MarshalJSON()
+	if err != nil {
+		return nil, fmt.Errorf("reading %s: %w", o.file, err)
+	}
+	annotations := map[string]string{v1alpha1.AnnotationRecovering: "true", corev1.LastAppliedConfigAnnotation: string(applied)}
 	maps.Copy(annotations, manifest.GetAnnotations())
 	manifest.SetAnnotations(annotations)
-	if err := o.Client.Create(ctx, manifest, strict); err != nil {
+	if err := o.Client.Create(ctx, manifest, strict, applyOwner); err != nil {
 		return nil, fmt.Errorf("creating ServerGroup %s: %w", name, explainRefusal(err))
 	}
 	o.Say("Created ServerGroup %s.", name)
@@ -100,7 +111,7 @@ func findGroup(object map[string]any, name string) *unstructured.Unstructured {
 			continue
 		}
 		delete(fields, "status")
-		for _, field := range []string{"uid", "resourceVersion", "managedFields", "ownerReferences"} {
+		for _, field := range []string{"uid", "resourceVersion", "managedFields", "ownerReferences", "creationTimestamp", "generation"} {
 			unstructured.RemoveNestedField(fields, "metadata", field)
 		}
 		return group

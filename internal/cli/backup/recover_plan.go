@@ -22,7 +22,14 @@ type recovery struct {
 	// notes name the worlds that are left as they are. problems name those that are still missing.
 	notes    []string
 	problems []error
+	// occupied has the arguments of the restore command for each snapshot whose ordinal has another claim.
+	occupied []string
+	// recovered counts the worlds that this run or an earlier one restores.
+	recovered int
 }
+
+// isInVain reports whether only existing claims have kept all worlds from being restored.
+func (p *recovery) isInVain() bool { return p.recovered == 0 && len(p.occupied) > 0 }
 
 // recoveryStep brings one world back.
 type recoveryStep struct {
@@ -65,8 +72,12 @@ func planRecovery(in recoveryInput) recovery {
 		world := in.survey.World(*cmp.Or(in.survey.OrdinalTitled(stored.Title), stored.Ordinal))
 		if cause := in.whyLeftOut(&world, stored); cause != "" {
 			plan.notes = append(plan.notes, fmt.Sprintf("Snapshot %s of %s is left out, because %s.", shortID(stored.SnapshotID), withTitle(world.Name, stored.Title), cause))
+			if world.NextClaim != nil && world.Title() == stored.Title {
+				plan.occupied = append(plan.occupied, world.Name+" --snapshot "+stored.SnapshotID)
+			}
 			continue
 		}
+		plan.recovered++
 		covered[world.Ordinal] = true
 		plan.add(in, &world, stored)
 	}

@@ -15,12 +15,14 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // restoreOptions holds the flags of the restore command.
@@ -32,20 +34,24 @@ type restoreOptions struct {
 	snapshot, before, title      string
 	sourceNamespace, sourceGroup string
 	claim, size, storageClass    string
+	paths                        []string
+	directory                    string
 }
 
 // NewRestoreCommand returns the restore command.
 func NewRestoreCommand(connection *cluster.Connection) *cobra.Command {
 	var o restoreOptions
 	cmd := &cobra.Command{
-		Use:   "restore BACKUP|GROUP",
-		Short: "Restore a world to a new claim",
-		Long: "Fills a new claim from a snapshot, and verifies the files. Name a Backup, or a group with\n" +
-			"--ordinal or --snapshot. No existing claim is changed, and no server is stopped. The command\n" +
-			"then prints the change of storage.existingClaims that starts a server on the new claim.\n" +
+		Use:   "restore BACKUP|GROUP|SERVER",
+		Short: "Restore a world to a new claim, or fetch single files from a snapshot",
+		Long: "Fills a new claim from a snapshot, and verifies the files. Name a Backup, a server, a group with\n" +
+			"one world, or a group with --ordinal or --snapshot. No existing claim is changed, and no server is\n" +
+			"stopped. The command then prints the edit that starts a server on the new claim, with the software\n" +
+			"that last ran the world. With --file, it only copies files to this machine, and creates no claim.\n" +
 			"With --secret and --size, the group does not have to exist. Ctrl-C stops only the waiting.",
 		Example: "  kubectl spawnery restore survival-0-manual-x7k2p\n" +
-			"  kubectl spawnery restore survival --ordinal 0 --before 2d\n" +
+			"  kubectl spawnery restore survival-0 --before 2d\n" +
+			"  kubectl spawnery restore survival --before 24h --file world/region/r.0.0.mca\n" +
 			"  kubectl spawnery restore survival --snapshot 4f1c9a2e\n" +
 			"  kubectl spawnery restore survival --ordinal 0 --secret backups --size 10Gi --source-namespace minecraft",
 		Args:              cluster.Arguments("BACKUP or GROUP"),
@@ -64,23 +70,30 @@ func NewRestoreCommand(connection *cluster.Connection) *cobra.Command {
 	flags.StringVar(&o.storageClass, "storage-class", "", "the storage class of the new claim; the default is the group's")
 	o.repository.addTo(cmd)
 	o.AddFlags(cmd)
+	flags.StringArrayVar(&o.paths, "file", nil, "copy only this file of the data directory to this machine; may be repeated")
+	flags.StringVar(&o.directory, "to", "restored", "with --file: the local directory, in which the files keep their paths")
 	return cmd
 }
 
 func (o *restoreOptions) run(cmd *cobra.Command, connection *cluster.Connection, name string) error {
 	ctx := cmd.Context()
-	if err := o.findTitle(ctx, connection, name); err != nil {
+	if err := o.connect(connection); err != nil {
+		return err
+	}
+	// kubectl get -o name puts the kind in front.
+	name, err := o.findWorld(ctx, name[strings.LastIndex(name, "/")+1:])
+	if err != nil {
 		return err
 	}
 	spec, err := o.parse(time.Now())
 	if err != nil {
 		return err
 	}
-	if err := o.connect(connection); err != nil {
-		return err
-	}
 	if err := o.resolve(ctx, name, &spec); err != nil {
 		return err
+	}
+	if len(spec.Paths) > 0 {
+		return o.fetch(ctx, spec)
 	}
 	restore := &v1alpha1.Restore{ObjectMeta: o.metadata(spec.GroupRef.Name, o.ordinal.value, "restored"), Spec: spec}
 	if err := o.Client.Create(ctx, restore); err != nil {
@@ -97,15 +110,47 @@ func (o *restoreOptions) run(cmd *cobra.Command, connection *cluster.Connection,
 	return o.report(ctx, restore)
 }
 
+// findWorld sets the ordinal that the argument stands for, and returns the name of a Backup or a group.
+func (o *restoreOptions) findWorld(ctx context.Context, name string) (string, error) {
+	switch key := (client.ObjectKey{Namespace: o.Client.Namespace, Name: name}); {
+	case o.title != "":
+		return name, o.findTitle(ctx, name)
+	case o.ordinal.value != nil, o.snapshot == "" && !apierrors.IsNotFound(o.Client.Get(ctx, key, &v1alpha1.Backup{})):
+		return name, nil
+	}
+	switch group, err := readGroup(ctx, o.Client, name); {
+	case err != nil:
+		return "", err
+	case group == nil:
+		return o.findServer(ctx, name)
+	case ptr.Deref(group.Spec.Replicas, 0) == 1:
+		o.ordinal.value = new(int32(0))
+	case o.snapshot == "":
+		return "", fmt.Errorf("ServerGroup %s has %d worlds; name a server, such as %[1]s-0, or name a group with --ordinal or --snapshot",
+			name, ptr.Deref(group.Spec.Replicas, 0))
+	}
+	return name, nil
+}
+
+// findServer reads only the group, because a resting world has no Server.
+func (o *restoreOptions) findServer(ctx context.Context, name string) (string, error) {
+	groupName, ordinal, isWorld := naming.OrdinalOfDataClaim(naming.DataClaimName(name))
+	if isWorld {
+		if group, err := readGroup(ctx, o.Client, groupName); group != nil || err != nil {
+			o.ordinal.value = &ordinal
+			return groupName, err
+		}
+	}
+	if o.snapshot != "" {
+		return name, nil
+	}
+	return "", fmt.Errorf("namespace %s has no Backup, group or world named %q; for a group that is gone, add --ordinal or --snapshot, or list the Backups: %s",
+		o.Client.Namespace, name, cluster.Hint(o.Cmd, "backups"))
+}
+
 // findTitle sets the ordinal from --title, unless --ordinal is set.
-func (o *restoreOptions) findTitle(ctx context.Context, connection *cluster.Connection, name string) error {
-	if o.title == "" {
-		return nil
-	}
+func (o *restoreOptions) findTitle(ctx context.Context, name string) error {
 	if err := checkTitle(o.title); err != nil || o.ordinal.value != nil || o.snapshot != "" {
-		return err
-	}
-	if err := o.connect(connection); err != nil {
 		return err
 	}
 	group, err := readGroup(ctx, o.Client, name)
@@ -138,9 +183,10 @@ func (o *restoreOptions) parse(now time.Time) (v1alpha1.RestoreSpec, error) {
 		}
 		spec.Size = &size
 	}
-	var err error
+	var err, pathErr error
+	spec.Paths, pathErr = o.parsePaths()
 	spec.Source, err = o.parseSource(now)
-	return spec, cmp.Or(err, o.repository.validate())
+	return spec, cmp.Or(err, o.repository.validate(), pathErr)
 }
 
 // parseSource returns an empty source if the argument is a Backup.
@@ -179,8 +225,6 @@ func parseBefore(text string, now time.Time) (*metav1.Time, error) {
 
 // resolve completes the spec from the Backup or the group that the argument names.
 func (o *restoreOptions) resolve(ctx context.Context, name string, spec *v1alpha1.RestoreSpec) error {
-	// kubectl get -o name puts the kind in front.
-	name = name[strings.LastIndex(name, "/")+1:]
 	spec.GroupRef.Name = name
 	if spec.Source == (v1alpha1.RestoreSource{}) {
 		backup, err := o.readBackup(ctx, name)
@@ -202,7 +246,7 @@ func (o *restoreOptions) resolve(ctx context.Context, name string, spec *v1alpha
 			return err
 		}
 	}
-	if group == nil && spec.Size == nil {
+	if group == nil && spec.Size == nil && len(spec.Paths) == 0 {
 		return fmt.Errorf("ServerGroup %s does not exist, so the size of the new claim is unknown; set --size", spec.GroupRef.Name)
 	}
 	return nil
@@ -225,9 +269,6 @@ func (o *restoreOptions) titleOfSnapshot(ctx context.Context) string {
 func (o *restoreOptions) readBackup(ctx context.Context, name string) (*v1alpha1.Backup, error) {
 	backup := &v1alpha1.Backup{}
 	switch err := o.Client.Get(ctx, client.ObjectKey{Namespace: o.Client.Namespace, Name: name}, backup); {
-	case apierrors.IsNotFound(err):
-		return nil, fmt.Errorf("namespace %s has no Backup named %q; name a group with --ordinal or --snapshot, or list the Backups: %s",
-			o.Client.Namespace, name, cluster.Hint(o.Cmd, "backups"))
 	case err != nil:
 		return nil, fmt.Errorf("reading Backup %s: %w", name, explainRefusal(err))
 	case backup.Status.Phase != v1alpha1.RunSucceeded:
@@ -249,13 +290,22 @@ func (o *restoreOptions) report(ctx context.Context, restore *v1alpha1.Restore) 
 	if err != nil {
 		return fmt.Errorf("the restore is complete; to use it, name the claim in storage.existingClaims. The entry cannot be shown: %w", err)
 	}
-	next := nextStep{name: restore.Spec.GroupRef.Name, group: group, ordinal: o.ordinal.value, claim: status.ClaimName, command: o.command}
-	if next.title = restore.Spec.Source.Title; next.title != "" && group != nil {
-		// The ordinal of the snapshot may now be another player's.
-		next.ordinal, _ = o.ordinalOfTitle(ctx, group.Name, group, next.title)
+	next := nextStep{
+		name: restore.Spec.GroupRef.Name, group: group, ordinal: o.targetOf(ctx, restore, group), claim: status.ClaimName,
+		title: restore.Spec.Source.Title, software: status.Software, command: o.command,
 	}
 	_, err = fmt.Fprint(o.Cmd.OutOrStdout(), "\n", terminal.CleanLines(next.text()))
 	return err
+}
+
+// targetOf returns the ordinal of the restored world, or nil. That of a private world's snapshot may now be
+// another player's.
+func (o *restoreOptions) targetOf(ctx context.Context, restore *v1alpha1.Restore, group *v1alpha1.ServerGroup) *int32 {
+	if restore.Spec.Source.Title == "" || group == nil {
+		return o.ordinal.value
+	}
+	ordinal, _ := o.ordinalOfTitle(ctx, group.Name, group, restore.Spec.Source.Title)
+	return ordinal
 }
 
 // madeAt returns the words that add a snapshot's local time to its ID, or "".

@@ -70,7 +70,7 @@ func fitsTitle(world cluster.World, title string) bool {
 
 func isRestoreOf(world cluster.World, restore *v1alpha1.Restore, isOwn map[string]bool) bool {
 	source := &restore.Spec.Source
-	if restore.Spec.GroupRef.Name != world.Group.Name || restore.ListsWorlds() || !fitsTitle(world, source.Title) {
+	if restore.Spec.GroupRef.Name != world.Group.Name || restore.ListsWorlds() || restore.FetchesFiles() || !fitsTitle(world, source.Title) {
 		return false
 	}
 	if target := restore.Spec.TargetOrdinal; target != nil || source.Title != "" {
@@ -116,5 +116,6 @@ func nextStepOf(restore *v1alpha1.Restore, world cluster.World, hints cluster.Hi
 	command := func(arguments string) string { return hints.Command(restore.Namespace, arguments) }
 	return nextStep{
 		name: world.Group.Name, group: world.Group, ordinal: &world.Ordinal, claim: restore.Status.ClaimName, title: restore.Spec.Source.Title, command: command,
+		software: restore.Status.Software,
 	}.text()
 }

@@ -168,13 +168,13 @@ var _ = Describe("backups", func() {
 	It("lists the backups for a viewer", func(ctx SpecContext) {
 		n := newBackupNetwork(ctx, env.Namespace(GinkgoTB()))
 		Expect(n.as(ctx, "viewer", "backups", "-o", "json")).To(ContainSubstring(`"items": []`))
-		n.addBackup(ctx, "first", 0, succeeded+fmt.Sprintf(`,"snapshotTime":%q`, time.Now().Add(-20*time.Hour).Format(time.RFC3339)))
+		n.addBackup(ctx, "first", 0, succeeded+fmt.Sprintf(`,"software":{"version":"1.21.4"},"snapshotTime":%q`, time.Now().Add(-20*time.Hour).Format(time.RFC3339)))
 		n.addBackup(ctx, "second", 1, runState(v1alpha1.RunFailed, "RepositoryFull", "free\nspace"))
 		n.addBackup(ctx, "third", 1, runState(v1alpha1.RunSucceeded, "Completed", "claim a.b is saved (1.0 MiB). Files kept changing."))
 
-		Expect(n.as(ctx, "viewer", "backups", "survival")).To(MatchRegexp(`^NAME +WORLD +AGE +PHASE +SIZE +SNAPSHOT +CAUSE\n` +
-			`first +survival-0 +20h +Succeeded +3.0 MiB +4f1c9a2e +-\n` +
-			`second +survival-1 +\w+ +Failed +- +- +RepositoryFull: free space\n` +
+		Expect(n.as(ctx, "viewer", "backups", "survival")).To(MatchRegexp(`^NAME +WORLD +AGE +PHASE +SIZE +SNAPSHOT +VERSION +CAUSE\n` +
+			`first +survival-0 +20h +Succeeded +3.0 MiB +4f1c9a2e +1.21.4 +-\n` +
+			`second +survival-1 +\w+ +Failed +- +- +- +RepositoryFull: free space\n` +
 			`third .* Succeeded .* Warning: Files kept changing.\n$`))
 		Expect(n.as(ctx, "viewer", "backups", "survival-0", "-o", "yaml")).To(And(
 			ContainSubstring("kind: Backup\n"), ContainSubstring(snapshotID), Not(ContainSubstring("second"))))
@@ -258,6 +258,10 @@ var _ = Describe("restore", func() {
 			"survival --ordinal 0 --before noon": `--before is "noon"`,
 			"survival --ordinal 0 --size big":    `--size is "big"`,
 			"survival --ordinal 0 --new-claim A": "claimName must be the name of a PersistentVolumeClaim",
+			"lost-0":                             "no Backup, group or world",
+			"survival-0 --file ../a":             "inside the data directory",
+			"survival-0 --file a --size 1Gi":     "--file creates no claim",
+			"survival-0 --to a":                  "--to needs --file",
 			"lost --ordinal 0":                   "name its Secret with --secret",
 			"lost --ordinal 0 --secret s3":       "set --size",
 		} {

@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package backup
+
+import (
+	"archive/tar"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/job"
+	"github.com/spawnery/spawnery-operator/internal/cli/await"
+	"github.com/spawnery/spawnery-operator/internal/cli/podexec"
+	"github.com/spawnery/spawnery-operator/internal/files"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+)
+
+// cleanupTimeout limits the deletion of the Restore after an interruption.
+const cleanupTimeout = 10 * time.Second
+
+// parsePaths returns the values of --file, relative to the data directory.
+func (o *restoreOptions) parsePaths() ([]string, error) {
+	flags := o.Cmd.Flags()
+	switch {
+	case len(o.paths) == 0 && flags.Changed("to"):
+		return nil, errors.New("--to needs --file, because a whole world is restored to a claim")
+	case len(o.paths) > 0 && (!o.Wait || slices.ContainsFunc([]string{"new-claim", "size", "storage-class"}, flags.Changed)):
+		return nil, errors.New("--file creates no claim, and waits for its files; leave out --new-claim, --size, --storage-class and --wait")
+	}
+	var paths []string
+	for _, given := range o.paths {
+		name := path.Clean(strings.TrimLeft(filepath.ToSlash(given), "/"))
+		if !fs.ValidPath(name) || name == "." {
+			return nil, fmt.Errorf("--file is %q; name a file inside the data directory, such as world/level.dat", given)
+		}
+		paths = append(paths, name)
+	}
+	slices.Sort(paths)
+	return slices.Compact(paths), nil
+}
+
+// fetch copies single files from the pod of a Restore. The manager creates that pod, so the caller needs
+// no right to the repository's Secret.
+func (o *restoreOptions) fetch(ctx context.Context, spec v1alpha1.RestoreSpec) error {
+	// An older manager ignores the paths, and must not create a claim.
+	spec.Drill = new(true)
+	restore := &v1alpha1.Restore{ObjectMeta: o.metadata(spec.GroupRef.Name, o.ordinal.value, "files"), Spec: spec}
+	if err := o.Client.Create(ctx, restore, strict); err != nil {
+		return fmt.Errorf("creating the Restore: %w", explainRefusal(err))
+	}
+	defer func() {
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cleanupTimeout)
+		defer cancel()
+		// If the Restore stays, its pod ends by itself.
+		_ = o.Client.Delete(ctx, restore)
+	}()
+	if err := o.awaitFiles(ctx, restore); err != nil {
+		return err
+	}
+	o.reportFiles(ctx, restore)
+	return nil
+}
+
+// awaitFiles asks for the files until the Restore ends. Its pod may not listen yet, and only its status
+// says why it has sent nothing.
+func (o *restoreOptions) awaitFiles(ctx context.Context, restore *v1alpha1.Restore) error {
+	run, missing := restoreRun(restore), errors.New("the pod has sent no file")
+	var fatal error
+	err := o.Follow(ctx, await.Task{
+		Started: o.started, Reacted: func() bool { return *run.phase != "" },
+		Poll: func(ctx context.Context) (bool, error) {
+			if fatal = o.poll(ctx, run); fatal == nil && missing != nil && *run.phase == v1alpha1.RunRunning {
+				if missing = o.download(ctx, restore); isFinal(missing) {
+					fatal = missing
+				}
+			}
+			return run.phase.Ended(), fatal
+		},
+	})
+	switch {
+	case err == nil:
+		return outcomeOf(run, missing)
+	case fatal != nil, errors.Is(err, await.ErrNoManager):
+		return err
+	}
+	return errors.New("the copy was interrupted or has timed out; no local file is incomplete")
+}
+
+// outcomeOf adds the download's error only if the pod cannot know the cause.
+func outcomeOf(run *run, missing error) error {
+	if ended := apimeta.FindStatusCondition(*run.conditions, v1alpha1.ConditionSucceeded); ended != nil && ended.Reason == v1alpha1.ReasonInterrupted {
+		return errors.Join(run.failure(), missing)
+	}
+	return cmp.Or(run.failure(), missing)
+}
+
+// errStream marks a failure of the connection or of the pod, unlike one of the local disk.
+var errStream = errors.New("reading the files from the pod")
+
+// isFinal reports whether waiting for the Restore would neither explain an error nor end it.
+func isFinal(err error) bool {
+	return err != nil && (!errors.Is(err, errStream) || strings.Contains(err.Error(), " is forbidden: "))
+}
+
+// download returns when it has all files. The end of the input then lets the pod end.
+func (o *restoreOptions) download(ctx context.Context, restore *v1alpha1.Restore) error {
+	archive, output := io.Pipe()
+	input, done := io.Pipe()
+	defer func() { _ = done.Close() }()
+	defer context.AfterFunc(ctx, func() { _ = output.CloseWithError(errStream) })()
+	process := podexec.Process{
+		Pod: restore.Status.PodName, Container: naming.ContainerRestic, Stdin: input, Stdout: output, Stderr: io.Discard,
+		Command: []string{path.Join(serverspec.ProgramDir, "agent"), job.CommandDrill, "--" + job.FetchFlag},
+	}
+	go func() {
+		err := podexec.NewRunner(o.Client)(ctx, process)
+		_ = output.CloseWithError(fmt.Errorf("%w: %w", errStream, cmp.Or(podexec.Explain(err), io.ErrUnexpectedEOF)))
+	}()
+	defer func() { _ = archive.Close() }()
+	return o.receive(tar.NewReader(archive), restore.Spec.Paths)
+}
+
+// receive accepts only the files that were asked for.
+func (o *restoreOptions) receive(archive *tar.Reader, paths []string) error {
+	for _, name := range paths {
+		header, err := archive.Next()
+		if err != nil {
+			return err
+		}
+		if header.Name != name || header.Typeflag != tar.TypeReg {
+			return fmt.Errorf("the pod has sent %q instead of the file %s; check repository.image", header.Name, name)
+		}
+		o.Cmd.PrintErrf("Copying %s (%s).\n", name, describeSize(&header.Size))
+		if err := o.store(header, archive); err != nil {
+			return fmt.Errorf("copying %s to %s: %w", name, o.directory, err)
+		}
+	}
+	// The pod writes the end of the archive, too.
+	_, _ = archive.Next()
+	return nil
+}
+
+// store replaces a local file only with a complete one.
+func (o *restoreOptions) store(header *tar.Header, content io.Reader) error {
+	if err := os.MkdirAll(o.directory, 0o755); err != nil {
+		return err
+	}
+	dir, err := files.Open(o.directory)
+	if err != nil {
+		return err
+	}
+	defer dir.Close()
+	return dir.Write(files.Entry{Name: header.Name, Size: header.Size, Mode: 0o644, Modified: header.ModTime}, content)
+}
+
+func (o *restoreOptions) reportFiles(ctx context.Context, restore *v1alpha1.Restore) {
+	status, target := &restore.Status, "SERVER"
+	// The files are here, so a group that cannot be read only makes the advice less exact.
+	group, _ := readGroup(ctx, o.Client, restore.Spec.GroupRef.Name)
+	if ordinal := o.targetOf(ctx, restore, group); ordinal != nil {
+		target = naming.PersistentServerName(restore.Spec.GroupRef.Name, *ordinal)
+	}
+	o.Say("Copied %s from snapshot %s%s to %s.", describeFiles(status.Files, status.SizeBytes), shortID(status.SnapshotID), madeAt(status.SnapshotTime), o.directory)
+	o.Say("The world is unchanged. To put a file back, which restarts a running server:")
+	for _, name := range restore.Spec.Paths {
+		o.Say("  %s", o.command(fmt.Sprintf("spawnery files put %s %s %s --restart", target, quote(filepath.Join(o.directory, name)), quote(name))))
+	}
+}
