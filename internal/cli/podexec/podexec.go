@@ -17,6 +17,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/tools/remotecommand"
@@ -66,6 +67,8 @@ func NewRunner(c *cluster.Client) Runner {
 		if err := errors.Join(websocketErr, spdyErr, err); err != nil {
 			return fmt.Errorf("preparing the connection: %w", err)
 		}
+		// The executor would log each stream that Ctrl-C has closed.
+		ctx = logr.NewContext(ctx, logr.Discard())
 		return executor.StreamWithContext(ctx, remotecommand.StreamOptions{Stdin: process.Stdin, Stdout: process.Stdout, Stderr: process.Stderr})
 	}
 }
