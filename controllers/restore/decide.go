@@ -131,7 +131,7 @@ func (o *observation) describeSoftware(last serverspec.Software) string {
 	if o.Group == nil || last.Image == "" || last.SameSettings(podspec.SoftwareOfGroup(o.Group)) {
 		return ""
 	}
-	return "The group has other software than status.software, and may convert the world. To go back, change its image and env together with the claim. "
+	return "The group has other software than status.software, and may convert the world. To go back, change its image and env before the world starts. "
 }
 
 // addRemedy says what becomes of the claim of a Restore that fails.

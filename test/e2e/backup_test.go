@@ -46,6 +46,10 @@ var _ = Describe(backupSpecs+" on a claim", Label("backup"), orderBackups, func(
 		local := GinkgoT().TempDir()
 		Expect(runToEnd(ctx, "restore", group, "--file", file, "--to", local)).To(ContainSubstring("files put " + server))
 		Expect(os.ReadFile(filepath.Join(local, file))).To(BeEquivalentTo("old\n"))
+		pod = podUID(ctx, server)
+		Expect(spawnery(ctx, "files", "put", server, filepath.Join(local, file), file, "--restart")).Error().NotTo(HaveOccurred())
+		waitForNewPod(ctx, server, pod)
+		Expect(inWorld(ctx, framework.Namespace, server, "cat "+file+" && echo converted >"+file)).To(ContainSubstring("old"))
 
 		By("running the printed edit")
 		pod = podUID(ctx, server)

@@ -61,7 +61,7 @@ var _ = Describe("going back", func() {
 
 	It("needs no ordinal for a server, or for a group with one world", func(ctx SpecContext) {
 		for _, line := range []string{"survival-0", "survival --before 3m", "servergroup/survival"} {
-			n.as(ctx, "admin", strings.Fields("restore --wait=false "+line)...)
+			Expect(n.as(ctx, "admin", strings.Fields("restore --wait=false "+line)...)).To(HavePrefix("Created Restore survival-0-"))
 		}
 		Expect(n.restores(ctx)).To(And(HaveLen(3), HaveEach(And(HaveField("Spec.GroupRef.Name", "survival"), HaveField("Spec.Source.Ordinal", HaveValue(BeZero()))))))
 	})
