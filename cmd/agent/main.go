@@ -79,9 +79,11 @@ func main() {
 	case job.CommandProbe:
 		os.Exit(probeJob(os.Args[2:]))
 	}
-	command := os.Args[1]
-	opts := parseFlags(command, os.Args[2:])
+	runInServerPod(os.Args[1], parseFlags(os.Args[1], os.Args[2:]))
+}
 
+// runInServerPod runs one of the commands that share their flags and their log.
+func runInServerPod(command string, opts options) {
 	log := funcr.NewJSON(func(line string) { fmt.Fprintln(os.Stderr, line) },
 		funcr.Options{LogTimestamp: true, Verbosity: opts.verbosity}).WithName(command)
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)

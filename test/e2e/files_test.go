@@ -81,8 +81,9 @@ var _ = Describe("An owner's files", Label("files"), orderContent, func() {
 			return "cd " + folder + " && find . -type f -exec sha256sum {} + | LC_ALL=C sort"
 		}
 		want := runIn(ctx, local, sums("tree"))
+		Expect(want).To(ContainSubstring("./My Plugin/ü150"))
 		for _, folder := range []string{"by-openssh", "by-rclone"} {
-			expectSameFiles(runIn(ctx, local, sums(folder)), want)
+			Expect(runIn(ctx, local, sums(folder))).To(Equal(want), folder)
 		}
 
 		By("freezing the plugin, as a closed lid does")

@@ -122,6 +122,7 @@ func (h *harness) exec(ctx context.Context, process podexec.Process) error {
 }
 
 func (h *harness) execute(ctx context.Context, line string, stdout, stderr io.Writer) error {
+	//nolint:contextcheck // Each command gets ctx from cobra.
 	cmd := newCommand(cluster.Through(&cluster.Client{WithWatch: h.client, Namespace: namespace}), func(*cluster.Client) podexec.Runner { return h.exec })
 	cmd.SilenceUsage, cmd.SilenceErrors = true, true
 	cmd.SetArgs(strings.Fields(line))
