@@ -41,6 +41,20 @@ func TestOpenedPortIsNoticedBeforeNextPing(t *testing.T) {
 	p.waitForReady()
 }
 
+func TestEndOfLoadingIsNoticedBeforeNextPing(t *testing.T) {
+	p := newPod(t)
+	p.clock = clockWithoutTicks{clocktesting.NewFakeClock(time.Now())}
+	loading := p.gameSettings()
+	loading.Management, loading.Status = nil, mctest.IgnoreStatus
+	game := p.startGame(loading)
+	p.startAgent()
+	p.waitForNotReady("the game is loading")
+	game.Stop()
+	<-game.Done()
+	p.startGame(p.gameSettings())
+	p.waitForReady()
+}
+
 // probeAsKubelet starts a readiness probe. The channel receives its status code, or 0 after an error.
 func (p *pod) probeAsKubelet() <-chan int {
 	p.t.Helper()

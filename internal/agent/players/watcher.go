@@ -30,6 +30,8 @@ const (
 	// closedPortInterval replaces pingInterval while nothing listens on the game's port. Players may
 	// be waiting for the start, and a refused connection costs the game nothing.
 	closedPortInterval = 50 * time.Millisecond
+	// loadingInterval replaces it while the port is open, but the game has not answered yet.
+	loadingInterval = 250 * time.Millisecond
 	// requestTimeout limits each request. A busy game may take seconds to respond.
 	requestTimeout = 5 * time.Second
 	// silenceTimeout is the time without a response after which a connection is reopened.
@@ -379,10 +381,19 @@ func (w *Watcher) pingLoop(ctx context.Context) {
 		case <-w.pingNow:
 		}
 		retry = nil
-		if errors.Is(w.pingOnce(ctx), syscall.ECONNREFUSED) {
+		switch err := w.pingOnce(ctx); {
+		case errors.Is(err, syscall.ECONNREFUSED):
 			retry = w.cfg.Clock.After(closedPortInterval)
+		case err != nil && w.isLoading():
+			retry = w.cfg.Clock.After(loadingInterval)
 		}
 	}
+}
+
+func (w *Watcher) isLoading() bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.tracker.presence == Loading
 }
 
 // pingOnce publishes an observation. It returns the error of the ping, if it sent one.

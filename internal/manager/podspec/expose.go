@@ -42,7 +42,11 @@ func (p serverPod) markOwnLogin(pod *corev1.Pod) {
 	}
 	pod.Labels[naming.LabelGameLogin] = string(logins[p.onlineMode])
 	if p.spec.GameIsOnline() {
-		pod.Spec.Containers[0].StartupProbe = readinessProbe(serverspec.StartedPath, serverspec.Port, math.MaxInt32)
+		probe := readinessProbe(serverspec.StartedPath, serverspec.Port, math.MaxInt32)
+		// Unlike a readiness probe, this one is not run early for a new container (kubernetes/kubernetes v1.37.2,
+		// UpdatePodStatus in pkg/kubelet/prober). The agent holds each request, so a short period adds few.
+		probe.PeriodSeconds = 1
+		pod.Spec.Containers[0].StartupProbe = probe
 	}
 }
 
