@@ -10,6 +10,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.security.NoSuchAlgorithmException;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,6 +25,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 
 /** The API over the HTTP client of the JDK. */
 final class HttpServerApi implements ServerApi {
@@ -31,10 +34,20 @@ final class HttpServerApi implements ServerApi {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private final URI agent;
-    private final HttpClient http = HttpClient.newBuilder().connectTimeout(PATIENCE).build();
+    private final HttpClient http = newClient();
 
     HttpServerApi(URI agent) {
         this.agent = agent;
+    }
+
+    /** The agent speaks plain HTTP. The default TLS context would load every root certificate, on the game's thread. */
+    private static HttpClient newClient() {
+        HttpClient.Builder client = HttpClient.newBuilder().connectTimeout(PATIENCE);
+        try {
+            return client.sslContext(SSLContext.getInstance("TLS")).sslParameters(new SSLParameters()).build();
+        } catch (NoSuchAlgorithmException | IllegalStateException needsDefault) {
+            return HttpClient.newBuilder().connectTimeout(PATIENCE).build();
+        }
     }
 
     @Override
