@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # Builds the image spawnery.test/minestom:dev without Docker. It holds the jars
-# of examples/minestom, the runtime of this machine's JDK, and the
+# of examples/minestom, their AOT cache, the runtime of this machine's JDK, and the
 # libraries that the runtime is linked with. It runs like the image of
 # examples/minestom/Dockerfile.
 #
@@ -31,6 +31,14 @@ trap 'rm -rf "$work"' EXIT
 mkdir "$work/java"
 tar -C "$jdk" --dereference --exclude={src.zip,ct.sym,'classes_*.jsa'} -cf - bin/java conf lib release | tar -C "$work/java" -xf -
 
+# The cache is made from jars with the time that mkimage gives every file.
+cp -r "$app" examples/minestom/start.sh "$work"
+touch -d @0 "$work"/app/*
+if ! log=$(JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 PATH=$jdk/bin:$PATH sh "$work/start.sh" train 2>&1); then
+	printf '%s\n' "$log" 'The training for the AOT cache failed.' >&2
+	exit 1
+fi
+
 # ldd prints `NAME => FILE (ADDRESS)`, and for the loader just `FILE (ADDRESS)`.
 # Libraries go to /usr/lib, wherever this machine's JDK finds them.
 linked=$(ldd "$jdk/bin/java" "$jdk/lib/server/libjvm.so" "$jdk"/lib/lib{java,jimage,net,nio,zip}.so)
@@ -41,8 +49,8 @@ mapfile -t libraries < <(awk '
 
 # Servers on a test cluster live for minutes, so they do without the optimizing compiler.
 digest=$("$bin/mkimage" -o "$out" -t "$tag" -entrypoint '/bin/sh /start.sh' -workdir /data -user 1000:1000 \
-	-env PATH=/opt/java/bin -env JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 \
-	-link /bin/sh=busybox "$(command -v busybox)=/bin/busybox" \
-	examples/minestom/start.sh=/start.sh "$work/java=/opt/java" "$app=/app" "${libraries[@]}")
+	-env PATH=/opt/java/bin:/bin -env JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 \
+	-link=/bin/{sh,dirname,md5sum,tail}=busybox "$(command -v busybox)=/bin/busybox" \
+	examples/minestom/start.sh=/start.sh "$work/java=/opt/java" "$work/app=/app" "${libraries[@]}")
 echo "$inputs" >"$bin/minestom/image.inputs"
 echo "$tag $digest"

@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net"
+	"os"
 	"slices"
 	"strings"
 	"time"
@@ -57,6 +58,8 @@ var _ = Describe("The time to wake a world", Label("sleep", slowLabel, ownTarget
 // startTimes has the moments of one start, as the test sees them. A lone pod has no Server.
 type startTimes struct {
 	began, serverCreated, podCreated, portOpen, podReady, serverReady, inWorld time.Time
+	// agentStarted and gameStarted are the starts of the processes.
+	agentStarted, gameStarted time.Time
 }
 
 func (t startTimes) total() time.Duration { return t.inWorld.Sub(t.began) }
@@ -100,11 +103,27 @@ func measureWake(ctx context.Context, network *worldNetwork, group string) (star
 	Expect(observers.Wait()).To(Succeed())
 
 	pod := network.World(world).Pod
+	times.agentStarted, times.gameStarted = startOfProcess(pod, "agent"), startOfProcess(pod, "java")
 	waitForWorld(ctx, group, 0, v1alpha1.WorldAwake)
 	time.Sleep(shortestStay)
 	bot.Leave()
 	waitForWorld(ctx, group, 0, v1alpha1.WorldAsleep)
 	return times, pod
+}
+
+// startOfProcess asks the kernel, because a pod's status has only whole seconds.
+func startOfProcess(pod *corev1.Pod, program string) time.Time {
+	GinkgoHelper()
+	pid, err := framework.FindProcess(string(pod.UID), program)
+	Expect(err).NotTo(HaveOccurred())
+	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
+	Expect(err).NotTo(HaveOccurred())
+	uptime, err := os.ReadFile("/proc/uptime")
+	Expect(err).NotTo(HaveOccurred())
+	// Field 22 is the start, in hundredths of a second since the boot.
+	var started, now float64
+	Expect(fmt.Sscan(strings.Fields(string(stat))[21]+" "+string(uptime), &started, &now)).To(Equal(2))
+	return time.Now().Add(time.Duration((started/100 - now) * float64(time.Second)))
 }
 
 // measureLonePod starts a copy of a pod on the same claim, logs a player in to its game without a
@@ -181,6 +200,9 @@ func formatStartTimes(woken, alone []startTimes) string {
 	row("  login to Server", woken, func(t startTimes) time.Duration { return t.serverCreated.Sub(t.began) })
 	row("  Server to pod", woken, func(t startTimes) time.Duration { return t.podCreated.Sub(t.serverCreated) })
 	row("  pod to open port", woken, podStart)
+	row("    pod to agent's process", woken, func(t startTimes) time.Duration { return t.agentStarted.Sub(t.podCreated) })
+	row("    agent's to game's process", woken, func(t startTimes) time.Duration { return t.gameStarted.Sub(t.agentStarted) })
+	row("    game's process to open port", woken, func(t startTimes) time.Duration { return t.portOpen.Sub(t.gameStarted) })
 	row("  open port to ready pod", woken, func(t startTimes) time.Duration { return t.podReady.Sub(t.portOpen) })
 	row("  ready pod to Ready Server", woken, func(t startTimes) time.Duration { return t.serverReady.Sub(t.podReady) })
 	row("  Ready Server to world", woken, func(t startTimes) time.Duration { return t.inWorld.Sub(t.serverReady) })

@@ -38,20 +38,33 @@ type minestom struct {
 // the proxy's server list.
 func (f *proxyFixture) serveMinestom(name, build, secret string) *minestom {
 	f.t.Helper()
-	jdk, err := exec.CommandContext(f.t.Context(), filepath.Join(project, "hack/jdk.sh")).Output()
-	if err != nil {
-		f.t.Fatalf("finding a JDK: %v", err)
-	}
-	java := exec.CommandContext(f.t.Context(), filepath.Join(strings.TrimSpace(string(jdk)), "bin/java"),
+	java := exec.CommandContext(f.t.Context(), filepath.Join(javaFolder(f.t), "java"),
 		"-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m", "-Dspawnery.api=http://127.0.0.1:1",
 		"-cp", filepath.Join(tool(f.t, build), "*"), "cloud.spawnery.examples.Lobby")
 	java.Env = append(os.Environ(), "SERVER_IP=127.0.0.1", "SERVER_PORT=0", "SPAWNERY_SERVER="+name, "FORWARDING_SECRET="+secret)
+	server := startMinestom(f.t, name, java)
+	port := server.waitForLog("listens on port ")
+	f.register(&agentv1alpha1.DirectoryServer{Name: name, Address: "127.0.0.1:" + port, Forwarding: true})
+	return server
+}
+
+func javaFolder(t *testing.T) string {
+	t.Helper()
+	jdk, err := exec.CommandContext(t.Context(), filepath.Join(project, "hack/jdk.sh")).Output()
+	if err != nil {
+		t.Fatalf("finding a JDK: %v", err)
+	}
+	return filepath.Join(strings.TrimSpace(string(jdk)), "bin")
+}
+
+func startMinestom(t *testing.T, name string, java *exec.Cmd) *minestom {
+	t.Helper()
 	output, err := java.StderrPipe()
 	if err != nil {
-		f.t.Fatal(err)
+		t.Fatal(err)
 	}
 	if err := java.Start(); err != nil {
-		f.t.Fatal(err)
+		t.Fatal(err)
 	}
 	log := make(chan string, 1000)
 	go func() {
@@ -60,16 +73,13 @@ func (f *proxyFixture) serveMinestom(name, build, secret string) *minestom {
 			log <- lines.Text()
 		}
 	}()
-	f.t.Cleanup(func() {
+	t.Cleanup(func() {
 		for line := range log {
-			f.t.Log(name, line)
+			t.Log(name, line)
 		}
 		_ = java.Wait()
 	})
-	server := &minestom{t: f.t, log: log}
-	port := server.waitForLog("listens on port ")
-	f.register(&agentv1alpha1.DirectoryServer{Name: name, Address: "127.0.0.1:" + port, Forwarding: true})
-	return server
+	return &minestom{t: t, log: log}
 }
 
 // waitForLog waits for the next log line that contains text, and returns the rest of that line.

@@ -8,5 +8,6 @@ set -euo pipefail
 buildah=(buildah --root "$STORAGE/root" --runroot "$STORAGE/run" --storage-driver vfs)
 if [[ $1 != build ]]; then exec "${buildah[@]}" "$@"; fi
 shift
-exec unshare --net "${buildah[@]}" build --pull=never --isolation chroot \
+# The training of the Minestom example needs loopback.
+exec unshare --net sh -c 'ip link set lo up && exec "$@"' sh "${buildah[@]}" build --pull=never --isolation chroot \
 	--volume "$GOROOT:/usr/local/go:ro" --volume "$GOMODCACHE:/go/pkg/mod" --volume "$GOCACHE:/go/cache" "$@"

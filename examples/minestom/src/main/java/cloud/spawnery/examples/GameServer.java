@@ -35,6 +35,15 @@ final class GameServer {
 
     private static final Logger LOG = LoggerFactory.getLogger(GameServer.class);
 
+    static {
+        // Minestom reads its registries on one core. Meanwhile, another prepares what the first player
+        // would wait for: the API's client, and the flight recorder, which Minestom's first event sets up.
+        Thread.startVirtualThread(() -> {
+            Spawnery.api();
+            new jdk.jfr.Event() {}.commit();
+        });
+    }
+
     // The operator sets both variables in every server's container.
     private final String name = Settings.text("SPAWNERY_SERVER", "minestom");
     private final int port = Settings.number("SERVER_PORT", 25565, 0);
