@@ -9,6 +9,7 @@ spec:
   networkRef:
     name: production
   type: Ephemeral
+  # Each new server downloads Paper. For production, build an image like examples/paper.
   image: docker.io/itzg/minecraft-server:2026.8.1-java25
   env:
   - {name: TYPE, value: PAPER}

@@ -32,7 +32,8 @@ var _ = Describe("A clean clone, with buildah in place of Docker", Ordered, Cont
 	BeforeAll(func(ctx SpecContext) {
 		startPlainCluster(ctx)
 		c = newClone(ctx)
-		Expect(strings.Fields(c.run(ctx, "git ls-files '*Dockerfile*'"))).To(
+		// The image of Paper needs the internet, so make e2e-games builds it.
+		Expect(strings.Fields(c.run(ctx, "git ls-files '*Dockerfile*' ':!examples/paper'"))).To(
 			ConsistOf("Dockerfile", "bundle.Dockerfile", "catalog.Dockerfile", minestomDockerfile), "each Dockerfile needs a spec")
 		c.addBaseImages(ctx)
 	})
