@@ -109,6 +109,10 @@ e2e-policies: ## Test a network on a cluster in which kube-router enforces Netwo
 e2e-races: ## Race logins against worlds that fall asleep (RACES=200, SEED=…). It needs root.
 	@$(MAKE) --no-print-directory e2e RUN='Many logins'
 
+.PHONY: e2e-games
+e2e-games: ## Test real games on a cluster (KUBECONFIG=… ACCEPT_EULA=1, GAME=…, LOAD=…), or local ones on a new cluster.
+	@BIN=$(BIN) hack/e2e-games.sh '$(if $(findstring command line,$(origin KUBECONFIG)),$(abspath $(KUBECONFIG)))'
+
 .PHONY: bench-wake
 bench-wake: ## Compare the wake of a world with the start of its pod alone (ROUNDS=10). It needs root and an idle machine.
 	@$(MAKE) --no-print-directory e2e RUN='The time to wake'

@@ -70,6 +70,7 @@ function report (client) {
   client.on('start_configuration', () => say('start_configuration'))
   client.on('system_chat', p => say('chat', { text: plain(p.content), overlay: Boolean(p.isActionBar) }))
   client.on('chat', p => say('chat', { text: plain(p.message) })) // before 1.19
+  client.on('profileless_chat', p => say('chat', { text: plain(p.message) })) // the console's say
   client.on('disconnect', p => say('disconnect', { reason: plain(p.reason) }))
   client.on('kick_disconnect', p => say('disconnect', { reason: plain(p.reason) }))
   client.on('registry_data', p => say('registry', { id: p.id, entries: p.entries?.length }))

@@ -26,8 +26,6 @@ func (s *Server) runConsoleCommand(line string) string {
 	case "":
 	case "stop":
 		s.Stop()
-	case "list":
-		return s.formatPlayerList()
 	case "say":
 		s.Broadcast("[Server] " + rest)
 	case "kick":
@@ -41,10 +39,25 @@ func (s *Server) runConsoleCommand(line string) string {
 	case "hang":
 		// Real servers do not have this command. It simulates a hung main thread.
 		s.Hang()
-	case "help":
-		return "stop, list, save-all, save-off, save-on, autosave, say, kick, op, hang"
 	default:
-		return "Unknown or incomplete command, see below for error: " + command
+		return s.answerCommand(command, rest)
 	}
 	return ""
+}
+
+const unknownCommand = "Unknown or incomplete command, see below for error: "
+
+// answerCommand runs the commands that always have an answer.
+func (s *Server) answerCommand(command, rest string) string {
+	switch strings.TrimPrefix(command, "/") {
+	case "list":
+		return s.formatPlayerList()
+	case "seed":
+		return "Seed: [" + s.settings.Seed + "]"
+	case "scoreboard":
+		return s.world.runScoreboard(rest)
+	case "help":
+		return "stop, list, save-all, save-off, save-on, autosave, say, kick, op, hang, seed, scoreboard"
+	}
+	return unknownCommand + command
 }

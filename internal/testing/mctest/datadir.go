@@ -60,6 +60,7 @@ func ReadSettings(directory string, getenv func(string) string) (Settings, error
 		Operators:  filepath.Join(directory, operatorsFile),
 		Threshold:  props.number("network-compression-threshold", 256),
 		RCON:       props.rcon(),
+		Seed:       props.get("level-seed", ""),
 	}
 	if settings.Threshold == 0 {
 		// The thresholds 0 and 1 both compress every packet. Use 1, because 0 selects the default

@@ -44,6 +44,7 @@ type Settings struct {
 	Directory  string // world directory; the world is not stored if empty
 	Operators  string // path of ops.json; operators are not stored if empty
 	MaxPlayers int    // 20 if 0
+	Seed       string // the answer to the command seed
 
 	Authentication Authentication
 	SessionServer  string // base URL; required for players to join in online mode

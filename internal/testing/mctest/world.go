@@ -31,6 +31,8 @@ type world struct {
 type level struct {
 	Joins int `json:"joins"` // since the world was created
 	Saves int `json:"saves"`
+
+	Scores map[string]int `json:"scores,omitempty"`
 }
 
 // openWorld locks and loads the world in a directory, creating it if needed. Like the game, it

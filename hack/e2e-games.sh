@@ -1,0 +1,76 @@
+#!/usr/bin/env bash
+# SPDX-License-Identifier: Apache-2.0
+#
+# Prepares a cluster, and runs test/games on it. docs/development/games.md describes the variables.
+#
+#   hack/e2e-games.sh [KUBECONFIG]    without one, it starts a test cluster and removes it afterwards
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/.."
+bin=$(realpath -m "${BIN:-bin}")
+given=${1:-}
+export KUBECONFIG=${given:-$bin/e2e-games/kubeconfig}
+read -ra load <<<"${LOAD:-}"
+
+fail() {
+	echo "e2e-games: $*" >&2
+	exit 1
+}
+build() { make --no-print-directory "$@"; }
+kubectl() { "$bin/kube/kubectl" "$@"; }
+cluster() { "$bin/testcluster" -bin "$bin/kube" -folder "$bin/e2e-games" "$@"; }
+
+if [[ -n $given || -n ${ACCEPT_EULA:-} ]]; then : "${GAME:=real}"; fi
+selection=(-games "${GAME:-local}" -image "${IMAGE:-}" -accept-eula "${ACCEPT_EULA:-}")
+go build -o "$bin/" ./test/games ./cmd/kubectl-spawnery
+rows=$("$bin/games" "${selection[@]}" -list)
+
+if [[ -z $given ]]; then
+	if grep -qv ' spawnery\.test/' <<<"$rows"; then
+		fail "the test cluster cannot download games; add KUBECONFIG=FILE to make's command line"
+	fi
+	load=(cluster load)
+fi
+if ((${#load[@]} == 0)) && grep -E ' (spawnery|private)\.test/' <<<"$rows" >&2; then
+	fail "no registry has these images; add LOAD='kind load image-archive', or choose other rows with GAME"
+fi
+
+archives=()
+if [[ $rows = *' spawnery.test/'* ]]; then
+	build test-images restic-image
+	archives=("$bin"/image/{operator,minestom,flying-squid,double-dev,restic}.tar)
+elif ((${#load[@]})); then
+	build image
+	archives=("$bin/image/operator.tar")
+fi
+paper=private.test/paper:dev
+if [[ $rows = *" $paper"* ]]; then
+	"${CONTAINER_TOOL:-docker}" build --build-arg "ACCEPT_EULA=$ACCEPT_EULA" -t $paper examples/paper
+	"${CONTAINER_TOOL:-docker}" save $paper >"$bin/paper.tar"
+	archives+=("$bin/paper.tar")
+fi
+hack/programs.sh node
+hack/peers.sh
+
+if [[ -z $given ]]; then
+	build cluster-programs newest-containerd
+	cluster down
+	trap 'cluster down >/dev/null' EXIT
+	trap 'trap "" TERM; exit 143' TERM
+	cluster -nodes 1 up
+else
+	build kubectl
+fi
+for archive in "${archives[@]}"; do "${load[@]}" "$archive"; done
+
+installed=$(kubectl get crd networks.spawnery.cloud --ignore-not-found -o name)
+if [[ -n $installed ]]; then
+	echo 'The cluster already has Spawnery, so that installation is tested.'
+elif ((${#load[@]})); then
+	kubectl apply -k test/demo/operator
+	kubectl rollout status -n spawnery-system deployment/spawnery-manager --timeout=5m
+else
+	fail "the cluster has no Spawnery; install it, or add LOAD='kind load image-archive'"
+fi
+
+mkdir -p "$bin/reports/games"
+"$bin/games" "${selection[@]}" -kubeconfig "$KUBECONFIG" -kubectl "$bin/kube/kubectl" -plugin "$bin/kubectl-spawnery" -reports "$bin/reports/games"
