@@ -36,6 +36,7 @@ func valueRow(spec, accept, reject, field, message string) podRow {
 const (
 	matchesLabel    = "%s in body should match '^[a-z0-9]([-a-z0-9]*[a-z0-9])?$'"
 	matchesVariable = "%s in body should match '^[A-Za-z_][A-Za-z0-9_.-]*$'"
+	matchesClass    = "%s in body should match '^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'"
 	ownVariables    = "names beginning SPAWNERY_ belong to the operator"
 )
 
@@ -43,6 +44,7 @@ const (
 func podExtensionRows() map[string]admissionRow {
 	rows := expand("proxygroup", podMetadataRows())
 	for _, part := range [][]podRow{
+		{{"imagePullPolicy: %s", "Always", "Once", "spec.imagePullPolicy", `Unsupported value: "Once": supported values: "Always", "IfNotPresent", "Never"`}},
 		podMetadataRows(), minigameRows(), volumeRows(), serviceRows(), exposeRows(), containerRows("initContainers"), containerRows("sidecars"),
 		envFromRows("%s", "spec"), volumeMountRows("%s", "spec", "volumeMounts"),
 	} {
@@ -191,6 +193,7 @@ func serviceRows() []podRow {
 			ports + "service: {type: NodePort, externalTrafficPolicy: %s, ports: [{name: voice}]}", "Cluster", "Node", "spec.service.externalTrafficPolicy",
 			`Unsupported value: "Node": supported values: "Local", "Cluster"`,
 		},
+		valueRow(ports+"service: {type: LoadBalancer, loadBalancerClass: %s, ports: [{name: voice}]}", "a.org/b", "a b", "spec.service.loadBalancerClass", matchesClass),
 		{annotated, "a: b c", "a b: c", "spec.service.annotations", "Invalid value: an annotation has a qualified name as its key, and a value of at most 1024 characters"},
 		{annotated, "metallb.io/pool: a", "spawnery.cloud/a: b", "spec.service.annotations", "Invalid value: annotations of spawnery.cloud belong to the operator"},
 	}
@@ -213,6 +216,7 @@ func exposeRows() []podRow {
 			"expose: {type: NodePort, externalTrafficPolicy: %s}", "Cluster", "Node", "spec.expose.externalTrafficPolicy",
 			`Unsupported value: "Node": supported values: "Local", "Cluster"`,
 		},
+		valueRow("expose: {type: LoadBalancer, loadBalancerClass: %s}", "a.org/b", "a b", "spec.expose.loadBalancerClass", matchesClass),
 		{annotated, "a: b c", "a b: c", "spec.expose.annotations", "Invalid value: an annotation has a qualified name as its key, and a value of at most 1024 characters"},
 		{annotated, "metallb.io/pool: a", "spawnery.cloud/a: b", "spec.expose.annotations", "Invalid value: annotations of spawnery.cloud belong to the operator"},
 	}
