@@ -63,6 +63,8 @@ rules:
   - get
   - list
   - watch
+  - create
+  - delete
 - apiGroups:
   - ""
   resources:
@@ -80,6 +82,7 @@ rules:
 - apiGroups:
   - ""
   resourceNames:
+  - spawnery-channel
   - spawnery-crashes
   resources:
   - configmaps
