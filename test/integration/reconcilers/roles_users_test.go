@@ -26,8 +26,7 @@ var forbiddenToUsers = []attributes{
 	{Verb: "get", Resource: "configmaps"},
 	{Verb: "delete", Resource: "persistentvolumeclaims"},
 	{Verb: "patch", Resource: "persistentvolumeclaims"},
-	{Verb: "create", Resource: "pods"},
-	{Verb: "delete", Resource: "pods"},
+	{Verb: "patch", Resource: "pods"},
 	{Verb: "create", Resource: "pods", Subresource: "portforward"},
 	{Verb: "create", Resource: "serviceaccounts", Subresource: "token"},
 	{Verb: "delete", Resource: "namespaces"},
@@ -79,6 +78,9 @@ var _ = Describe("The role for users", Ordered, coreRules, Label("rbac"), func()
 				Expect(userMay(role.Name, namespace, attributesOf(grant))).To(Equal(slices.Contains(want, grant)), grant.String())
 			}
 			Expect(userMay(role.Name, gameNamespace, attributesOf(want[0]))).To(BeFalse(), "%s in another namespace", want[0])
+			for _, verb := range []string{"create", "delete"} {
+				Expect(userMay(role.Name, namespace, attributes{Verb: verb, Resource: "pods"})).To(Equal(role.Name == "spawnery-admin"), "%s pods", verb)
+			}
 			for _, request := range forbiddenToUsers {
 				Expect(userMay(role.Name, namespace, request)).To(BeFalse(), "%+v", request)
 			}
