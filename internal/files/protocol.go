@@ -76,6 +76,8 @@ type Request struct {
 	Sources []Entry `json:"sources,omitempty"`
 	// Folder means that a Put's path is a folder, and lets List, Get and Remove descend into folders.
 	Folder bool `json:"folder,omitempty"`
+	// DryRun ends a Put, a Remove or an Import after its checks, with one Reply.
+	DryRun bool `json:"dryRun,omitempty"`
 	// IgnoreMissing lets a Remove pass over paths that do not exist.
 	IgnoreMissing bool `json:"ignoreMissing,omitempty"`
 }

@@ -19,6 +19,10 @@ const worldDepth = 3
 
 // newGuard returns the rule for every change, whether it comes from a command or through SFTP.
 func (s *server) newGuard() func(name string) error {
+	if s.DryRun {
+		// The question is whether the change would work once the game has stopped.
+		return s.checkVolume
+	}
 	if s.ReadOnly != "" {
 		return func(string) error { return errors.New(s.ReadOnly) }
 	}

@@ -40,6 +40,9 @@ func (s *server) importWorld(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if s.DryRun {
+		return s.stream.Send(files.Reply{})
+	}
 	if err := s.dir.Root.Mkdir(datadir.ImportDir, 0o777); err != nil {
 		return fmt.Errorf("another import is not finished: %w", err)
 	}

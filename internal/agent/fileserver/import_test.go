@@ -156,6 +156,19 @@ func TestWorldThatCannotFitIsRefusedBeforeItIsSent(t *testing.T) {
 	expectRefusal(t, dir, importInput(t, dir, files.Entry{Size: 1 << 60}), "needs 1.0 EiB beside the old one")
 }
 
+func TestDryRunChangesNothing(t *testing.T) {
+	dir := openTree(t, beforeImport())
+	for _, operation := range []files.Operation{files.Put, files.Remove, files.Import} {
+		var input, out, messages bytes.Buffer
+		place := files.Place{Mount: dir.Root.Name(), ReadOnly: "read-only", InUse: "in use"}
+		must(t, files.NewStream(nil, &input).Send(files.Request{Place: place, Operation: operation, Paths: []string{"world"}, Folder: true, DryRun: true}))
+		if Serve(t.Context(), Config{In: &input, Out: &out, Err: &messages, Clock: newClock()}); out.String() != "{}\n" || messages.Len() > 0 {
+			t.Errorf("%s answers %q with the messages %s", operation, &out, &messages)
+		}
+		beforeImport().Expect(t, dir.Root.Name())
+	}
+}
+
 func TestImportIsRefusedDuringAnExport(t *testing.T) {
 	dir := openTree(t, beforeImport())
 	unlock, err := lock(dir, unix.LOCK_SH)

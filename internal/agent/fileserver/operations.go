@@ -115,7 +115,7 @@ func (s *server) put(context.Context) error {
 		}
 		reply.Paths = append(reply.Paths, target)
 	}
-	if err := s.stream.Send(reply); err != nil {
+	if err := s.stream.Send(reply); err != nil || s.DryRun {
 		return err
 	}
 	if err := s.dir.Unpack(s.stream.Reader); err != nil {
@@ -134,6 +134,9 @@ func (s *server) remove(context.Context) error {
 		case !s.IgnoreMissing || !errors.Is(err, fs.ErrNotExist):
 			return err
 		}
+	}
+	if s.DryRun {
+		return s.stream.Send(files.Reply{})
 	}
 	for _, name := range found {
 		if err := s.dir.Root.RemoveAll(name); err != nil {

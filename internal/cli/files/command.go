@@ -131,14 +131,32 @@ func (in *invocation) read(ctx context.Context, request files.Request, talk func
 	return in.with(ctx, remote.Read, func(s *remote.Session) error { return s.Call(ctx, request, talk) })
 }
 
-// change runs work with the right to write. With --restart, the world is stopped meanwhile.
-func (in *invocation) change(ctx context.Context, work func(*remote.Session) error) error {
+// dryRun finds a mistake before --restart disturbs players for it.
+func (in *invocation) dryRun(ctx context.Context, request files.Request) error {
+	if in.target.Server() == "" {
+		return nil
+	}
+	session, err := in.connector.Open(ctx, in.target.Name, remote.Read)
+	if err != nil {
+		// Some claims can be reached only after the stop.
+		return ctx.Err()
+	}
+	defer session.Close(ctx)
+	request.DryRun = true
+	return session.Call(ctx, request, func(stream files.Stream) error { return stream.Receive(&files.Reply{}) })
+}
+
+// change lets work carry out a request with the right to write. With --restart, the world is stopped meanwhile.
+func (in *invocation) change(ctx context.Context, request files.Request, work func(*remote.Session) error) error {
 	write := func() error { return in.with(ctx, remote.Write, work) }
 	world := in.target.World
 	switch {
 	case world == nil && in.restart.Wanted:
 		return fmt.Errorf("%s is no world of a Persistent group, so there is nothing to restart; leave out --restart", in.target.Name)
 	case in.restart.Wanted:
+		if err := in.dryRun(ctx, request); err != nil {
+			return err
+		}
 		return in.restart.Around(ctx, in.connector.Client, *world, write)
 	}
 	err := write()

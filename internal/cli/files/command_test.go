@@ -108,6 +108,16 @@ func TestWorldsOfARunningGameAreNotChanged(t *testing.T) {
 	h.succeeds("rm -r survival replaced-worlds shortcut", "Removed shortcut")
 }
 
+func TestMistakeIsFoundBeforeTheWorldIsStopped(t *testing.T) {
+	h := newHarness(t, tree{"real/level.dat": "old", "world": "-> real"}, tree{"real/level.dat": "new"})
+	h.startWorld()
+	for _, line := range []string{"rm survival missing", "rm survival real", "put survival real /", "import survival real"} {
+		if said := h.run(line + " --restart"); !strings.HasPrefix(said, "error: ") || strings.Contains(said, "in use") || len(h.pods) > 0 {
+			t.Errorf("%s says %q", line, said)
+		}
+	}
+}
+
 func TestOlderAgentIsBypassedWithAPodOnItsNode(t *testing.T) {
 	h := newHarness(t, tree{"a": "content"}, nil)
 	h.startWorld()

@@ -80,8 +80,9 @@ func (in *invocation) edit(ctx context.Context, name string, original []byte) er
 	case !unsaved:
 		in.say("%s was not changed.", name)
 	default:
-		err = in.change(ctx, func(s *remote.Session) error {
-			err := in.saveEdit(ctx, s, draft{name, local, original})
+		request := files.Request{Operation: files.Put, Paths: []string{name}, Sources: []files.Entry{{Name: path.Base(name)}}}
+		err = in.change(ctx, request, func(s *remote.Session) error {
+			err := in.saveEdit(ctx, s, request, draft{name, local, original})
 			unsaved = err != nil
 			return err
 		})
@@ -98,7 +99,7 @@ type draft struct {
 	original    []byte
 }
 
-func (in *invocation) saveEdit(ctx context.Context, s *remote.Session, d draft) error {
+func (in *invocation) saveEdit(ctx context.Context, s *remote.Session, request files.Request, d draft) error {
 	var current bytes.Buffer
 	if err := s.Call(ctx, files.Request{Operation: files.Get, Paths: []string{d.name}}, readInto(&current)); err != nil {
 		return err
@@ -110,7 +111,7 @@ func (in *invocation) saveEdit(ctx context.Context, s *remote.Session, d draft) 
 	if err != nil {
 		return err
 	}
-	return in.put(ctx, s, files.Request{Operation: files.Put, Paths: []string{d.name}}, []source{edited})
+	return in.put(ctx, s, request, []source{edited})
 }
 
 // runEditor lets the variable hold arguments, as in "code --wait". The file's name never passes a shell.

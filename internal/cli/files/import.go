@@ -31,14 +31,15 @@ func importCommand(in *invocation) (*cobra.Command, action) {
 			return err
 		}
 		defer world.Close()
-		return in.change(ctx, func(s *remote.Session) error { return in.importWorld(ctx, s, source{world.Total, world.Pack}) })
+		request := files.Request{Operation: files.Import, Sources: []files.Entry{world.Total}}
+		return in.change(ctx, request, func(s *remote.Session) error { return in.importWorld(ctx, s, request, source{world.Total, world.Pack}) })
 	}
 }
 
-func (in *invocation) importWorld(ctx context.Context, s *remote.Session, world source) error {
+func (in *invocation) importWorld(ctx context.Context, s *remote.Session, request files.Request, world source) error {
 	var paths []string
 	var outcome string
-	err := s.Call(ctx, files.Request{Operation: files.Import, Sources: []files.Entry{world.Entry}}, func(stream files.Stream) error {
+	err := s.Call(ctx, request, func(stream files.Stream) error {
 		_, err := receivePaths(stream, 0)
 		if err != nil {
 			return err

@@ -47,8 +47,9 @@ func putCommand(in *invocation) (*cobra.Command, action) {
 			if sources[i], err = inspect(local); err != nil {
 				return fmt.Errorf("reading %s on this machine: %w", local, err)
 			}
+			request.Sources = append(request.Sources, files.Entry{Name: sources[i].Name, IsWorld: sources[i].IsWorld})
 		}
-		return in.change(ctx, func(s *remote.Session) error {
+		return in.change(ctx, request, func(s *remote.Session) error {
 			if *fromTar {
 				// The archive of a whole directory has the mount points of other volumes.
 				s.Place.OtherVolumes = nil
@@ -131,7 +132,6 @@ func inspectTar(local string) (source, error) {
 func (in *invocation) put(ctx context.Context, s *remote.Session, request files.Request, sources []source) error {
 	var total files.Entry
 	for _, source := range sources {
-		request.Sources = append(request.Sources, files.Entry{Name: source.Name, IsWorld: source.IsWorld})
 		total.Size, total.Files = total.Size+source.Size, total.Files+source.Files
 	}
 	return s.Call(ctx, request, func(stream files.Stream) error {

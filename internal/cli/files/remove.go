@@ -29,7 +29,7 @@ func removeCommand(in *invocation) (*cobra.Command, action) {
 			return err
 		}
 		request.Folder, request.IgnoreMissing = *recursive, *ignoreMissing
-		return in.change(ctx, func(s *remote.Session) error {
+		return in.change(ctx, request, func(s *remote.Session) error {
 			var reply files.Reply
 			if err := s.Call(ctx, request, func(stream files.Stream) error { return stream.Receive(&reply) }); err != nil {
 				return err

@@ -155,7 +155,7 @@ func (v worldsView) startProgress(ordinal int32, wake string) progress {
 }
 
 func reverted(world cluster.World) progress {
-	return progress{undone, fmt.Sprintf("the change of spec.stoppedOrdinals for %s was reverted; if a GitOps tool sets that field, change it at the source", world.Name())}
+	return progress{undone, fmt.Sprintf("the change of spec.stoppedOrdinals for %s was reverted by another command or a tool; if a GitOps tool sets that field, change it at the source", world.Name())}
 }
 
 func (o *operation) warnOfGitOps(group *v1alpha1.ServerGroup) {
