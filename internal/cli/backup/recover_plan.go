@@ -133,6 +133,12 @@ func (p *recovery) add(in recoveryInput, world *claims.World, stored v1alpha1.St
 	case claims.IsRestoring(claim), claim.DeletionTimestamp != nil:
 		p.problems = append(p.problems, fmt.Errorf("the claim of %s is incomplete or being deleted; remove it: kubectl delete pvc %s -n %s", step.name, claim.Name, claim.Namespace))
 		return
+	case naming.GroupOfClaim(claim) != in.group.Name:
+		p.problems = append(p.problems, fmt.Errorf("claim %s does not belong to %s; remove it from the cluster's and the manifest's storage.existingClaims",
+			claim.Name, in.group.Name))
+		return
+	case claim.CreationTimestamp.Before(&in.group.CreationTimestamp):
+		p.notes = append(p.notes, fmt.Sprintf("%s keeps claim %s, which is older than the group. For the newest snapshot, use kubectl spawnery restore.", step.name, claim.Name))
 	}
 	p.addWithMembers(step, world, stored)
 }

@@ -66,6 +66,14 @@ func TestWhatARecoveryDoesForAWorld(t *testing.T) {
 		"a Restore that still runs":     {func(p *pool) { p.restore(v1alpha1.RunRunning); p.assign(0, "ada") }, "earlier/islands-0-data/false", "[] []"},
 		"a Restore that has failed":     {func(p *pool) { p.restore(v1alpha1.RunFailed) }, "", "kubectl delete pvc islands-0-data"},
 		"a world taken away after that": {func(p *pool) { p.restore(v1alpha1.RunSucceeded) }, "", "stays as it is"},
+		"a restored claim of another group": {func(p *pool) {
+			p.restore(v1alpha1.RunSucceeded)
+			p.claims[0].Labels[v1alpha1.LabelWorldOf] = "original"
+		}, "", "does not belong to islands"},
+		"a claim of an earlier recovery": {func(p *pool) {
+			p.restore(v1alpha1.RunSucceeded)
+			p.group.CreationTimestamp.Time = p.claims[0].CreationTimestamp.AddDate(1, 0, 0)
+		}, "", "older than the group"},
 	} {
 		var p pool
 		p.group = &v1alpha1.ServerGroup{Spec: v1alpha1.ServerGroupSpec{
