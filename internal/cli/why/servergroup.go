@@ -128,14 +128,23 @@ func (g groupExplainer) mayCreate() bool {
 	return backingOff.Status != metav1.ConditionTrue && backingOff.Reason != v1alpha1.ReasonGaveUp
 }
 
-func (g groupExplainer) suggestRetry() {
+func (g groupExplainer) suggestForBlockedStart() {
 	switch blocked := apimeta.FindStatusCondition(g.object.Status.Conditions, v1alpha1.ConditionStartBlocked); {
 	case blocked == nil, blocked.Status != metav1.ConditionTrue:
 	case blocked.Reason == v1alpha1.ReasonGameExited:
 		g.change("Its game exits during the start. If an edit caused this, apply the previous spec again.")
+		if crashed := g.object.Status.RecentCrashes; len(crashed) > 0 && !g.object.IsEphemeral() {
+			g.suggest("If a file caused it, read the crash report with files cat, and remove the file with files rm.", "spawnery files ls "+crashed[0].Server)
+		}
+	case blocked.Reason == v1alpha1.ReasonServerFailed:
+		g.change("Read the log of the failed server. If its game only needs more time, as a modpack does, raise spec.startupDeadlineSeconds.")
 	default:
 		g.suggest("Its servers cannot start until the cause above is fixed. Check the images, quotas and storage classes.", "spawnery doctor")
 	}
+}
+
+func (g groupExplainer) suggestRetry() {
+	g.suggestForBlockedStart()
 	retry := fmt.Sprintf(`annotate servergroup/%s --overwrite %s="$(date +%%s)"`, g.object.Name, v1alpha1.AnnotationRetry)
 	switch {
 	case !g.mayCreate() && conditionOf(g.object.Status.Conditions, v1alpha1.ConditionBackingOff).Reason != v1alpha1.ReasonRepeatedCrashes:

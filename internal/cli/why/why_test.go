@@ -143,6 +143,10 @@ func TestServerGroup(t *testing.T) {
 			group: `status: {conditions: [{type: StartBlocked, status: "True", reason: GameExited, message: exit code 1}]}`,
 			want:  []string{"apply the previous spec again"}, wantNot: []string{"spawnery doctor"},
 		},
+		"its game starts too slowly": {
+			group: `status: {conditions: [{type: StartBlocked, status: "True", reason: ServerFailed, message: not Ready}]}`,
+			want:  []string{"raise spec.startupDeadlineSeconds"}, wantNot: []string{"spawnery doctor"},
+		},
 		"a rollout": {
 			group: `status: {updatedReplicas: 1, conditions: [{type: Progressing, status: "True", reason: RollingOut, message: "1 of 3 servers are up to date; waiting"}]}`,
 			want:  []string{"rolling out", "in progress: 1 of 3 servers are up to date.", "Set spec.update.maxStaleSeconds", "up to 1 server at a time"},
