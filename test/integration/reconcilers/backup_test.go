@@ -15,6 +15,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/controllers/backup"
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/backuprun"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
@@ -42,7 +43,7 @@ var _ = Describe("A Backup", Label("backup"), func() {
 			SeriesStart: r.object.GetCreationTimestamp().Add(time.Second).UTC(),
 			Name:        "nightly", World: job.World{Namespace: f.namespace, Group: "survival", Ordinal: new(int32(0)), Claim: claimName},
 			Agent: &job.Agent{Address: "10.0.0.9:9357", Token: job.AgentToken("hook")}, Keep: 3, Exclude: []string{"logs"},
-			ClaimUID: string(f.get.claim().UID), DataDir: "/data",
+			ClaimUID: string(f.get.claim().UID), DataDir: "/data", Software: serverspec.Software{Image: get[v1alpha1.ServerGroup]("survival").Spec.Image},
 		}))
 
 		r.exit(goodResult)
