@@ -18,6 +18,7 @@ import (
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/procstat"
@@ -67,7 +68,9 @@ func fileServerMemory() uint64 {
 var _ = Describe("The speed of files", Label("files", slowLabel, ownTargetLabel), orderContent, func() {
 	It("is compared with kubectl cp", func(ctx SpecContext) {
 		const server = "copied-0"
-		createPersistentGroups(ctx, persistentGroup{name: "copied", replicas: 1, imageTag: "shell"})
+		createPersistentGroups(ctx, persistentGroup{name: "copied", replicas: 1, imageTag: "shell", env: []corev1.EnvVar{{Name: "PATH", Value: "/tmp:/bin"}}})
+		// kubectl cp needs these programs in the game's container.
+		inWorld(ctx, framework.Namespace, server, "ln -s /bin/busybox /tmp/tar && ln -s /bin/busybox /tmp/test")
 		local := GinkgoT().TempDir()
 		plugin := buildPlugin(ctx, local)
 		lines := [][]string{
