@@ -18,7 +18,8 @@ import (
 // LeaseSocket is an abstract Unix socket. It needs no writable volume, and only its own pod reaches it.
 const LeaseSocket = "@spawnery-files"
 
-// Wait keeps a files pod alive until nobody has called Renew for a files.Lease.
+// Wait is the main process of a files pod. It returns when files.Lease has passed since the last call of
+// Renew, and the pod then ends.
 func Wait(ctx context.Context, socket string, clock clock.WithDelayedExecution) error {
 	listener, err := (&net.ListenConfig{}).Listen(ctx, "unix", socket)
 	if err != nil {

@@ -36,7 +36,7 @@ func (s *Session) exchange(ctx context.Context, request files.Request, talk func
 	defer cut()
 	go func() {
 		err := s.Run(running, podexec.Process{
-			Pod: s.pod, Container: s.container, Command: []string{"/agent", files.CommandServe}, Stdin: stdin, Stdout: lossy{stdout}, Stderr: lossy{stderr},
+			Pod: s.pod, Container: s.container, Command: []string{"/agent", files.CommandServe}, Stdin: stdin, Stdout: drainingWriter{stdout}, Stderr: drainingWriter{stderr},
 		})
 		_ = stderr.CloseWithError(err)
 	}()
@@ -87,10 +87,11 @@ func (s *Session) readMessages(stderr io.ReadCloser, hangUp func()) error {
 	return refusal
 }
 
-// lossy drops what nobody reads any more. An error would stall the connection's other streams.
-type lossy struct{ out io.Writer }
+// drainingWriter discards the pod's output after its pipe is closed. If it returned the error, the executor
+// would stop reading that stream, which blocks the connection's other streams.
+type drainingWriter struct{ out io.Writer }
 
-func (l lossy) Write(data []byte) (int, error) {
-	_, _ = l.out.Write(data)
+func (w drainingWriter) Write(data []byte) (int, error) {
+	_, _ = w.out.Write(data)
 	return len(data), nil
 }
