@@ -10,7 +10,6 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"strings"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 )
@@ -46,11 +45,6 @@ func Open(directory string) (*Dir, error) {
 
 // Close releases the directory, which buffers no writes.
 func (d *Dir) Close() { _ = d.Root.Close() }
-
-// Within reports whether a path is a folder, or lies below it.
-func Within(name, folder string) bool {
-	return folder == "." || name == folder || strings.HasPrefix(name, folder+"/")
-}
 
 // Resolve replaces the links in the part of a path that exists.
 func (d *Dir) Resolve(name string) string {

@@ -9,7 +9,6 @@ import (
 	"path"
 	"slices"
 
-	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 )
 
@@ -34,7 +33,7 @@ func (s *server) newGuard() func(name string) error {
 	}
 	return func(name string) error {
 		for _, world := range inUse {
-			if files.Within(name, world) || files.Within(world, name) {
+			if datadir.Within(name, world) || datadir.Within(world, name) {
 				return fmt.Errorf("%s was not changed, because the world in %s/ is in use. %s", name, world, s.InUse)
 			}
 		}
@@ -45,7 +44,7 @@ func (s *server) newGuard() func(name string) error {
 // checkVolume refuses a path at which the game sees other files than this pod.
 func (s *server) checkVolume(name string) error {
 	for _, volume := range s.OtherVolumes {
-		if files.Within(name, volume) {
+		if datadir.Within(name, volume) {
 			return fmt.Errorf("%s is another volume of the group; if that is a claim, name it as pvc/NAME", volume)
 		}
 	}

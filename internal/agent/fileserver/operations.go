@@ -12,6 +12,7 @@ import (
 	"slices"
 
 	"github.com/spawnery/spawnery-operator/internal/files"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 )
 
 // listBatch keeps a Reply with the longest names and links within one buffer.
@@ -90,7 +91,7 @@ func (s *server) getFolder() error {
 	if err != nil {
 		return err
 	}
-	if s.InUse != "" && (entry.IsWorld || files.Within(s.mainWorld(), s.path())) {
+	if s.InUse != "" && (entry.IsWorld || datadir.Within(s.mainWorld(), s.path())) {
 		s.note("The game may save during this copy. For a consistent copy of the world, use files export.")
 	}
 	if err := s.stream.Send(files.Reply{Entries: []files.Entry{entry}}); err != nil {

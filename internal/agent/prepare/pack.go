@@ -11,6 +11,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/itzg"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 )
 
 // withEnvFile adds the file with which itzg's image sets the user's properties again after a modpack.
@@ -60,6 +61,6 @@ func (d dataDir) worldOfPack(wanted string) string {
 }
 
 func (d dataDir) hasWorld(name string) bool {
-	_, err := d.root.Stat(path.Join(name, "level.dat"))
+	_, err := d.root.Stat(path.Join(name, datadir.LevelFile))
 	return err == nil
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/lastrun"
 )
 
@@ -24,12 +25,12 @@ func (d dataDir) checkWorld() error {
 	settings, _, _ := d.read("server.properties")
 	world := gameconfig.LevelName(settings)
 	// An empty directory may be the mount point of a volume that only the game has.
-	if _, err := d.root.Stat(path.Join(world, "level.dat")); errors.Is(err, fs.ErrNotExist) || d.spec.Flavor == serverspec.FlavorCustom {
+	if _, err := d.root.Stat(path.Join(world, datadir.LevelFile)); errors.Is(err, fs.ErrNotExist) || d.spec.Flavor == serverspec.FlavorCustom {
 		return nil
 	}
 	culprit, err := world, d.tryWrite(world)
 	if err == nil {
-		culprit = path.Join(world, "session.lock")
+		culprit = path.Join(world, datadir.SessionLock)
 		err = d.tryOpen(culprit)
 	}
 	if errors.Is(err, fs.ErrPermission) {

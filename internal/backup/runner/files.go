@@ -118,14 +118,9 @@ func (f files) holdsTerrain(name string) bool {
 func (f files) terrainBytes(directory string) int64 {
 	var total int64
 	for name, info := range f {
-		if f.holdsTerrain(name) && isWithin(name, directory) {
+		if f.holdsTerrain(name) && datadir.Within(name, directory) {
 			total += info.Size()
 		}
 	}
 	return total
-}
-
-// isWithin reports whether a relative path is a directory or lies below it.
-func isWithin(name, directory string) bool {
-	return directory == "." || name == directory || strings.HasPrefix(name, directory+"/")
 }

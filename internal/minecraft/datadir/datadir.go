@@ -43,7 +43,7 @@ func GameDir(data fs.FS) string {
 	}
 	found, saved := candidates[0], time.Time{}
 	for _, dir := range append(candidates, ".") {
-		if level, err := fs.Stat(data, path.Join(worldOf(data, dir), "level.dat")); err == nil && level.ModTime().After(saved) {
+		if level, err := fs.Stat(data, path.Join(worldOf(data, dir), LevelFile)); err == nil && level.ModTime().After(saved) {
 			found, saved = dir, level.ModTime()
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path"
+	"strings"
 )
 
 const (
@@ -32,12 +33,22 @@ func WorldFolders(world string) []string {
 	return folders
 }
 
+// Within reports whether a path is a folder, or lies below it.
+func Within(name, folder string) bool {
+	return folder == "." || name == folder || strings.HasPrefix(name, folder+"/")
+}
+
+// IsRegion reports whether a path names a region file.
+func IsRegion(name string) bool {
+	return path.Ext(name) == ".mca" && path.Base(path.Dir(name)) == "region"
+}
+
 // HoldsTerrain reports whether a file is a region file with blocks. Paper neither saves nor unloads
 // chunks while autosave is off, unless a plugin saves the world (PaperMC/Paper 6c8d413, patch 0001 and
 // CraftWorld.save). Empty region files and those in poi and entities do not count, because a game
 // without Paper's chunk system may write them at any time.
 func HoldsTerrain(name string, info fs.FileInfo) bool {
-	return path.Ext(name) == ".mca" && path.Base(path.Dir(name)) == "region" && info.Size() > 0
+	return IsRegion(name) && info.Size() > 0
 }
 
 // Changed reports whether a file was written or replaced between two looks at it.

@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 )
 
@@ -32,7 +31,7 @@ func choose(names []string, choice string) (string, error) {
 		return "", fmt.Errorf("it has %d worlds; choose one with --world: %s", len(worlds), listed)
 	case len(worlds) == 0:
 		return "", noWorld(names)
-	case slices.Contains(names, path.Join(worlds[0], "db/CURRENT")) && !slices.ContainsFunc(names, isRegion):
+	case slices.Contains(names, path.Join(worlds[0], "db/CURRENT")) && !slices.ContainsFunc(names, datadir.IsRegion):
 		return "", errors.New("it has a database and no regions, like a world of the Bedrock Edition; convert it to the Java Edition first")
 	}
 	return worlds[0], nil
@@ -45,10 +44,6 @@ func noWorld(names []string) error {
 	return errors.New("it has no world; name a zip or a folder that has " + datadir.LevelFile + " somewhere inside")
 }
 
-func isRegion(name string) bool {
-	return path.Ext(name) == ".mca" && path.Base(path.Dir(name)) == "region"
-}
-
 // findWorlds returns the sorted folders of worlds, except those that are part of another. Without any
 // level.dat, regions count, because a map for a server such as Minestom needs nothing else.
 func findWorlds(names []string) []string {
@@ -56,7 +51,7 @@ func findWorlds(names []string) []string {
 	for _, name := range names {
 		if path.Base(name) == datadir.LevelFile {
 			found[path.Dir(name)] = true
-		} else if isRegion(name) {
+		} else if datadir.IsRegion(name) {
 			terrain[worldOfRegion(name)] = true
 		}
 	}
@@ -77,5 +72,5 @@ func worldOfRegion(name string) string {
 
 // partOf returns which of a world's folders has a path, or -1.
 func partOf(world, name string) int {
-	return slices.IndexFunc(datadir.WorldFolders(world), func(folder string) bool { return files.Within(name, folder) })
+	return slices.IndexFunc(datadir.WorldFolders(world), func(folder string) bool { return datadir.Within(name, folder) })
 }
