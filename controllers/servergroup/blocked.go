@@ -105,14 +105,14 @@ func gameStateOf(server *v1alpha1.Server, pod *corev1.Pod, now time.Time) model.
 func reportBlocked(conditions *status.Conditions, group *v1alpha1.ServerGroup, observed observation, decided plan.Plan) {
 	problems := findStartProblems(observed)
 	problems.blocked = problems.blocked.WithStorageClass(group.Spec.Storage.StorageClassName).WithCrashCause(group)
-	problems.failed = problems.failed.WithCrashCause(group)
+	failed := problems.failed.WithCrashCause(group).Or(findOutdatedStart(group, observed))
 	blocked := problems.blocked.Or(observed.blocked)
 	accepted, _ := conditions.Get(v1alpha1.ConditionAccepted)
 	previous, _ := conditions.Previous(v1alpha1.ConditionStartBlocked)
 	failing := decided.Failures.Streak.Failures > 0 && (problems.starting || !needsNoNewServer(group, observed, decided))
 	// The cause of a failure can no longer be read if the failed Server never had a pod or has been
 	// deleted. The previous condition is then kept.
-	causeIsLost := problems.failedWithoutPod || (!problems.failed.Found() && !problems.starting)
+	causeIsLost := problems.failedWithoutPod || (!failed.Found() && !problems.starting)
 	switch rejected := causes.OfRejection(accepted); {
 	case rejected.Found():
 		causes.Report(conditions, rejected)
@@ -123,7 +123,7 @@ func reportBlocked(conditions *status.Conditions, group *v1alpha1.ServerGroup, o
 	case failing || !group.IsEphemeral():
 		// In a Persistent group, a failed Server blocks its ordinal, so it is always reported. In
 		// an Ephemeral group, it is reported until another server starts or none is needed.
-		causes.Report(conditions, problems.failed.Or(findOutdatedStart(group, observed)).Or(problems.blocked))
+		causes.Report(conditions, failed.Or(problems.blocked))
 	default:
 		causes.Report(conditions, problems.blocked)
 	}

@@ -117,6 +117,28 @@ var _ = Describe("A world whose game exits or freezes", Label("server", "crashes
 			HavePrefix("True OutdatedStart"), HaveSuffix("kubectl delete server survival-0 -n "+f.namespace)))
 	})
 
+	It("is no longer blamed after its return, while another world is stuck with an old spec", func() {
+		var goodImage string
+		editAndReconcile("survival", func(g *v1alpha1.ServerGroup) {
+			goodImage, g.Spec.Image, g.Spec.Replicas = g.Spec.Image, "example.com/hangs:1", new(int32(2))
+		})
+		f.runServerPod("survival-1")
+		editAndReconcile("survival", func(g *v1alpha1.ServerGroup) { g.Spec.Image = goodImage })
+		for range 4 {
+			exit(1)
+			restart()
+		}
+		f.reconcile(serverGroupKind, "survival")
+		Expect(f.get.groupCondition("survival", "StartBlocked")).To(ContainSubstring(world))
+
+		f.reportAndReconcile(world, 0)
+		f.reportAndReconcile(world, 1)
+		Expect(status().Phase).To(Equal(v1alpha1.ServerReady))
+		f.reconcile(serverGroupKind, "survival")
+		Expect(f.get.groupCondition("survival", "StartBlocked")).To(SatisfyAll(
+			HavePrefix("True OutdatedStart"), HaveSuffix("kubectl delete server survival-1 -n "+f.namespace)))
+	})
+
 	It("is restarted with its grace period when its agent has had no answer for the deadline", func() {
 		f.reportAndReconcile(world, 3)
 		reportSilence(299)
