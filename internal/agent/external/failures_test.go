@@ -8,6 +8,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
+	"github.com/spawnery/spawnery-operator/internal/testing/poll"
 )
 
 // breakLogins answers pings, and closes the connection of each login.
@@ -46,8 +47,14 @@ func TestServerWhoseLoginsBreakOffIsNotReady(t *testing.T) {
 
 func TestLoginsThatOnlyPlayersFailAreReported(t *testing.T) {
 	for name, end := range map[string]func(*fixture){
-		"a login succeeds": func(f *fixture) { _ = f.logInAsProxy(networkSecret) },
-		"time passes":      func(f *fixture) { f.clock.Step(failureLifetime) },
+		"a login succeeds": func(f *fixture) {
+			if err := f.logInAsProxy(networkSecret); err != nil {
+				f.t.Fatal(err)
+			}
+			// The proxy gets its answer before the agent records the login.
+			poll.Until(f.t, "the agent has recorded the login", func() bool { return f.report().GetLoginFailure() == "" })
+		},
+		"time passes": func(f *fixture) { f.clock.Step(failureLifetime) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(t, serverspec.ForwardingVelocity, ownSecret)
