@@ -117,6 +117,10 @@ func TestMonitorReportsViolationsOfRuns(t *testing.T) {
 			f.sendPod(watch.Added, "survival-0", "", server)
 			f.sendPod(watch.Added, "backup", "", backup)
 		}, "without turning autosave off"},
+		"reports a finished pod that runs again": {func(f fixture) {
+			f.sendPod(watch.Added, "backup", corev1.PodSucceeded, backup)
+			f.sendPod(watch.Modified, "backup", corev1.PodRunning, backup)
+		}, "started the finished pod"},
 		"reports a second pod of a run": {func(f fixture) {
 			f.sendPod(watch.Added, "first", corev1.PodFailed, backup)
 			f.sendPod(watch.Added, "second", "", backup)

@@ -177,6 +177,8 @@ func (m *monitor) observePod(now time.Time, eventType watch.EventType, pod *core
 	if before == nil {
 		m.checkNewPod(now, pod)
 		m.countNewPod(pod)
+	} else {
+		m.checkStaysFinished(now, before, pod)
 	}
 	m.pods[pod.UID] = pod.DeepCopy()
 	switch {
@@ -184,6 +186,13 @@ func (m *monitor) observePod(now time.Time, eventType watch.EventType, pod *core
 		m.checkSharedClaims(now, pod)
 	case isFinished(pod) && (before == nil || !isFinished(before)):
 		m.observeRunEnd(pod)
+	}
+}
+
+// checkStaysFinished checks the fake node. The manager relies on a finished pod never running again.
+func (m *monitor) checkStaysFinished(now time.Time, before, pod *corev1.Pod) {
+	if isFinished(before) && !isFinished(pod) {
+		m.addViolation(now, "the fake node has started the finished pod %s", pod.Name)
 	}
 }
 

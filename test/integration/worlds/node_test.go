@@ -103,10 +103,14 @@ func (n *fakeNode) startPod(ctx context.Context, pod *corev1.Pod) {
 	if kubelet.Bind(ctx, n.userClient, pod, nodeName) != nil {
 		return
 	}
-	for {
+	for ctx.Err() == nil {
 		n.randomSleep(ctx, 100*time.Millisecond)
 		current, err := pods.Get(ctx, pod.Name, metav1.GetOptions{})
-		if err != nil || current.UID != pod.UID || current.DeletionTimestamp != nil || ctx.Err() != nil {
+		if err != nil || current.UID != pod.UID || current.DeletionTimestamp != nil {
+			return
+		}
+		// A kubelet never leaves a terminal phase (kubernetes/kubernetes v1.37.2, generateAPIPodStatus).
+		if isFinished(current) {
 			return
 		}
 		if _, volumesStuck := n.currentFaults(); volumesStuck || current.Spec.NodeName == "" {
