@@ -55,6 +55,16 @@ func (r *repositoryFlags) resolve(name string, group *v1alpha1.ServerGroup) (v1a
 	return v1alpha1.BackupRepository{}, nil
 }
 
+// isInOtherRepository reports whether a backup is known to be outside the group's repository. Different
+// names do not prove that, because an owner can rename a Secret or copy a whole repository.
+func isInOtherRepository(backup *v1alpha1.BackupStatus, group *v1alpha1.ServerGroup) bool {
+	if group == nil || backup.Repository == "" || backup.Repository == group.Spec.Backup.Repository.Key() {
+		return false
+	}
+	current := group.Status.Backup.RepositoryID
+	return current != "" && backup.RepositoryID != "" && backup.RepositoryID != current
+}
+
 // readGroup returns a Persistent group, or nil if no group has the name.
 func readGroup(ctx context.Context, c *cluster.Client, name string) (*v1alpha1.ServerGroup, error) {
 	group := &v1alpha1.ServerGroup{}

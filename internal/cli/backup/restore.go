@@ -226,9 +226,10 @@ func parseBefore(text string, now time.Time) (*metav1.Time, error) {
 // resolve completes the spec from the Backup or the group that the argument names.
 func (o *restoreOptions) resolve(ctx context.Context, name string, spec *v1alpha1.RestoreSpec) error {
 	spec.GroupRef.Name = name
+	backup := o.backupOfSnapshot(ctx)
 	if spec.Source == (v1alpha1.RestoreSource{}) {
-		backup, err := o.readBackup(ctx, name)
-		if err != nil {
+		var err error
+		if backup, err = o.readBackup(ctx, name); err != nil {
 			return err
 		}
 		spec.GroupRef, spec.Source.SnapshotID, spec.Repository = backup.Spec.GroupRef, backup.Status.SnapshotID, backup.Spec.Repository
@@ -238,11 +239,9 @@ func (o *restoreOptions) resolve(ctx context.Context, name string, spec *v1alpha
 	if err != nil {
 		return err
 	}
-	if spec.Source.Title = cmp.Or(o.title, titleOfOrdinal(group, o.ordinal.value)); spec.Source.Title == "" && o.snapshot != "" {
-		spec.Source.Title = o.titleOfSnapshot(ctx)
-	}
+	spec.Source.Title = cmp.Or(o.title, titleOfOrdinal(group, o.ordinal.value), backup.Annotations[v1alpha1.AnnotationWorldTitle])
 	if o.repository.secret != "" || spec.Repository.SecretRef.Name == "" {
-		if spec.Repository, err = o.repository.resolve(spec.GroupRef.Name, group); err != nil {
+		if spec.Repository, err = o.repositoryOf(backup, group).resolve(spec.GroupRef.Name, group); err != nil {
 			return err
 		}
 	}
@@ -252,17 +251,29 @@ func (o *restoreOptions) resolve(ctx context.Context, name string, spec *v1alpha
 	return nil
 }
 
-// titleOfSnapshot returns the title that a Backup has recorded for --snapshot, or "". Without it, the
-// restore of a private world fails and names the title.
-func (o *restoreOptions) titleOfSnapshot(ctx context.Context) string {
+// backupOfSnapshot returns the Backup that made --snapshot, or an empty one. Without the title that it
+// has recorded, the restore of a private world fails and names the title.
+func (o *restoreOptions) backupOfSnapshot(ctx context.Context) *v1alpha1.Backup {
 	var list v1alpha1.BackupList
-	_ = o.Client.List(ctx, &list, client.InNamespace(o.Client.Namespace))
+	if o.snapshot != "" {
+		_ = o.Client.List(ctx, &list, client.InNamespace(o.Client.Namespace))
+	}
 	for i := range list.Items {
 		if backup := &list.Items[i]; strings.HasPrefix(backup.Status.SnapshotID, o.snapshot) {
-			return backup.Annotations[v1alpha1.AnnotationWorldTitle]
+			return backup
 		}
 	}
-	return ""
+	return &v1alpha1.Backup{}
+}
+
+// repositoryOf returns the flags that select the repository with a Backup's snapshot. The user's flags win.
+func (o *restoreOptions) repositoryOf(backup *v1alpha1.Backup, group *v1alpha1.ServerGroup) *repositoryFlags {
+	if o.repository.secret != "" || !isInOtherRepository(&backup.Status, group) {
+		return &o.repository
+	}
+	secret, claim, _ := strings.Cut(backup.Status.Repository, "/")
+	o.Say("Backup %s is not in the group's repository. Reading it with Secret %s; to use another, set --secret.", backup.Name, secret)
+	return &repositoryFlags{secret: secret, claim: claim}
 }
 
 // readBackup returns a Backup that has a snapshot.

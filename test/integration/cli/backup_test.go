@@ -234,6 +234,20 @@ var _ = Describe("restore", func() {
 		}))
 	})
 
+	const oldRepository = `{secretRef: {name: old}, claimName: disk, image: own/restic}`
+	DescribeTable("chooses the repository after the group has changed its own", func(ctx SpecContext, line, currentID, want string) {
+		n.addBackup(ctx, "nightly", 1, succeeded+`,"repository":"old/disk","repositoryID":"`+strings.Repeat("a", 64)+`"`)
+		setRunStatus(ctx, n.patchSurvival(ctx, "{}"), `"backup":{"repositoryID":"`+strings.Repeat(currentID, 64)+`"}`)
+		Expect(n.as(ctx, "admin", strings.Fields("restore --wait=false "+line)...)).To(ContainSubstring("Created Restore "))
+		Expect(yaml.Marshal(n.restores(ctx)[0].Spec.Repository)).To(MatchYAML(want))
+	},
+		Entry("the old one for an old Backup", "nightly", "b", oldRepository),
+		Entry("the old one for its snapshot", "survival --snapshot 4f1c9a2e", "b", oldRepository),
+		Entry("the group's for the newest snapshot", "survival-1", "b", "{}"),
+		Entry("the group's if it is a copy of the old one", "nightly", "a", "{}"),
+		Entry("the one that the user names", "nightly --secret other", "b", `{secretRef: {name: other}, image: own/restic}`),
+	)
+
 	It("works without the group, and fails with the cause", func(ctx SpecContext) {
 		result := n.start(ctx, strings.Fields("restore lost --ordinal 2 --before 2026-10-09T15:00:00Z --source-namespace old --source-group smp "+
 			"--secret s3 --restic-image my/restic --size 5Gi --storage-class fast --new-claim world")...)
