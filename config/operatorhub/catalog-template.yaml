@@ -10,6 +10,7 @@ candidate:
   - image: IMAGE_TAG_BASE-bundle:v0.2.0
   - image: IMAGE_TAG_BASE-bundle:v0.3.0
   - image: IMAGE_TAG_BASE-bundle:v0.4.0
+  - image: IMAGE_TAG_BASE-bundle:v0.5.0
   - image: WORKING_TREE
 stable:
   bundles:
@@ -17,4 +18,5 @@ stable:
   - image: IMAGE_TAG_BASE-bundle:v0.2.0
   - image: IMAGE_TAG_BASE-bundle:v0.3.0
   - image: IMAGE_TAG_BASE-bundle:v0.4.0
+  - image: IMAGE_TAG_BASE-bundle:v0.5.0
   - image: WORKING_TREE
