@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package datadir finds the game and its main world in a data directory, from the files alone.
+// Package datadir finds the game and its worlds in a data directory, from the files alone.
 package datadir
 
 import (

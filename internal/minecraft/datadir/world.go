@@ -10,11 +10,11 @@ import (
 )
 
 const (
-	// LevelFile is in the folder of each world.
+	// LevelFile holds the settings of a world. Inspect decides what a world is.
 	LevelFile = "level.dat"
 	// SessionLock belongs to the game that has a world open, and is no part of the world.
 	SessionLock = "session.lock"
-	// ImportDir holds an import that is not finished. Once ImportPlan exists, the import is no longer
+	// ImportDir holds an unfinished import or copy of a world. Once ImportPlan exists, that is no longer
 	// undone, and the world's folders may be half swapped.
 	ImportDir  = ".spawnery-import"
 	ImportPlan = ImportDir + "/plan.json"
@@ -22,7 +22,7 @@ const (
 
 // BukkitDimensions lists the dimensions that Bukkit keeps beside the main world. Each is in Folder, below the
 // main world's name with the Suffix (PaperMC/docs 9bca0c06, migration.md).
-var BukkitDimensions = []struct{ Suffix, Folder string }{{"_nether", "DIM-1"}, {"_the_end", "DIM1"}}
+var BukkitDimensions = []struct{ Suffix, Folder, ID string }{{"_nether", "DIM-1", nether}, {"_the_end", "DIM1", end}}
 
 // WorldFolders returns the folders that a world may have, beginning with its main one.
 func WorldFolders(world string) []string {
@@ -38,9 +38,17 @@ func Within(name, folder string) bool {
 	return folder == "." || name == folder || strings.HasPrefix(name, folder+"/")
 }
 
+// Below returns a path relative to a folder that it is Within.
+func Below(name, folder string) string {
+	if name == folder {
+		return "."
+	}
+	return strings.TrimPrefix(name, folder+"/")
+}
+
 // IsRegion reports whether a path names a region file.
 func IsRegion(name string) bool {
-	return path.Ext(name) == ".mca" && path.Base(path.Dir(name)) == "region"
+	return path.Ext(name) == ".mca" && path.Base(path.Dir(name)) == regionDir
 }
 
 // HoldsTerrain reports whether a file is a region file with blocks. Paper neither saves nor unloads

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package datadir
+
+import (
+	"compress/gzip"
+	"io"
+	"io/fs"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+)
+
+const maxLevelBytes = 16 << 20
+
+// World describes a folder that may hold a world.
+type World struct {
+	Folder string
+	// HasLevel reports whether the folder has a level.dat. A server such as Minestom saves only regions.
+	HasLevel bool
+	// Regions are the region files of all dimensions inside Folder, relative to it. Their order is stable.
+	Regions []string
+	// Dimensions also has those that Bukkit keeps beside Folder.
+	Dimensions []Dimension
+	Layout     Layout
+
+	data fs.FS
+}
+
+// Inspect decides whether a folder holds a world, and describes it. It follows links, and treats what
+// it cannot read as missing. data should implement fs.StatFS, so that a named pipe is never opened.
+func Inspect(data fs.FS, folder string) World {
+	w := World{Folder: folder, HasLevel: isFile(data, path.Join(folder, LevelFile)), data: data}
+	for _, inside := range dimensionFolders(data, folder) {
+		regions := regionsIn(data, folder, inside)
+		w.Regions = append(w.Regions, regions...)
+		w.Dimensions = append(w.Dimensions, Dimension{dimensionID(inside), path.Join(folder, inside), len(regions) > 0, inside})
+	}
+	for _, bukkit := range BukkitDimensions {
+		beside := folder + bukkit.Suffix
+		for _, inside := range dimensionFolders(data, beside) {
+			if dimensionID(inside) == bukkit.ID {
+				w.Layout = Bukkit
+				w.Dimensions = append(w.Dimensions, Dimension{bukkit.ID, path.Join(beside, inside), len(regionsIn(data, beside, inside)) > 0, inside})
+			}
+		}
+	}
+	if isFile(data, path.Join(folder, overworldDir, settingsFile)) {
+		w.Layout = Paper26
+	}
+	return w
+}
+
+// Find returns the worlds in a folder and up to depth levels below it. A negative depth has no limit,
+// and is only for a Listing, which has no links. Bukkit's Nether and End are listed after their main folder.
+func Find(data fs.FS, folder string, depth int) []World {
+	var found []World
+	world := Inspect(data, folder)
+	if world.Exists() {
+		found = append(found, world)
+	}
+	if world.HasLevel || depth == 0 {
+		return found
+	}
+	for _, name := range subfolders(data, folder) {
+		// Stray regions in a server's folder must not hide its worlds.
+		below := path.Join(folder, name)
+		if !world.Exists() || !slices.ContainsFunc(world.Dimensions, func(d Dimension) bool { return Within(d.Folder, below) }) {
+			found = append(found, Find(data, below, depth-1)...)
+		}
+	}
+	return found
+}
+
+// Exists reports whether the folder holds a world.
+func (w World) Exists() bool { return w.HasLevel || len(w.Regions) > 0 }
+
+// Version reads the Minecraft version that last saved the world. It returns "" if that is unknown.
+func (w World) Version() string {
+	if !w.HasLevel {
+		return ""
+	}
+	level, err := w.data.Open(path.Join(w.Folder, LevelFile))
+	if err != nil {
+		return ""
+	}
+	defer func() { _ = level.Close() }()
+	return ReadVersion(level)
+}
+
+// ReadVersion returns the version in the content of a level.dat, or "".
+func ReadVersion(level io.Reader) string {
+	unpacked, err := gzip.NewReader(level)
+	if err != nil {
+		return ""
+	}
+	// The version may be in the part that could be read.
+	content, _ := io.ReadAll(io.LimitReader(unpacked, maxLevelBytes))
+	return protocol.LevelVersion(content)
+}
+
+// dimensionFolders returns paths relative to folder. Since 26.1, the game's own dimensions are in
+// dimensions/NAMESPACE/NAME too (PaperMC/Paper, pull request 13736).
+func dimensionFolders(data fs.FS, folder string) []string {
+	var found []string
+	for _, name := range subfolders(data, folder) {
+		switch {
+		case name == regionDir:
+			found = slices.Insert(found, 0, ".")
+		case strings.HasPrefix(name, "DIM"):
+			found = append(found, name)
+		case name == dimensionsDir:
+			for _, namespace := range subfolders(data, path.Join(folder, name)) {
+				for _, dimension := range subfolders(data, path.Join(folder, name, namespace)) {
+					found = append(found, path.Join(name, namespace, dimension))
+				}
+			}
+		}
+	}
+	return found
+}
+
+func regionsIn(data fs.FS, folder, dimension string) []string {
+	var regions []string
+	for _, entry := range readFolder(data, path.Join(folder, dimension, regionDir)) {
+		if name := path.Join(dimension, regionDir, entry.Name()); IsRegion(name) {
+			regions = append(regions, name)
+		}
+	}
+	return regions
+}
+
+// subfolders includes links, which may lead to folders.
+func subfolders(data fs.FS, folder string) []string {
+	var names []string
+	for _, entry := range readFolder(data, folder) {
+		if !entry.Type().IsRegular() {
+			names = append(names, entry.Name())
+		}
+	}
+	return names
+}
+
+func readFolder(data fs.FS, folder string) []fs.DirEntry {
+	if info, err := fs.Stat(data, folder); err != nil || !info.IsDir() {
+		return nil
+	}
+	entries, _ := fs.ReadDir(data, folder)
+	return entries
+}
+
+func isFile(data fs.FS, name string) bool {
+	info, err := fs.Stat(data, name)
+	return err == nil && info.Mode().IsRegular()
+}
