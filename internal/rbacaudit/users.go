@@ -79,7 +79,7 @@ func adminPermissions() []Permission {
 		},
 		{
 			Scope: Cluster, Resource: "pods", Verbs: []string{"create", "delete"},
-			Reason: "`files` runs a short-lived pod on a claim. RBAC cannot limit what a pod asks for, so give the namespace a Pod Security level.",
+			Reason: "`files` runs a short-lived pod on a claim. A pod can use any ServiceAccount and Secret of the namespace. Without a Pod Security level, it can take over its node.",
 		},
 		{
 			Scope: Cluster, Resource: "configmaps", Names: []string{"spawnery-channel"}, Verbs: []string{"get"},

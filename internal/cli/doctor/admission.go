@@ -18,6 +18,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/installation"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // trialPod is the name of the pods of dry runs.
@@ -145,7 +146,7 @@ func checkAdmission(_ *Facts, namespace *Namespace, found *findings) {
 		case found.skip(trial.gap), trial.refusal == "", quotaIsFull(trial.refusal), quotaRefusesAll(trial.refusal):
 		case violatesPodSecurity(trial.refusal):
 			found.fail(trial.group, "Its next pod "+trial.refusal,
-				"Change the group, or the label pod-security.kubernetes.io/enforce of namespace "+namespace.Name+".")
+				"Change the group, or the label "+naming.LabelPodSecurity+" of namespace "+namespace.Name+".")
 		default:
 			// Such a rule may treat the manager differently from the caller.
 			found.warn(trial.group, "An admission rule refuses its pod when you create it: "+trial.refusal, "Change the group or the rule that the message names.")

@@ -26,7 +26,7 @@ var checks = []struct {
 	{"images", perNamespace(checkImages), "No server or proxy has a failed image pull."},
 	{"storage", perNamespace(checkStorage), "No world lacks a storage class or a volume."},
 	{"quotas", perNamespace(checkQuotas), "No quota refuses the next pod of a group."},
-	{"pod-security", perNamespace(checkAdmission), "The API server admits the pods of every group."},
+	{"pod-security", perNamespace(checkPodSecurity), "The API server admits the pods of every group."},
 	{"addresses", perNamespace(checkAddresses), "Every ProxyGroup and every exposed world has a Service and an address."},
 	{"games", perNamespace(checkGames), "No spec.env shows a moving version or too large a heap, and no game is reported as unsupported or unreachable."},
 	{"platform", perNamespace(checkPlatform), "No setting is known to be missing for this platform."},

@@ -68,6 +68,8 @@ type Namespace struct {
 	Quotas    installation.Many[corev1.ResourceQuota]
 	Channel   installation.One[corev1.ConfigMap]
 	Trials    []trial
+	// Own is the Namespace object itself.
+	Own installation.One[corev1.Namespace]
 }
 
 // Gather reads the cluster. It fails only if the cluster cannot be reached or the namespace does
@@ -159,6 +161,7 @@ func (f *Facts) gatherNamespaces(ctx context.Context, c *cluster.Client, selecte
 
 func (n *Namespace) gather(ctx context.Context, c *cluster.Client) {
 	ours := client.MatchingLabels(naming.ManagedLabels())
+	n.Own = installation.Get[corev1.Namespace](ctx, c, "namespaces", client.ObjectKey{Name: n.Name})
 	n.Externals = installation.List[v1alpha1.ExternalServer, v1alpha1.ExternalServerList](ctx, c, "externalservers.spawnery.cloud", n.Name).Items
 	n.Pods = installation.List[corev1.Pod, corev1.PodList](ctx, c, "pods", n.Name, ours)
 	n.Claims = installation.List[corev1.PersistentVolumeClaim, corev1.PersistentVolumeClaimList](ctx, c, "persistentvolumeclaims", n.Name, ours)

@@ -20,8 +20,7 @@ func checkPlatform(facts *Facts, namespace *Namespace, found *findings) {
 	found.skip(namespace.Pods.Gap)
 	checkMesh(namespace, found)
 	checkSELinux(facts, namespace, found)
-	// OpenShift names the constraint that admitted a pod (openshift/api 69525ea, security/v1/consts.go).
-	if slices.ContainsFunc(namespace.Pods.Items, func(pod corev1.Pod) bool { return pod.Annotations["openshift.io/scc"] != "" }) {
+	if namespace.isOnOpenShift() {
 		checkOpenShift(facts, namespace, found)
 	}
 	for i := range namespace.ProxyGroups {
@@ -31,6 +30,11 @@ func checkPlatform(facts *Facts, namespace *Namespace, found *findings) {
 			checkAWSLoadBalancer(group, &namespace.Services.Items[at], namespace.Pods.Items, found)
 		}
 	}
+}
+
+// isOnOpenShift looks for the constraint that has admitted a pod (openshift/api 69525ea, security/v1/consts.go).
+func (n *Namespace) isOnOpenShift() bool {
+	return slices.ContainsFunc(n.Pods.Items, func(pod corev1.Pod) bool { return pod.Annotations["openshift.io/scc"] != "" })
 }
 
 // meshSidecars are the containers that Istio and Linkerd inject (istio/istio.io 00526ae, linkerd/website 02bdb33).

@@ -112,10 +112,10 @@ func (o *options) run(cmd *cobra.Command) error {
 	}
 	steps := fmt.Sprintf(`Wrote %[1]s. To start the network, run:
 
-  kubectl create namespace %[2]s
+  kubectl create namespace %[2]s && kubectl label namespace %[2]s %[3]s=restricted
   kubectl apply -f %[1]s
   kubectl spawnery status -n %[2]s --watch
-`, o.file, o.Namespace)
+`, o.file, o.Namespace, naming.LabelPodSecurity)
 	if o.OneServer {
 		steps += fmt.Sprintf("\nPlayers join through this Service:\n\n  kubectl get service %s -n %s\n", naming.ExposedName("survival"), o.Namespace)
 	}

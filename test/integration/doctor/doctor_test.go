@@ -150,6 +150,11 @@ var _ = Describe("doctor", func() {
 			DeferCleanup(patch, ours("ProxyGroup", "edge"), `{"spec":{"expose":{"type":"LoadBalancer","hostPort":null}}}`)
 			patch(ctx, ours("ProxyGroup", "edge"), `{"spec":{"expose":{"type":"HostPort","hostPort":{"port":25565}}}}`)
 		}, "failed pod-security ProxyGroup minecraft/edge: Its next pod violates PodSecurity .*hostPort"),
+		Entry("a namespace without a Pod Security level", func(ctx context.Context) {
+			namespace := ref("v1", "Namespace", "", minecraft)
+			DeferCleanup(patch, namespace, `{"metadata":{"labels":{"pod-security.kubernetes.io/enforce":"restricted"}}}`)
+			patch(ctx, namespace, `{"metadata":{"labels":{"pod-security.kubernetes.io/enforce":null}}}`)
+		}, "warning pod-security Namespace minecraft: It has no Pod Security level"),
 		Entry("a load balancer without an address", func(ctx context.Context) {
 			setStatus(ctx, core("Service", naming.ProxyServiceName("edge")), `{"loadBalancer":{"ingress":null}}`)
 		}, "failed addresses Service minecraft/edge.*: Its load balancer has no address"),
