@@ -127,7 +127,7 @@ func (m *move) follow(ctx context.Context, title string) {
 	_, part, found := strings.Cut(m.instructions, title)
 	Expect(found).To(BeTrue(), m.instructions)
 	part, _, _ = strings.Cut(part, "\n\n")
-	for line := range strings.Lines(strings.ReplaceAll(part, "--timeout=15m", timeoutArg)) {
+	for line := range strings.Lines(strings.ReplaceAll(part, "seq 30", "seq 4")) {
 		if command, isCommand := strings.CutPrefix(line, "     "); isCommand {
 			m.run(ctx, command)
 		} else if _, step, inGit := strings.Cut(line, ". In Git, "); inGit {
@@ -185,13 +185,19 @@ var _ = Describe("The steps of kubectl spawnery convert", Label("import", slowLa
 		address := m.nodeAddress(ctx, "old")
 		Expect(visit(ctx, address)).To(Equal(1))
 
-		m.instructions = m.run(ctx, "kubectl get statefulset,service,pvc -n from-statefulset -o yaml | "+
-			"kubectl spawnery convert - --only old --online-mode=false > spawnery.yaml")
+		const convert = "kubectl get statefulset,service,netpol,pvc -n from-statefulset -o yaml | " +
+			"kubectl spawnery convert - --only old --online-mode=false > spawnery.yaml"
+		m.instructions = m.run(ctx, convert)
 		m.follow(ctx, "To move in")
 		Expect(visit(ctx, address)).To(Equal(2))
 		Expect(kubectl(ctx, "get", "pod", "old-0", "-n", m.namespace, "-o",
 			"jsonpath={.metadata.ownerReferences[0].kind} {.spec.securityContext.runAsUser}")).To(Equal("Server 1234"))
+		Expect(m.run(ctx, "tar -tf old-backup-*.tar")).To(ContainSubstring("island/"))
 
+		By("converting again, which replaces the steps")
+		manifest := m.run(ctx, "cat spawnery.yaml")
+		m.instructions = m.run(ctx, convert)
+		Expect(m.run(ctx, "cat spawnery.yaml")).To(Equal(manifest))
 		m.follow(ctx, "To move in")
 		m.follow(ctx, "To go back")
 		m.follow(ctx, "To go back")
@@ -203,29 +209,33 @@ var _ = Describe("The steps of kubectl spawnery convert", Label("import", slowLa
 		folder, address := filepath.Join(m.folder, "my world"), loopback.Address()
 		host, port, err := net.SplitHostPort(address)
 		Expect(err).NotTo(HaveOccurred())
-		listen := func() {
-			m.run(ctx, fmt.Sprintf(`printf '\nserver-ip=%s\nserver-port=%s\nmanagement-server-enabled=false\n' >> 'my world/server.properties'`, host, port))
-		}
 		m.write("compose.yaml", fmt.Sprintf(oldComposeFile, port))
 		m.write("disk/shop.txt", "prices")
 		m.run(ctx, "ln -s disk plugins")
 		m.write("my world/eula.txt", "eula=true\n")
 		m.run(ctx, "printf '"+oldProperties+"' > 'my world/server.properties'")
-		listen()
+		m.run(ctx, fmt.Sprintf(`printf '\nserver-ip=%s\nserver-port=%s\nmanagement-server-enabled=false\n' >> 'my world/server.properties'`, host, port))
 		Expect(visitFolder(ctx, folder, address)).To(Equal(1))
 
 		m.instructions = m.run(ctx, "kubectl spawnery convert compose.yaml -n from-compose --only old --online-mode=false "+
 			"--expose NodePort --size 16Mi > spawnery.yaml")
+		By("giving up after the copy, and playing on the old server")
+		attempt := *m
+		attempt.instructions, _, _ = strings.Cut(m.instructions, "Hand the claim over")
+		m.write("my world/island/removed.txt", "")
+		m.write("my world/arena/level.dat", "")
+		attempt.follow(ctx, "To move in")
+		m.run(ctx, "rm 'my world/island/removed.txt'")
+
 		m.follow(ctx, "To move in")
 		Expect(visit(ctx, m.nodeAddress(ctx, "old-game"))).To(Equal(2))
 
 		m.follow(ctx, "To move in")
 		m.follow(ctx, "To go back")
 		m.follow(ctx, "To go back")
-		// The operator has changed these keys, and the double must listen only on its own address.
-		listen()
+		Expect(filepath.Join(folder, "island/removed.txt")).NotTo(BeAnExistingFile())
 		Expect(visitFolder(ctx, folder, address)).To(Equal(3))
-		Expect(m.run(ctx, "uniq docker.log && cat 'my world/.mounts/plugins/shop.txt'")).
+		Expect(m.run(ctx, "uniq docker.log | tail -n 2 && cat 'my world/.mounts/plugins/shop.txt'")).
 			To(Equal("compose -f compose.yaml stop --timeout 300 old\ncompose -f compose.yaml start old\nprices"))
 
 		By("refusing to copy over the world of the first move")

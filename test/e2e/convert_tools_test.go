@@ -59,8 +59,12 @@ var _ = Describe("The steps of kubectl spawnery convert", Label("import", slowLa
 			m.write("chart/templates/"+name+".yaml", object)
 		}
 		m.run(ctx, "kubectl create namespace from-helm && helm install home chart -n from-helm --take-ownership")
+		// Helm prunes the first record.
+		const deploy = "helm upgrade --install home chart -n from-helm --history-max 2"
+		m.run(ctx, deploy+" && "+deploy+" && ! kubectl get secret sh.helm.release.v1.home.v1 -n from-helm")
 		m.moveForGood(ctx, "helm get manifest home", func() {
 			Expect(m.run(ctx, "! helm upgrade home chart -n from-helm && ! helm uninstall home -n from-helm")).To(ContainSubstring("not found"))
+			Expect(m.run(ctx, "! "+deploy+" --take-ownership --rollback-on-failure --timeout 10s")).To(ContainSubstring("already exists"))
 		})
 	})
 

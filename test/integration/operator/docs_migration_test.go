@@ -59,8 +59,11 @@ var _ = Describe("Moving in, as the manual describes it,", Ordered, Label("docs"
 
 	It("moves a release in, and keeps its claim, its passwords and its node port, even if the steps run twice", func() {
 		move, finish := convert("convert old.yaml", "To move in"), convert("convert old.yaml", "To stay")
+		// No container runs that could name its Java or read the claim.
+		c.shell.writeFile("mc-minecraft.java-release", "17\n")
+		move = slices.DeleteFunc(move, func(command string) bool { return strings.Contains(command, "spawnery files get") })
 		for _, command := range slices.Concat(move, move, finish, finish) {
-			c.shell.run(strings.Replace(command, "--timeout=15m", "--timeout="+timeout.String(), 1))
+			c.shell.run(strings.Replace(command, "seq 30", "seq 2", 1))
 		}
 		Eventually(func() string {
 			var pod corev1.Pod
@@ -68,6 +71,8 @@ var _ = Describe("Moving in, as the manual describes it,", Ordered, Label("docs"
 			return podspec.WorldClaim(&pod)
 		}).Should(Equal("mc-minecraft-datadir"))
 		Expect(c.shell.run("kubectl get pvc -n minecraft -o name")).To(Equal("persistentvolumeclaim/mc-minecraft-datadir\n"))
+
+		Expect(c.group("mc-minecraft").Spec.Image).To(Equal("itzg/minecraft-server:java17"))
 
 		var secret corev1.Secret
 		Expect(c.Client.Get(ctx, c.key("mc-minecraft-curseforge"), &secret)).To(Succeed())

@@ -51,7 +51,11 @@ func readCompose(ctx context.Context, in Input, documents []document) (*Setup, e
 	}
 	var others []types.ServiceConfig
 	for _, name := range project.ServiceNames() {
-		if service := project.Services[name]; !in.isServer(name, service.Image) {
+		service := project.Services[name]
+		if service.Restart == types.RestartPolicyAlways {
+			r.AlwaysRestarted = append(r.AlwaysRestarted, name)
+		}
+		if !in.isServer(name, service.Image) {
 			others = append(others, service)
 		} else if err := r.addServer(service); err != nil {
 			return nil, fmt.Errorf("service %s: %w", name, err)
@@ -189,7 +193,7 @@ func (r *composeReader) noteLeftOut(service types.ServiceConfig, converted ...st
 		}
 	}
 	if len(left) > 0 {
-		r.Notef("%s: left out: %s.", service.Name, strings.Join(left, ", "))
+		r.Routine.Addf("%s: left out: %s.", service.Name, strings.Join(left, ", "))
 	}
 }
 

@@ -39,7 +39,10 @@ type objectReader struct {
 func readObjects(in Input, documents []document) (*Setup, error) {
 	r := objectReader{Setup: Setup{Objects: map[Ref]Object{}}}
 	r.rendered = slices.ContainsFunc(documents, func(d document) bool { return bytes.Contains(d.text, []byte("# Source: ")) })
-	objects := r.flatten(documents)
+	objects, err := r.beforeMove(r.flatten(documents))
+	if err != nil {
+		return nil, err
+	}
 	if err := r.addWorkloads(in, objects); err != nil {
 		return nil, err
 	}
@@ -132,10 +135,14 @@ func decode(object *unstructured.Unstructured, into any) error {
 	return nil
 }
 
+func isWorkload(object *unstructured.Unstructured) bool {
+	return object.GetKind() == "Deployment" || object.GetKind() == "StatefulSet"
+}
+
 // addWorkloads also finds the namespace of the servers.
 func (r *objectReader) addWorkloads(in Input, objects []*unstructured.Unstructured) error {
 	for _, object := range objects {
-		if kind := object.GetKind(); kind != "Deployment" && kind != "StatefulSet" {
+		if !isWorkload(object) {
 			continue
 		}
 		workload := &appsv1.StatefulSet{}

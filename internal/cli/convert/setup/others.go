@@ -38,7 +38,7 @@ func (r *objectReader) accountForOthers() {
 		names = append(names, kind+" "+object.GetName())
 	}
 	if len(names) > 0 {
-		r.Notef("These objects are not converted, and no step deletes them: %s. If one of them names the old workload, update it.", strings.Join(names, ", "))
+		r.Routine.Addf("Unchanged, so update any that names the old workload: %s.", strings.Join(names, ", "))
 	}
 }
 
@@ -56,7 +56,7 @@ func (r *objectReader) replaces(kind, name string) bool {
 func (r *objectReader) noteWorkload(object *unstructured.Unstructured) {
 	left := slices.Concat(FieldsOf(without(OwnKeys(object.GetAnnotations()), reloadKey)), FieldsOf(without(OwnKeys(object.GetLabels()), workloadKey)))
 	if len(left) > 0 {
-		r.Notef("%s: these labels and annotations of the workload are left out: %s.", object.GetName(), strings.Join(left, ", "))
+		r.Routine.Addf("%s: metadata left out: %s.", object.GetName(), strings.Join(left, ", "))
 	}
 	if object.GetKind() == "Deployment" {
 		r.noteUnknownFields(object, &appsv1.Deployment{})

@@ -22,7 +22,7 @@ type policy struct {
 
 // addPolicy records a policy with the servers whose pods it selects.
 func (r *objectReader) addPolicy(object *unstructured.Unstructured) {
-	r.Objects[Ref{Policy, object.GetName()}] = Object{}
+	r.PolicyNames = append(r.PolicyNames, strings.ToLower(object.GroupVersionKind().GroupKind().String())+"/"+object.GetName())
 	name, p := object.GetKind()+" "+object.GetName(), policyOf(object)
 	for _, workload := range r.workloads {
 		if !r.replaces(workload.Kind, workload.Name) || !p.selects(workload.Spec.Template.Labels) {

@@ -34,7 +34,7 @@ type Setup struct {
 	Upstream string
 	// HasProxy is true if the input has a proxy that logs players in, such as Velocity.
 	HasProxy bool
-	// Objects holds the input's Secrets, ConfigMaps, claims, Services, NetworkPolicies and its Namespace.
+	// Objects holds the input's Secrets, ConfigMaps, claims, Services and its Namespace.
 	Objects map[Ref]Object
 	// Neighbours are the pods of the workloads that stay.
 	Neighbours []corev1.Pod
@@ -42,8 +42,14 @@ type Setup struct {
 	Losses []Loss
 	// Passwords are the values of the secret variables that Compose has inserted into other values.
 	Passwords []string
-	// Notes name what the input has and the Setup lacks.
-	Notes Texts
+	// Warnings are about harm that cannot be undone. Notes may need a decision, and Routine notes rarely do.
+	Warnings, Notes, Routine Texts
+	// PolicyNames are the network policies of all kinds, as kubectl get -o name prints them.
+	PolicyNames []string
+	// AlwaysRestarted are the services of Compose that Docker starts after a reboot, even if they were stopped.
+	AlwaysRestarted []string
+	// Repointed are the Services that an unfinished move has pointed at new pods. Objects has their old state.
+	Repointed []Ref
 	// Before and After are the owner's own tasks: before the manifest is checked, and when the new server runs.
 	Before, After Texts
 	// Dependencies are the names under which the games reach services that stay in Docker.
@@ -145,7 +151,6 @@ const (
 	Claim     = "pvc"
 	Service   = "service"
 	Namespace = "namespace"
-	Policy    = "networkpolicy"
 )
 
 // Ref names an object.

@@ -11,22 +11,18 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/translate"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
-
-// fence is a node label that no node has. In the old workload's nodeSelector, it keeps a second game off
-// the world, even if an autoscaler, mc-router or a GitOps tool scales the workload up.
-const fence = v1alpha1.GroupName + "/moved"
 
 func (w writer) moveInCluster() List {
 	var l List
 	w.addInputChecks(&l)
 	w.addChecks(&l)
-	l.ask("Run save-all flush in the game's console, and back up the world.")
 	w.addNewObjects(&l)
+	l.add("Record what the next steps change. If you lose these steps, convert the objects of the namespace again.", each(w.workloads(), w.record)...)
 	w.addLeaveGit(&l)
 	w.addHideReleases(&l)
 	l.add("Make the StatefulSet keep its claims. Without this, stopping it can delete the world.", each(w.Servers, w.keepClaims)...)
@@ -36,7 +32,9 @@ func (w writer) moveInCluster() List {
 	l.add("Point the Services at the new pods. Their addresses stay, although kubectl spawnery status shows an internal one.", each(w.Services, func(service *corev1.Service) []string {
 		return []string{w.point(service.Name, service.Spec)}
 	})...)
+	l.add("Reset the Services that only your earlier attempt has used.", each(w.abandonedServices(), w.restoreService)...)
 	l.add("Apply the manifest.", w.anywhere("apply", "-f", manifestFile))
+	l.add("Back up the world to this machine. For a large world, a snapshot of the volume is faster.", each(w.Worlds, w.backUp)...)
 	w.addStart(&l)
 	w.addEnterGit(&l)
 	return l
@@ -53,17 +51,25 @@ func (w writer) addInputChecks(l *List) {
 		}
 		return []string{mustNotPrint(w.kubectl("get", old.Ref().String(), "-o", "jsonpath={.metadata}"), "-Eo", pattern)}
 	})
-	// unseen lists the objects of a kind that are neither the operator's nor in the input.
-	unseen := func(kind string) string {
-		words := []string{"get", kind, "-l", "!" + naming.LabelManagedBy, "-o", "name"}
-		if seen := each(w.Refs(kind), func(ref setup.Ref) []string { return []string{"metadata.name!=" + ref.Name} }); len(seen) > 0 {
-			words = append(words, "--field-selector", strings.Join(seen, ","))
-		}
-		return mustNotPrint(w.kubectl(words...), ".")
+	// Network plugins such as Cilium have their own kinds of policies.
+	policyKinds := "$(" + w.anywhere("api-resources", "--namespaced", "-o", "name") + " | grep networkpolicies | paste -sd, -)"
+	// grep needs a pattern, even if the input has none of these objects.
+	unseen := []string{"-Fvx", "-e", "none"}
+	for _, name := range append(namesOf(w.Refs(setup.Service)), w.PolicyNames...) {
+		unseen = append(unseen, "-e", name)
 	}
-	l.add("Check that the input has shown who applies the old server, and every Service and NetworkPolicy. If this prints anything, convert the output of this instead: "+
-		w.kubectl("get", "deploy,sts,cronjob,svc,ing,netpol,pvc,cm", "--show-managed-fields", "-o", "yaml"),
-		append(commands, unseen(setup.Service), unseen(setup.Policy))...)
+	l.add("Check that the input has shown who applies the old server, and every Service and network policy. If this prints anything, convert the output of this instead: "+
+		w.kubectl("get", "--show-managed-fields", "-o", "yaml")+` "deploy,sts,cronjob,svc,ing,pvc,cm,`+policyKinds+`"`,
+		append(commands, mustNotPrint(w.kubectl("get", "-l", "!"+naming.LabelManagedBy, "-o", "name")+` "service,`+policyKinds+`"`, unseen...))...)
+}
+
+// backUp keeps the archive of an earlier move, after which a newer game may have converted the world.
+func (w writer) backUp(world translate.World) []string {
+	if world.IsCopied {
+		return nil
+	}
+	pack := w.files(world, "get", "--tar", "/") + " " + world.Group.Name + "-backup-$(date +%s).tar"
+	return []string{ifPrints(w.findClaim(world, naming.LabelManagedBy), "echo already handed over", pack)}
 }
 
 func (w writer) keepClaims(old *setup.Server) []string {
@@ -104,7 +110,7 @@ func (w writer) stop(old setup.Workload) []string {
 // setFence removes the fence for the value nil.
 func (w writer) setFence(old setup.Workload, value any) string {
 	return w.kubectl("patch", old.Ref().String(), naming.LastingEdit, "--type", "merge", "-p",
-		`{"spec":{"template":{"spec":{"nodeSelector":`+setup.ToJSON(map[string]any{fence: value})+`}}}}`)
+		`{"spec":{"template":{"spec":{"nodeSelector":`+setup.ToJSON(map[string]any{setup.Fence: value})+`}}}}`)
 }
 
 // point replaces a Service's selector and ports, which kubectl apply would merge with the old ones.
@@ -134,31 +140,17 @@ func (w writer) backInCluster() List {
 		l.ask("In Git, remove " + manifestFile + ". Push, and wait until that is applied.")
 	}
 	w.addStopNew(&l)
-	w.addStartOld(&l, append(each(w.serviceRefs(), w.restoreService), each(w.workloads(), func(old setup.Workload) []string {
+	l.ask("These keys of server.properties keep Spawnery's values, unless the old server's variables set them: " + strings.Join(reservedNames(gameconfig.ReservedProperties()), ", ") +
+		". If you had set one in the file, take its value from the archive of the move.")
+	w.addStartOld(&l, append(each(append(w.serviceRefs(), w.abandonedServices()...), w.restoreService), each(w.workloads(), func(old setup.Workload) []string {
 		return []string{w.setFence(old, nil), w.kubectl("scale", old.Ref().String(), "--replicas="+strconv.Itoa(int(old.Replicas)))}
 	})...)...)
 	w.addShowReleases(&l)
+	l.add("Remove the record of the move.", each(w.workloads(), func(old setup.Workload) []string {
+		return []string{w.annotate([]setup.Ref{old.Ref()}, setup.RollbackAnnotation+"-")}
+	})...)
 	w.addReturnToGit(&l)
 	return l
-}
-
-func (w writer) restoreService(ref setup.Ref) []string {
-	old := w.Objects[ref]
-	commands := []string{w.point(ref.Name, old.Service)}
-	kept := w.Services[slices.Index(w.serviceRefs(), ref)]
-	for _, key := range setup.FieldsOf(kept.Annotations) {
-		if kept.Annotations[key] != old.Annotations[key] {
-			commands = append(commands, w.restoreAnnotation(ref, key))
-		}
-	}
-	return commands
-}
-
-func (w writer) restoreAnnotation(ref setup.Ref, key string) string {
-	if value, was := w.Objects[ref].Annotations[key]; was {
-		return w.kubectl("annotate", ref.String(), "--overwrite", key+"="+value)
-	}
-	return w.kubectl("annotate", ref.String(), key+"-")
 }
 
 func (w writer) finishInCluster() List {

@@ -4,6 +4,7 @@ package steps
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/translate"
@@ -50,6 +51,11 @@ func (w writer) unlessCreated(ref setup.Ref, create string) string {
 // ifPrints runs one of two commands, depending on whether a query prints anything. It fails if the query does.
 func ifPrints(query, then, otherwise string) string {
 	return "found=$(" + query + `) && if [ -n "$found" ]; then ` + then + "; else " + otherwise + "; fi"
+}
+
+// ifExists runs commands up to the first that fails, but only if a file exists.
+func ifExists(file string, commands ...string) string {
+	return "if [ -e " + terminal.Shell(file) + " ]; then " + strings.Join(commands, " && ") + "; fi"
 }
 
 // mustNotPrint fails if a query does, or if grep selects any of its output.

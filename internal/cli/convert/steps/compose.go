@@ -6,21 +6,36 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/translate"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 func (w writer) forOldServices(words ...string) string {
 	return w.compose(append(words, each(w.workloads(), func(old setup.Workload) []string { return []string{old.Name} })...)...)
 }
 
+// stopOldServices waits longer than Docker's ten seconds, which are too short for a large world.
+func (w writer) stopOldServices() string { return w.forOldServices("stop", "--timeout", "300") }
+
+// setRestart changes the policy always, with which a stopped container starts again when Docker does
+// (docs.docker.com, "Start containers automatically").
+func (w writer) setRestart(policy string) []string {
+	return each(w.workloads(), func(old setup.Workload) []string {
+		if !slices.Contains(w.AlwaysRestarted, old.Name) {
+			return nil
+		}
+		return []string{ifPrints(w.compose("ps", "--all", "--quiet", old.Name), "docker update --restart="+policy+" $found", "true")}
+	})
+}
+
 func (w writer) moveFromCompose() List {
 	var l List
 	l.add("Check that this shell finds the server's files. Run the steps on the host of Docker, and in this directory.", each(w.Servers, checkFolders)...)
-	w.addChecks(&l, w.anywhere("create", "namespace", w.Namespace, "--dry-run=client", "-o", "yaml")+" | "+w.anywhere("apply", "--server-side", "-f", "-"))
+	w.addChecks(&l, ifPrints(w.anywhere("get", "namespace", w.Namespace, "--ignore-not-found"), "true",
+		w.anywhere("create", "namespace", w.Namespace)+" && "+w.anywhere("label", "namespace", w.Namespace, naming.LabelPodSecurity+"=restricted")))
 	w.addNewObjects(&l)
 	l.add("Let the old service names lead to the host of Docker. First set OLD_HOST to a DNS name of the published address.", each(w.Dependencies, func(name string) []string {
 		return []string{w.unlessCreated(setup.Ref{Kind: setup.Service, Name: name},
@@ -30,8 +45,8 @@ func (w writer) moveFromCompose() List {
 		each(w.Worlds, func(world translate.World) []string {
 			return []string{w.files(world, "rm", "--ignore-not-found", "no-such-file")}
 		})...)...)
-	// Docker kills a container after ten seconds, which is too short for a large world.
-	l.add("Stop the old server. It is down from here on.", w.forOldServices("stop", "--timeout", "300"))
+	l.add("Stop the old server. It is down from here on. Do not start it with docker compose up, or you have two different worlds.",
+		append(w.setRestart("unless-stopped"), w.stopOldServices())...)
 	l.add("Pack the world and each further mount. Keep the archives as your backup. tar may need sudo.", each(w.Worlds, w.packFolders)...)
 	w.addStart(&l)
 	return l
@@ -58,13 +73,18 @@ func onHost(world translate.World, index int) string {
 	return fmt.Sprintf("./%s-mount-%d.copy", world.Group.Name, index+1)
 }
 
+// fetchVolume removes an earlier copy, into which docker would put the new one.
+func (w writer) fetchVolume(world translate.World, index int) string {
+	place := onHost(world, index)
+	return terminal.Shell("rm", "-rf", place) + " && " + w.compose("cp", world.Old.Name+":"+world.Old.Folders[index].Target, place)
+}
+
 func (w writer) packFolders(world translate.World) []string {
 	var commands []string
 	for i, folder := range world.Old.Folders {
 		place, archive := onHost(world, i), fmt.Sprintf("%s-mount-%d.tar", world.Group.Name, i+1)
 		if folder.Path == "" {
-			// If the place exists, docker would copy the folder into it.
-			commands = append(commands, terminal.Shell("rm", "-rf", place)+" && "+w.compose("cp", world.Old.Name+":"+folder.Target, place))
+			commands = append(commands, w.fetchVolume(world, i))
 		}
 		switch {
 		case folder.Target == setup.DataDir:
@@ -91,28 +111,6 @@ func (w writer) copyFolders(world translate.World) []string {
 			w.files(world, "rm", "-r", "--ignore-not-found", target)+" && "+w.files(world, "put", onHost(world, i), target)))
 	}
 	return commands
-}
-
-func (w writer) backToCompose() List {
-	var l List
-	w.addPackBack(&l, "Stop the game, and pack the world.")
-	w.addStopNew(&l)
-	l.add("Copy the world back. This deletes nothing, so remove the mods and worlds that you have removed since. "+
-		"Without this step, the old server has the world as it was before the move.", each(w.Worlds, w.copyBack)...)
-	w.addStartOld(&l, w.forOldServices("start"))
-	return l
-}
-
-// copyBack lets Docker unpack the archive unless the world is one plain folder, because Docker writes
-// through all mounts (docker/compose 0bbacf9, pkg/compose/cp.go). It unpacks each archive only once.
-func (w writer) copyBack(world translate.World) []string {
-	archive, folders := returnArchiveOf(world), world.Old.Folders
-	data := folders[slices.IndexFunc(folders, func(f setup.Folder) bool { return f.Target == setup.DataDir })]
-	unpack := terminal.Shell("tar", "-xf", archive, "-C", data.Path)
-	if data.Path == "" || slices.ContainsFunc(folders, func(f setup.Folder) bool { return strings.HasPrefix(f.Target, setup.DataDir+"/") }) {
-		unpack = w.compose("cp", "--archive", "-", world.Old.Name+":"+setup.DataDir) + " < " + archive
-	}
-	return []string{fmt.Sprintf("[ ! -e %s ] || { %s && mv %[1]s unpacked-%[1]s; }", archive, unpack)}
 }
 
 func (w writer) finishCompose() List {

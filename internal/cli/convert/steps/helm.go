@@ -24,8 +24,8 @@ func (w writer) releasedWorkloads() []setup.Workload {
 	return slices.DeleteFunc(w.workloads(), func(old setup.Workload) bool { return !old.Installer.InRelease })
 }
 
-// relabel gives the records of a release an owner, and fails if there are none.
-func (w writer) relabel(owner string) []string {
+// forReleases returns a command for each release. It passes the name and the namespace of the records as words of the shell.
+func (w writer) forReleases(command func(name, namespace string) string) []string {
 	return each(w.releasedWorkloads(), func(old setup.Workload) []string {
 		name, namespace := terminal.Shell(old.Installer.Release), w.Namespace
 		if old.Installer.Release == "" {
@@ -34,9 +34,33 @@ func (w writer) relabel(owner string) []string {
 		if old.Installer.Tool == setup.FluxHelmRelease {
 			namespace = `"$(` + w.onSource(old.Installer, "get", "-o", "jsonpath={.status.storageNamespace}") + `)"`
 		}
-		return []string{w.anywhere("label", "secret", "--overwrite", "owner="+owner, "--field-selector", "type=helm.sh/release.v1", "-o", "name") +
-			" -l name=" + name + " -n " + namespace + " | grep secret/"}
+		return []string{command(name, namespace)}
 	})
+}
+
+// relabel gives the records of a release an owner, and fails if there are none.
+func (w writer) relabel(owner string) []string {
+	return w.forReleases(func(name, namespace string) string {
+		return w.anywhere("label", "secret", "--overwrite", "owner="+owner, "--field-selector", "type=helm.sh/release.v1", "-o", "name") +
+			" -l name=" + name + " -n " + namespace + " | grep secret/"
+	})
+}
+
+func firstRecord(name, namespace string) string {
+	return "sh.helm.release.v1." + name + ".v1 -n " + namespace
+}
+
+// blockInstall keeps the name of the first record taken, which Helm prunes in time. A new installation would adopt
+// the claim, and delete it after a failure. Helm stops before that if it cannot create this record, even with
+// --take-ownership (pkg/action/install.go).
+func (w writer) blockInstall(name, namespace string) string {
+	record := " " + firstRecord(name, namespace)
+	return w.anywhere("get", "secret", "--ignore-not-found", "-o", "name") + record + " | grep secret/ || " + w.anywhere("create", "secret", "generic") + record
+}
+
+// allowInstall keeps a real record, which has another type.
+func (w writer) allowInstall(name, namespace string) string {
+	return w.anywhere("delete", "secret") + " --field-selector type=Opaque,metadata.name=" + firstRecord(name, namespace)
 }
 
 // keptFromHelm returns the needed objects that a hidden release may have.
@@ -58,8 +82,12 @@ func (w writer) annotateForHelm(annotation string) []string {
 }
 
 func (w writer) addHideReleases(l *List) {
-	l.add("Hide the release from Helm, so that no uninstall or upgrade can delete the claim or the namespace. All its objects stay, and Helm no longer updates them.",
-		append(w.relabel(hiddenOwner), w.annotateForHelm(keepPolicy+"=keep")...)...)
+	if slices.ContainsFunc(w.releasedWorkloads(), func(old setup.Workload) bool { return old.Installer.Tool == setup.NoTool }) {
+		l.ask("Stop whatever deploys the Helm release, such as a CI pipeline, helmfile or Terraform. After the next step it fails with \"already exists\", " +
+			"which protects the world. Do not delete the release's Secrets to repair that.")
+	}
+	l.add("Hide the release from Helm, so that no install, upgrade or uninstall can delete the claim or the namespace. All its objects stay, and Helm no longer updates them.",
+		slices.Concat(w.forReleases(w.blockInstall), w.relabel(hiddenOwner), w.annotateForHelm(keepPolicy+"=keep"))...)
 	for _, world := range w.Worlds {
 		ref := setup.Ref{Kind: setup.Claim, Name: world.Claim}
 		if claim := w.Objects[ref]; claim.Installer.InRelease && claim.Annotations[keepPolicy] != "keep" && !slices.Contains(w.keptFromHelm(), ref) {
@@ -70,5 +98,5 @@ func (w writer) addHideReleases(l *List) {
 }
 
 func (w writer) addShowReleases(l *List) {
-	l.add("Give the release back to Helm.", append(w.annotateForHelm(keepPolicy+"-"), w.relabel(shownOwner)...)...)
+	l.add("Give the release back to Helm.", slices.Concat(w.annotateForHelm(keepPolicy+"-"), w.relabel(shownOwner), w.forReleases(w.allowInstall))...)
 }

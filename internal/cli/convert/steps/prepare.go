@@ -4,6 +4,7 @@ package steps
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -20,6 +21,8 @@ import (
 func (w writer) addChecks(l *List, prepare ...string) {
 	l.add("Check the online mode while the old server runs, so wake it if it sleeps. If it is not true, set ONLINE_MODE to false in the input and run convert again, or players get other UUIDs.",
 		each(w.Worlds, w.checkOnlineMode)...)
+	l.add("Pin the image in "+manifestFile+" to the Java of the running server. The cluster would pull the newest Java, which can break mods. "+
+		"If this fails, run convert again with --image and a tag such as java21.", each(w.Worlds, w.pinJava)...)
 	l.add("Look for variables that envFrom must not set. If this prints a name, add the object to the input and run convert again.",
 		each(w.Worlds, w.checkUnreadSources)...)
 	l.add("Check that the copy would overwrite no world. If this prints a claim, it has the world of an earlier move. Delete it only if the old server has that world.",
@@ -47,20 +50,41 @@ func (w writer) checkOnlineMode(world translate.World) []string {
 	}
 }
 
-func (w writer) checkUnreadSources(world translate.World) []string {
-	names := []string{"(INIT_|MAX_)?MEMORY"}
-	for _, key := range gameconfig.ReservedVariables() {
-		names = append(names, strings.Replace(key.Name, "*", ".*", 1))
+// pinJava asks as the image's own scripts do (itzg/docker-minecraft-server f61f721, scripts/start-configuration),
+// and saves the answer like checkOnlineMode. It keeps an image that the owner has edited.
+func (w writer) pinJava(world translate.World) []string {
+	if world.JavaImage == "" {
+		return nil
 	}
+	file := world.Group.Name + ".java-release"
+	read := "grep -sEx '[0-9]+' " + file
+	edit := fmt.Sprintf(`/^  name: "?%s"?$/,/^  image:/s,^(  image: )"?%s"?$,\1%s`, world.Group.Name, regexp.QuoteMeta(world.Group.Spec.Image), world.JavaImage)
+	return []string{
+		read + " || " + w.inOldGame(world.Old, "mc-image-helper", "java-release") + " > " + file,
+		"java=$(" + read + ") && sed -E -i.bak " + terminal.Shell(edit) + `"$java," ` + manifestFile,
+	}
+}
+
+func reservedNames(keys []gameconfig.ReservedKey) []string {
+	return each(keys, func(key gameconfig.ReservedKey) []string { return []string{key.Name} })
+}
+
+func reservedPattern(keys []gameconfig.ReservedKey) string {
+	return strings.ReplaceAll(strings.Join(reservedNames(keys), "|"), "*", ".*")
+}
+
+func (w writer) checkUnreadSources(world translate.World) []string {
+	names := "(INIT_|MAX_)?MEMORY|" + reservedPattern(gameconfig.ReservedVariables())
 	return each(world.Unread, func(source string) []string {
 		keys := w.kubectl("get", source, "--ignore-not-found", "-o", `go-template={{range $key, $_ := .data}}{{println $key}}{{end}}`)
-		return []string{mustNotPrint(keys, "-Ex", strings.Join(names, "|"))}
+		return []string{mustNotPrint(keys, "-Ex", names)}
 	})
 }
 
 func (w writer) addNewObjects(l *List) {
 	l.add("Put the passwords into Secrets.", each(w.Worlds, w.createSecrets)...)
-	l.add("Create the new claims.", each(w.Worlds, w.createClaims)...)
+	l.add("Create the new claims. If an earlier attempt has left a copy that no server has used, this discards it.",
+		append(each(w.copiedWorlds(), w.discardCopy), each(w.Worlds, w.createClaims)...)...)
 }
 
 func (w writer) createClaims(world translate.World) []string {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package steps writes the steps of a move for a finished manifest. They delete nothing but the old
-// workloads, and each command can be repeated.
+// workloads and their own copies, and each command can be repeated.
 package steps
 
 import (
@@ -41,7 +41,7 @@ func (l *List) ask(text string, commands ...string) {
 
 // Instructions are what convert prints beside the manifest.
 type Instructions struct {
-	Notes []string
+	Warnings, Notes, Routine []string
 	// Move leads to the new servers. After it, Back returns to the old ones, or Finish removes them.
 	Move, Back, Finish List
 }
@@ -50,21 +50,29 @@ type Instructions struct {
 // kubectl to the caller's cluster.
 func For(result *translate.Result, clusterFlags string) Instructions {
 	w := writer{result, clusterFlags}
+	in := Instructions{Warnings: result.Warnings, Notes: result.Notes, Routine: result.Routine}
 	if result.Compose != "" {
-		return Instructions{result.Notes, w.moveFromCompose(), w.backToCompose(), w.finishCompose()}
+		in.Move, in.Back, in.Finish = w.moveFromCompose(), w.backToCompose(), w.finishCompose()
+	} else {
+		in.Move, in.Back, in.Finish = w.moveInCluster(), w.backInCluster(), w.finishInCluster()
 	}
-	return Instructions{result.Notes, w.moveInCluster(), w.backInCluster(), w.finishInCluster()}
+	return in
+}
+
+func bullets(title string, items []string) string {
+	if len(items) == 0 {
+		return ""
+	}
+	return "\n" + title + "\n" + strings.Join(each(items, func(item string) []string { return []string{"  - " + terminal.Clean(item) + "\n"} }), "")
 }
 
 // String returns the notes and the numbered steps for a terminal. Each command has a line of its own,
 // which starts with five spaces.
 func (in Instructions) String() string {
 	var text strings.Builder
-	if len(in.Notes) > 0 {
-		text.WriteString("Notes:\n")
-	}
-	for _, note := range in.Notes {
-		fmt.Fprintf(&text, "  - %s\n", terminal.Clean(note))
+	text.WriteString(bullets("WARNINGS:", in.Warnings) + bullets("Notes:", in.Notes))
+	if len(in.Routine) > 0 {
+		fmt.Fprintf(&text, "\nRoutine: %s\n", terminal.Clean(strings.Join(in.Routine, " ")))
 	}
 	for _, part := range []struct {
 		title string

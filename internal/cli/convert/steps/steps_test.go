@@ -63,13 +63,20 @@ func commandsOf(list steps.List, pattern string) []string {
 	return slices.DeleteFunc(commands, func(command string) bool { return !matches(command) })
 }
 
+// try runs lines up to the first that fails.
+func try(t *testing.T, lines ...string) (string, error) {
+	t.Helper()
+	out, err := exec.CommandContext(t.Context(), "sh", "-c", strings.Join(lines, " || exit\n")).CombinedOutput()
+	return string(out), err
+}
+
 func shell(t *testing.T, lines ...string) string {
 	t.Helper()
-	out, err := exec.CommandContext(t.Context(), "sh", "-ec", strings.Join(lines, "\n")).CombinedOutput()
+	out, err := try(t, lines...)
 	if err != nil {
 		t.Fatalf("%q: %v\n%s", lines, err, out)
 	}
-	return string(out)
+	return out
 }
 
 func TestEachToolLetsGoBeforeTheOldServerStops(t *testing.T) {
@@ -83,8 +90,8 @@ func TestEachToolLetsGoBeforeTheOldServerStops(t *testing.T) {
 		add    = "In Git, add spawnery.yaml"
 	)
 	for marks, wantInOrder := range map[string][]string{
-		"uid: u":                                           {"grep -Eo", stop, "label pvc world --overwrite --field-manager=spawnery-", "also in Git", "secret/staff"},
-		"labels: {heritage: Helm, release: r}":             {"grep -Eo", hide, "name=r ", "namespace/games pvc/world service/mc", "policy=keep", stop, "owner=helm "},
+		"uid: u":                                           {"grep -Eo", "rollback=", stop, "files get pvc/world", "label pvc world --overwrite --field-manager=spawnery-", "Join the new", "also in Git", "secret/staff"},
+		"labels: {heritage: Helm, release: r}":             {"grep -Eo", "CI pipeline", "generic --context=c sh.helm.release.v1.r.v1 ", hide, "name=r ", "namespace/games pvc/world service/mc", "policy=keep", stop, "owner=helm ", "type=Opaque"},
 		"labels: {heritage: Helm}":                         {hide, `release-name}' -n games --context=c)"`, stop},
 		"labels: {kustomize.toolkit.fluxcd.io/name: k}":    {"substitute: disabled", flux, remove, "games_mc_apps_deployment", stop, add},
 		"labels: {helm.toolkit.fluxcd.io/name: h}":         {flux, "suspend: true", hide, "storageNamespace", stop, add, "To stay", "remove the HelmRelease h"},
@@ -129,15 +136,6 @@ func TestTheArchivesHaveWhatTheContainerSaw(t *testing.T) {
 	}
 }
 
-func TestGoingBackTwiceKeepsWhatWasPlayedSince(t *testing.T) {
-	t.Chdir(t.TempDir())
-	unpack := commandsOf(steps.For(translated(t, "services: {mc: {image: itzg/minecraft-server, volumes: [./w:/data]}}"), "").Back, "tar -xf")[0]
-	got := shell(t, "mkdir w", "printf moved > level.dat", "tar -cf mc-return.tar level.dat", unpack, "printf ,played >> w/level.dat", unpack, "cat w/level.dat")
-	if got != "moved,played" {
-		t.Errorf("the world is %q", got)
-	}
-}
-
 func TestPackingARunningWorldKeepsEveryArchive(t *testing.T) {
 	t.Chdir(t.TempDir())
 	input := strings.Replace(fmt.Sprintf(objects, ""), "persistentVolumeClaim: {claimName: world}", "emptyDir: {}", 1)
@@ -146,5 +144,49 @@ func TestPackingARunningWorldKeepsEveryArchive(t *testing.T) {
 	shell(t, `kubectl() { printf %s "$world"; }`, "world=old", pack, "world=", pack, "world=,empty", pack)
 	if got := shell(t, "cat mc-world.tar.* mc-world.tar"); got != "old,empty" {
 		t.Errorf("the archives hold %q", got)
+	}
+}
+
+func TestEachServerGetsTheJavaThatItRuns(t *testing.T) {
+	t.Chdir(t.TempDir())
+	result := translated(t, `services: {a: {image: itzg/minecraft-server}, "no": {image: itzg/minecraft-server},
+  c: {image: "example.org:5000/itzg/minecraft-server:stable"}, d: {image: "itzg/minecraft-server:java11"}, e: {image: "itzg/minecraft-server:latest"}}`)
+	if err := os.WriteFile("spawnery.yaml", []byte(result.Manifest), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	pin := commandsOf(steps.For(result, "").Move, "java-release")
+	const stopped, running = "docker() { echo not running; false; }", `docker() { case "$*" in *"-T a "*) echo 8;; *) echo 17;; esac; }`
+	if out, err := try(t, append([]string{stopped}, pin...)...); err == nil {
+		t.Errorf("the step passes without an answer: %s", out)
+	}
+	shell(t, slices.Concat([]string{running}, pin, []string{stopped}, pin)...)
+	if got := shell(t, `sed -n 's/^  image: .*server://p' spawnery.yaml | xargs`); got != "java8 stable-java17 java11 java17 java17\n" {
+		t.Errorf("the tags are %q", got)
+	}
+}
+
+func TestTheInputMustHaveThePoliciesOfEveryKind(t *testing.T) {
+	const (
+		kubectl = `kubectl() { case "$*" in api-resources*) printf '%s\n' pods ciliumnetworkpolicies.cilium.io networkpolicies.networking.k8s.io;;
+*" service,ciliumnetworkpolicies.cilium.io,networkpolicies.networking.k8s.io") printf '%s\n' service/mc ciliumnetworkpolicy.cilium.io/p;; esac; }`
+		standard = "---\n{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: p}}"
+		cilium   = "---\n{apiVersion: cilium.io/v2, kind: CiliumNetworkPolicy, metadata: {name: p}}"
+	)
+	for policy, want := range map[string]string{standard: "ciliumnetworkpolicy.cilium.io/p\n", cilium: ""} {
+		check := commandsOf(steps.For(translated(t, fmt.Sprintf(objects, "")+policy), "").Move, "api-resources")[0]
+		if got, err := try(t, kubectl, check); got != want || (err == nil) != (want == "") {
+			t.Errorf("with %s, the check gives %q and %v, want %q", policy, got, err, want)
+		}
+	}
+}
+
+func TestTheWaitSaysWhyAfterEachAttempt(t *testing.T) {
+	wait := commandsOf(steps.For(translated(t, fmt.Sprintf(objects, "")), "").Move, "=Ready")[0]
+	const kubectl = `kubectl() { if [ "$1" = wait ]; then [ "$try" = "$ready" ]; else echo "$2"; fi; }`
+	if got := shell(t, kubectl, "ready=3", wait); got != "why\nwhy\n" {
+		t.Errorf("the wait prints %q", got)
+	}
+	if _, err := try(t, kubectl, "ready=never", wait); err == nil {
+		t.Error("the wait passes for a server that never starts")
 	}
 }

@@ -38,17 +38,51 @@ func (w writer) groupNames() []string {
 	return each(w.Worlds, func(world translate.World) []string { return []string{"servergroup/" + world.Group.Name} })
 }
 
+// copying marks a claim from the start of a copy until the hand-over.
+const copying = v1alpha1.GroupName + "/copying"
+
+// discardCopy lets repeated steps start with an empty claim, because files put does not mix two worlds.
+// Without the archive, the claim may have the only copy.
+func (w writer) discardCopy(world translate.World) []string {
+	return []string{ifExists(archiveOf(world),
+		w.kubectl("delete", "pvc", "--field-selector", "metadata.name="+world.Claim, "-l", copying+",!"+v1alpha1.LabelWorldOf+",!"+returned))}
+}
+
+func (w writer) copyWorld(world translate.World) []string {
+	commands := []string{w.kubectl("label", "pvc", world.Claim, copying+"=true"), w.files(world, "put", "--tar", archiveOf(world), "/")}
+	if w.Compose != "" {
+		commands = append(commands, "touch -r "+archiveOf(world)+" "+stampOf(world))
+	}
+	return append([]string{w.beforeHandOver(world, strings.Join(commands, " && "))}, w.copyFolders(world)...)
+}
+
+func (w writer) handOver(world translate.World) []string {
+	words := naming.HandOver(world.Claim, world.Group.Name)
+	if world.IsCopied {
+		words = append(words, copying+"-")
+	}
+	return []string{w.kubectl(words...)}
+}
+
+func (w writer) await(group string) []string {
+	wait := w.kubectl("wait", group, "--for=jsonpath={.status.phase}=Ready", "--timeout=30s")
+	return []string{"for try in $(seq 30); do " + wait + " 2>/dev/null && break; " + w.kubectl("spawnery", "why", group) + " && false; done"}
+}
+
+// showAddresses asks the kept Services too, because status shows only the operator's own.
+func (w writer) showAddresses() []string {
+	commands := []string{w.kubectl("spawnery", "status")}
+	if len(w.Services) > 0 {
+		commands = append(commands, w.kubectl(append([]string{"get"}, namesOf(w.serviceRefs())...)...))
+	}
+	return commands
+}
+
 // addStart follows the manifest, because the group gives a copy its user and its node.
 func (w writer) addStart(l *List) {
-	l.add("Copy the world onto the claim.", each(w.copiedWorlds(), func(world translate.World) []string {
-		return append([]string{w.beforeHandOver(world, w.files(world, "put", "--tar", archiveOf(world), "/"))}, w.copyFolders(world)...)
-	})...)
-	l.add("Hand the claim over. This starts the new server.", each(w.Worlds, func(world translate.World) []string {
-		return []string{w.kubectl(naming.HandOver(world.Claim, world.Group.Name)...)}
-	})...)
-	l.add("Wait for it. If it does not start, the second command says why.",
-		w.kubectl(slices.Concat([]string{"wait"}, w.groupNames(), []string{"--for=jsonpath={.status.phase}=Ready", "--timeout=15m"})...),
-		w.kubectl("spawnery", "status"))
+	l.add("Copy the world onto the claim.", each(w.copiedWorlds(), w.copyWorld)...)
+	l.add("Hand the claim over. This starts the new server.", each(w.Worlds, w.handOver)...)
+	l.add("Wait for it, for up to 15 minutes. Every 30 seconds, this says why it is not ready. Ctrl-C stops only the waiting.", each(w.groupNames(), w.await)...)
 	w.addUpstream(l)
 	w.addPlayerLists(l)
 	for _, world := range w.copiedWorlds() {
@@ -61,6 +95,7 @@ func (w writer) addStart(l *List) {
 	for _, task := range w.After {
 		l.ask(w.byHand(task))
 	}
+	l.add("Join the new server as your players do, and check your buildings and your inventory. If something is missing, go back. This shows the addresses.", w.showAddresses()...)
 }
 
 func (w writer) addUpstream(l *List) {

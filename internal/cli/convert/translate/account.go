@@ -44,18 +44,18 @@ func (t *translation) noteUnused() {
 		}
 	}
 	if len(names) > 0 {
-		t.Notef("The new server does not use these objects, but other programs may, and no step deletes them: %s.", strings.Join(names, ", "))
+		t.Routine.Addf("Kept, but not used by the new server: %s.", strings.Join(names, ", "))
 	}
 }
 
-// checkNotMoved refuses the objects of a cluster in which the steps have already changed a Service. Its old
-// selector is gone, so the result would lack the Service.
+// checkNotMoved refuses the objects of a cluster in which the steps have already changed a Service without a
+// setup.Rollback. Its old selector is gone, so the result would lack the Service.
 func (t *translation) checkNotMoved() error {
 	for _, ref := range t.Refs(setup.Service) {
 		group := strings.TrimSuffix(t.Objects[ref].Service.Selector[naming.LabelGroup], proxySuffix)
 		if slices.ContainsFunc(t.Servers, func(old *setup.Server) bool { return groupName(old.Name) == group }) {
-			return fmt.Errorf("the Service %s already leads to a group named %s; if you have begun to move, go on with the steps that "+
-				"convert printed then, or go back first", ref.Name, group)
+			return fmt.Errorf("the Service %s already leads to a group named %s, and its old selector is not recorded; go on with the steps that "+
+				"convert printed before, or convert the files or the chart that you installed the old server from", ref.Name, group)
 		}
 	}
 	return nil
@@ -95,7 +95,7 @@ func (t *translation) checkLosses() error {
 	var refusals []error
 	for _, loss := range t.Losses {
 		if t.options.Accepted[loss.Kind] {
-			t.Notef("%s: %s.", strings.ToUpper(consequences[loss.Kind]), loss.Text)
+			t.Warnings.Addf("%s: %s.", strings.ToUpper(consequences[loss.Kind]), loss.Text)
 		} else {
 			refusals = append(refusals, fmt.Errorf("%s. To accept that %s until then, add --%s", loss.Text, consequences[loss.Kind], loss.Kind))
 		}

@@ -132,3 +132,25 @@ func TestWhatSurroundsTheGameMovesWithIt(t *testing.T) {
 	})
 	expectRefused(t, map[string]testCase{"a backup that loses its label": {input: follower, options: nodePort, want: []string{"podAffinity", "--allow-no-backups"}}})
 }
+
+func TestWhatCannotBeUndoneComesFirst(t *testing.T) {
+	const first = "\nWARNINGS:\n  - mc: "
+	expectConverted(t, map[string]testCase{
+		"no version":       {input: service("tty: true"), want: []string{first + "the input pins no VERSION", "\nRoutine: mc: left out: tty. mc: maxPlayers"}},
+		"another version":  {input: service("environment: {VERSION: 1.20.1}"), options: translate.Options{Version: "1.21.4"}, want: []string{first + "--version changes"}},
+		"the same version": {input: service("environment: {VERSION: 1.20.1}"), want: []string{"!WARNINGS"}},
+		"no claim":         {input: deployment("", ""), want: []string{first + "the world is not on a claim"}},
+	})
+}
+
+func TestCommonSpellingsOfPasswordsAreHidden(t *testing.T) {
+	cases := map[string]testCase{}
+	for name := range strings.FieldsSeq("DBPASS CFG_dbPass DB_PASS2 RCONPW MYSQLPWD PWD_DB DB_PSWD PASSCODE ACCESSKEY LICENSEKEY votifierKey API_KEYS GITHUB_PAT VPN_PSK DB_CREDS BYPASSWORD") {
+		cases[name] = testCase{input: service("environment: {" + name + ": hunter2}"), want: []string{"key: " + name, "!hunter2"}}
+	}
+	for _, option := range []string{"-DdbPass=", "-Dlicense.key=", "-Daws.secretKey=", "jdbc:x;pwd=", "--api-key ", "--pass "} {
+		cases[option] = testCase{input: service("environment: {JVM_OPTS: '" + option + "hunter2'}"), want: []string{"key: JVM_OPTS", "!hunter2"}}
+	}
+	cases["other words"] = testCase{input: service("environment: {CFG_BYPASS: a, COMPASS_ITEM: a, MONKEY: a, PATH: a, PWD: a, PASSIVE: a, JVM_OPTS: -Dbypass=a}"), want: []string{"!secretKeyRef"}}
+	expectConverted(t, cases)
+}

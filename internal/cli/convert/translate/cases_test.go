@@ -166,7 +166,7 @@ func TestConversions(t *testing.T) {
 		"the host's network is a public port": {input: service("network_mode: host"), want: []string{"type: LoadBalancer"}},
 		"a user beats UID":                    {input: service(`user: "568:569", environment: {UID: 5}`), want: []string{"uid: 568\n      gid: 569\n      fsGroup: 569"}},
 		"a folder inside the world is copied to its place": {
-			input: service("volumes: [./w:/data/, ./mods:/data/mods]"), want: []string{"files put pvc/mc-world ./mods mods", "!volumeMounts:", "cp --archive - mc:/data"},
+			input: service("volumes: [./w:/data/, ./mods:/data/mods]"), want: []string{"files put pvc/mc-world ./mods mods", "!volumeMounts:", "cp - mc:/data"},
 		},
 		"the flags settle the rest": {
 			input: "services: {mc: {build: ., environment: {UID: 0, VERSION: LATEST}}}", only: []string{"mc"},
@@ -205,7 +205,7 @@ func TestConversions(t *testing.T) {
 		},
 		"a world without a claim is copied before its pod stops": {
 			input: deployment("volumeMounts: [{name: d, mountPath: /data}]", "volumes: [{name: d, emptyDir: {}}]"),
-			want:  []string{"name: mc-world, subPath: data", "-- tar -cf - -C /data . > mc-world.tar.part", "ls mc-world.tar; fi\n 8. Stop the old server"},
+			want:  []string{"name: mc-world, subPath: data", "-- tar -cf - -C /data . > mc-world.tar.part", "ls mc-world.tar; fi\n 9. Stop the old server"},
 		},
 		"--sub-path replaces subPathExpr": {
 			input: strings.Replace(onClaim("", ""), "subPath: a", "subPathExpr: $(POD)", 1), options: translate.Options{SubPath: "/mc-0/"}, want: []string{"subPath: mc-0}"},

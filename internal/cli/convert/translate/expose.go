@@ -141,6 +141,6 @@ func (g *group) expose(own entrance) {
 	// The operator cannot close a Service of the owner for an allowlist.
 	if !g.online || g.spec.Sleep.AfterSeconds > 0 || g.Compose == "" && own.service != nil {
 		g.spec.Expose.ConfirmBypass = new(true)
-		g.notef("expose.confirmBypass is set. Players reach the game without Spawnery's proxy, so the game's own whitelist and bans apply, and no JoinRule.")
+		g.routinef("expose.confirmBypass is set, so the game's own whitelist and bans apply, and no JoinRule.")
 	}
 }

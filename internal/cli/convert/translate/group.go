@@ -50,6 +50,7 @@ type group struct {
 	wasProxied     bool
 	hidesAddresses bool
 	user           v1alpha1.ServerUser
+	oldOwner       string
 	world          world
 	// These are the keys of the new Secrets.
 	passwords, repository, rcon, upstream []SecretKey
@@ -62,6 +63,14 @@ type group struct {
 
 func (g *group) notef(format string, args ...any) {
 	g.Notef("%s: %s", g.old.Name, fmt.Sprintf(format, args...))
+}
+
+func (g *group) warnf(format string, args ...any) {
+	g.Warnings.Addf("%s: %s", g.old.Name, fmt.Sprintf(format, args...))
+}
+
+func (g *group) routinef(format string, args ...any) {
+	g.Routine.Addf("%s: %s", g.old.Name, fmt.Sprintf(format, args...))
 }
 
 func (g *group) object() *v1alpha1.ServerGroup {
@@ -93,7 +102,7 @@ func (g *group) translate() error {
 		return fmt.Errorf("%w; copy the files of that mount into the world's directory, and remove the mount from the input", err)
 	}
 	if len(g.left) > 0 {
-		g.notef("left out: %s.", strings.Join(g.left, ", "))
+		g.routinef("left out: %s.", strings.Join(g.left, ", "))
 	}
 	return nil
 }
@@ -132,7 +141,7 @@ func (g *group) addSettings() {
 	}
 	if g.spec.MaxPlayers = setup.Number(g.property("MAX_PLAYERS", "max-players")); g.spec.MaxPlayers == 0 {
 		g.spec.MaxPlayers = cmp.Or(setup.Number(g.settings.text("MAX_PLAYERS")), defaultMaxPlayers)
-		g.notef("maxPlayers is %d. It replaces max-players in server.properties, which the input does not show.", g.spec.MaxPlayers)
+		g.routinef("maxPlayers is %d, and replaces max-players.", g.spec.MaxPlayers)
 	}
 	stop := int32(defaultGraceSeconds)
 	if seconds := setup.Number(g.settings.text("STOP_DURATION")); seconds > 0 {

@@ -32,6 +32,7 @@ func (g *group) findUser() error {
 		uid, gid = g.settings.id("UID"), g.settings.id("GID")
 	}
 	fsGroup := cmp.Or(ptr.Deref(pod.FSGroup, 0), gid)
+	g.oldOwner = fmt.Sprintf("%d:%d", max(uid, 0), max(gid, 0))
 	if g.options.User != "" {
 		user, group, _ := strings.Cut(g.options.User, ":")
 		if uid, gid = int64(setup.Number(user)), int64(setup.Number(group)); uid == 0 || gid == 0 {
@@ -95,13 +96,28 @@ var installedPins = map[string]string{
 	"MODRINTH_VERSION": "versionId from /data/.modrinth-modpack-manifest.json",
 }
 
-func (g *group) noteUnpinned() {
+func (g *group) warnOfUpgrade() {
 	if pin := g.env().Unpinned(); pin == itzg.VersionVariable {
-		g.notef("the input pins no VERSION, so a start may upgrade the world, and that cannot be undone. Pin the world's version with --version.")
+		g.warnf("the input pins no VERSION, so a start may upgrade the world, and that cannot be undone. Pin the world's version with --version.")
 	} else if pin != "" {
+		g.warnf("the input pins no %s, so a start may upgrade the world, and that cannot be undone. A step below pins it.", pin)
 		g.Before.Addf("%s: add %s to the manifest's spec.env, or the first start may upgrade the world for good. Take %s.",
 			g.old.Name, pin, cmp.Or(installedPins[pin], "the release that runs now"))
 	}
+	if old := g.settings.text(itzg.VersionVariable); releaseNumber.MatchString(old) && old != g.version() {
+		g.warnf("--version changes Minecraft from %s to %s. The first start converts the world, and that cannot be undone.", old, g.version())
+	}
+}
+
+// floatingTag matches the tags that move on to a newer Java (docs/versions/java.md).
+var floatingTag = regexp.MustCompile(`^([\w.:/-]+/minecraft-server)(?::latest|:(stable))?$`)
+
+func (g *group) javaImage() string {
+	match := floatingTag.FindStringSubmatch(g.spec.Image)
+	if match == nil || !itzg.IsImage(g.spec.Image) || g.options.Image != "" {
+		return ""
+	}
+	return match[1] + ":" + strings.TrimPrefix(match[2]+"-java", "-")
 }
 
 func (g *group) checkVersion() error {
@@ -121,7 +137,7 @@ func (g *group) chooseSoftware() error {
 	if itzg.TypeOf(g.env().Type()).BreaksManagement {
 		server.ManagementServer = v1alpha1.ManagementServerDisabled
 	}
-	g.noteUnpinned()
+	g.warnOfUpgrade()
 	proxied, err := g.findOnlineMode()
 	switch {
 	case err != nil || !proxied:

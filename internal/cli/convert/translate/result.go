@@ -39,6 +39,10 @@ type World struct {
 	WasProxied bool
 	// HidesAddresses is true if the new proxy passes players to the game without their addresses.
 	HidesAddresses bool
+	// JavaImage is set if the image's tag pins no Java. With the number of a release of Java appended, it does.
+	JavaImage string
+	// OldOwner is the UID:GID of the old game.
+	OldOwner string
 	// Unread are the game's sources of variables that the input lacks.
 	Unread []string
 }
@@ -74,7 +78,7 @@ const (
 
 func (g *group) result() World {
 	world := World{
-		Old: g.old, Group: g.object(), Claim: g.world.claim, IsCopied: g.world.isCopied, NewClaims: g.newClaims,
+		Old: g.old, Group: g.object(), Claim: g.world.claim, IsCopied: g.world.isCopied, NewClaims: g.newClaims, JavaImage: g.javaImage(), OldOwner: g.oldOwner,
 		AssumesOnline: g.assumesOnline, WasProxied: g.wasProxied, HidesAddresses: g.hidesAddresses, Unread: g.unreadSources(),
 	}
 	for _, secret := range []NewSecret{

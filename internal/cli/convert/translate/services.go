@@ -19,6 +19,9 @@ import (
 // The Services of a cluster stay, and get the new pods as their target. That keeps their addresses, their
 // limits on clients, and all routes that name them.
 
+// RouterScaling lists the only annotations of a Service that the manifest changes.
+var RouterScaling = []string{setup.RouterPrefix + "autoScaleUp", setup.RouterPrefix + "autoScaleDown"}
+
 // leadsTo reports whether a port of a Service has one of these TCP ports as its target.
 func leadsTo(port corev1.ServicePort, targets ...int32) bool {
 	return port.Protocol != corev1.ProtocolUDP && slices.Contains(targets, port.TargetPort.IntVal)
@@ -114,7 +117,9 @@ func (g *group) keepService(old corev1.Service, ports []corev1.ServicePort, sele
 		service.Spec.ClusterIP, service.Spec.ClusterIPs, service.Spec.HealthCheckNodePort = "", nil, 0
 	}
 	if g.old.MayBeScaledBy(old) {
-		service.Annotations[setup.RouterPrefix+"autoScaleUp"], service.Annotations[setup.RouterPrefix+"autoScaleDown"] = "false", "false"
+		for _, key := range RouterScaling {
+			service.Annotations[key] = "false"
+		}
 		g.notef("mc-router keeps its route, and no longer starts or stops the server. Only spec.sleep does that.")
 	}
 	g.services = append(g.services, service)
@@ -122,5 +127,5 @@ func (g *group) keepService(old corev1.Service, ports []corev1.ServicePort, sele
 	for _, ingress := range old.Status.LoadBalancer.Ingress {
 		address = append(address, cmp.Or(ingress.IP, ingress.Hostname))
 	}
-	g.Notef("The Service %s keeps %s, and leads to the %s group %s.", old.Name, strings.Join(address, " "), selector[naming.LabelRole], selector[naming.LabelGroup])
+	g.Routine.Addf("The Service %s keeps %s, and leads to the %s group %s.", old.Name, strings.Join(address, " "), selector[naming.LabelRole], selector[naming.LabelGroup])
 }

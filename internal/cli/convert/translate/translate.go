@@ -64,6 +64,7 @@ type translation struct {
 func Translate(ctx context.Context, old *setup.Setup, options Options) (*Result, error) {
 	t := &translation{Setup: new(*old), options: options}
 	t.Notes, t.After, t.Before, t.Losses = slices.Clone(old.Notes), slices.Clone(old.After), slices.Clone(old.Before), slices.Clone(old.Losses)
+	t.Warnings, t.Routine = slices.Clone(old.Warnings), slices.Clone(old.Routine)
 	t.online = ptr.Deref(options.OnlineMode, true)
 	if err := cmp.Or(t.findNamespace(), t.checkNotMoved()); err != nil {
 		return nil, err
@@ -128,7 +129,7 @@ func (t *translation) objects() []metav1.Object {
 	if network := t.newNetwork(); t.options.Network == "" {
 		objects = append(objects, network)
 	} else {
-		t.Notef("The Network %s must have onlineMode: %t, or players get other UUIDs.", t.network, t.online)
+		t.Warnings.Addf("The Network %s must have onlineMode: %t, or players get other UUIDs.", t.network, t.online)
 		if network.Spec.Defaults != nil {
 			t.Notef("Add the old imagePullSecrets to spec.defaults of the Network %s.", t.network)
 		}

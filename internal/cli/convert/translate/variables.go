@@ -123,7 +123,7 @@ func (g *group) addVariables() {
 			continue
 		}
 		if why := g.whyLeftOut(variable.Name); why != "" {
-			g.notef("%s is left out: %s.", variable.Name, why)
+			g.routinef("%s is left out: %s.", variable.Name, why)
 		} else if converted, ok := g.variable(*game, g.withoutReservedProperties(variable)); ok {
 			g.spec.Env = append(g.spec.Env, v1alpha1.EnvVar(converted))
 		}

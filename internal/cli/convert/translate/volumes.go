@@ -61,6 +61,9 @@ func (g *group) findWorld() error {
 	} else if g.options.StorageClass != "" {
 		g.spec.Storage.StorageClassName = &g.options.StorageClass
 	}
+	if g.world.isCopied && g.Compose == "" {
+		g.warnf("the world is not on a claim, so stopping the old pod may delete it. Do not skip the step that packs it.")
+	}
 	g.spec.Storage.ExistingClaims = []v1alpha1.ExistingClaim{{Ordinal: new(int32(0)), Name: g.world.claim, SubPath: g.world.subPath}}
 	return nil
 }
