@@ -105,3 +105,15 @@ func (t *Table) Describe(numbers []int32) string {
 	}
 	return strings.Join(ranges, ", ")
 }
+
+// IsNewer reports whether a Minecraft version is known to be newer than another. A pre-release counts as
+// its release, and a weekly snapshot is unknown.
+func IsNewer(version, than string) bool {
+	numbers := func(name string) []int {
+		major, minor, suffix := parseRelease(name)
+		// A release without a patch has the number 0.
+		patch, _ := strconv.Atoi(strings.TrimPrefix(suffix, "."))
+		return []int{major, minor, patch}
+	}
+	return releaseName.MatchString(than) && slices.Compare(numbers(version), numbers(than)) > 0
+}
