@@ -61,6 +61,5 @@ func (d dataDir) worldOfPack(wanted string) string {
 }
 
 func (d dataDir) hasWorld(name string) bool {
-	_, err := d.root.Stat(path.Join(name, datadir.LevelFile))
-	return err == nil
+	return datadir.Inspect(d.root.FS(), path.Clean(name)).Exists()
 }

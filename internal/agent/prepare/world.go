@@ -12,7 +12,6 @@ import (
 
 	"github.com/go-logr/logr"
 
-	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/lastrun"
@@ -22,10 +21,10 @@ import (
 // has copied to the claim. Otherwise only the game's log would have the cause. Other faults are left
 // to the game, and so is a Custom game, which may only read its world.
 func (d dataDir) checkWorld() error {
-	settings, _, _ := d.read("server.properties")
-	world := gameconfig.LevelName(settings)
+	world := path.Clean(datadir.MainWorld(d.root.FS()))
 	// An empty directory may be the mount point of a volume that only the game has.
-	if _, err := d.root.Stat(path.Join(world, datadir.LevelFile)); errors.Is(err, fs.ErrNotExist) || d.spec.Flavor == serverspec.FlavorCustom {
+	_, err := d.root.Stat(path.Join(world, datadir.SessionLock))
+	if !errors.Is(err, fs.ErrPermission) && !d.hasWorld(world) || d.spec.Flavor == serverspec.FlavorCustom {
 		return nil
 	}
 	culprit, err := world, d.tryWrite(world)

@@ -18,16 +18,12 @@ import (
 // maxListedPaths limits the paths in one warning.
 const maxListedPaths = 5
 
-// essentials are the parts of the main world without which a snapshot is useless. The game keeps its
-// terrain in one of the two directories, depending on its version.
-var essentials = []string{datadir.LevelFile, "region", "dimensions/minecraft/overworld/region"}
-
 // checkCoverage fails if the main world is not on the claim, and warns about whatever else the game
 // sees and the snapshot lacks. An entry in backup.exclude accepts such a gap.
 func (b *backup) checkCoverage() error {
 	isGap := func(exit string) bool { return exit != "" && !b.excludes.match(strings.TrimPrefix(exit, "/")) }
 	level := b.layout.levelName()
-	for _, part := range essentials {
+	for _, part := range datadir.Essentials {
 		_, exit := b.layout.trace(level)
 		if exit == "" {
 			_, exit = b.layout.trace(path.Join(level, part))

@@ -6,7 +6,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"io/fs"
-	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -56,7 +55,7 @@ func findDataDir(root string, paths []string) string {
 		if info, err := os.Lstat(filepath.Join(root, next)); err != nil || info.Mode().Type() != fs.ModeDir || slices.ContainsFunc(paths, leadsElsewhere) {
 			return found
 		}
-		if _, err := os.Lstat(filepath.Join(root, next, datadir.LevelFile)); err == nil {
+		if datadir.Inspect(layout{root: root}, next).Exists() {
 			return found
 		}
 		found = next
@@ -66,15 +65,22 @@ func findDataDir(root string, paths []string) string {
 // checkLevel warns if a server would not find the restored world, and would generate a new one.
 func (r *run) checkLevel(restored files) {
 	view := layout{root: r.WorldDir}
-	want := path.Join(view.levelName(), datadir.LevelFile)
-	if name, _ := view.trace(want); restored[name] != nil {
+	main := datadir.Inspect(view, view.levelName())
+	if main.Exists() {
 		return
 	}
-	levels := slices.DeleteFunc(slices.Sorted(maps.Keys(restored)), func(name string) bool { return path.Base(name) != datadir.LevelFile })
-	if len(levels) == 0 {
-		r.warn("The snapshot has no %s, so a server would generate a new world. Check source.snapshotID.", datadir.LevelFile)
+	listing := datadir.Listing{}
+	for name := range restored {
+		listing.Add(name)
+	}
+	var worlds []string
+	for _, world := range datadir.Find(listing, ".", -1) {
+		worlds = append(worlds, world.Folder+"/")
+	}
+	if len(worlds) == 0 {
+		r.warn("The snapshot has no %s and no regions, so a server would generate a new world. Check source.snapshotID.", datadir.LevelFile)
 		return
 	}
-	r.warn("A server would look for %s and generate a new world, but the snapshot has %s. Move the files, or set level-name, before you use the claim.",
-		want, listPaths(levels))
+	r.warn("A server would look for %s/ and generate a new world, but the snapshot has %s. Move the files, or set level-name, before you use the claim.",
+		main.Folder, listPaths(worlds))
 }

@@ -82,12 +82,13 @@ func TestRestoreFindsTheWorldInSnapshotOfAnotherTool(t *testing.T) {
 		"two relative paths": {withPlugins, []string{"srv/data/world", "srv/data/plugins"}, withPlugins, ""},
 		"only the world":     {withPlugins, []string{"/srv/data/world"}, tree{"world/level.dat": "level"}, ""},
 		"no world":           {withPlugins, []string{"/srv/data/plugins"}, tree{"a.yml": "a"}, "has no level.dat"},
-		"another level name": {tree{"smp/level.dat": ""}, []string{"/srv/data"}, tree{"smp/level.dat": ""}, "for world/level.dat and generate a new world, but the snapshot has smp/level.dat"},
+		"another level name": {tree{"smp/level.dat": ""}, []string{"/srv/data"}, tree{"smp/level.dat": ""}, "for world/ and generate a new world, but the snapshot has smp/ (1"},
+		"regions alone":      {tree{"world/region/r.0.0.mca": "r"}, []string{"/srv/data/world"}, tree{"world/region/r.0.0.mca": "r"}, ""},
 		"a path elsewhere": {
 			tree{"world/level.dat": "", "../etc/a": ""},
 			[]string{"/srv/data", "/srv/etc"},
 			tree{"data/world/level.dat": "", "etc/a": ""},
-			"the snapshot has data/world/level.dat",
+			"the snapshot has data/world/ (1",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
