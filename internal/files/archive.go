@@ -13,6 +13,8 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
+
+	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 )
 
 // ErrCut is the error for a tar stream that lacks its end.
@@ -72,38 +74,45 @@ func EntryOf(name string, info fs.FileInfo) Entry {
 	return Entry{Name: name, Mode: info.Mode(), Size: info.Size(), Modified: info.ModTime()}
 }
 
-// Pack adds a path and everything below it, under another name. It follows no link below the path.
+// Pack adds a path and everything below it, under another name.
 func (d *Dir) Pack(p Packer, top, as string) error {
+	return d.Each(top, func(entry Entry, content io.Reader) error {
+		entry.Name = path.Join(as, entry.Name)
+		return p.Add(entry, content)
+	})
+}
+
+// Visitor receives a folder, a link, or a file with its content.
+type Visitor func(entry Entry, content io.Reader) error
+
+// Each visits what a copy of a path has, with names relative to that path. It follows no link below it.
+func (d *Dir) Each(top string, visit Visitor) error {
 	return d.Walk(top, func(name string, info fs.FileInfo) error {
-		below := name
-		if top != "." {
-			below = strings.TrimPrefix(name, top)
-		}
-		entry := EntryOf(path.Join(as, below), info)
+		entry := EntryOf(datadir.Below(name, top), info)
 		switch {
 		case info.IsDir():
-			return p.Add(entry, nil)
+			return visit(entry, nil)
 		case info.Mode().IsRegular():
-			return d.packFile(p, name, entry.Name)
+			return d.visitFile(name, entry.Name, visit)
 		case info.Mode()&fs.ModeSymlink == 0:
 			d.Note(name + " was left out, because it is no file, folder or link.")
 			return nil
 		}
 		link, err := d.Root.Readlink(name)
-		if entry.Link = filepath.ToSlash(link); err != nil || d.skipsLink(path.Join(".", below), entry.Link) {
+		if entry.Link = filepath.ToSlash(link); err != nil || d.skipsLink(entry.Name, entry.Link) {
 			return err
 		}
-		return p.Add(entry, nil)
+		return visit(entry, nil)
 	})
 }
 
-func (d *Dir) packFile(p Packer, name, as string) error {
+func (d *Dir) visitFile(name, as string, visit Visitor) error {
 	file, info, err := d.OpenFile(name)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = file.Close() }()
-	return p.Add(EntryOf(as, info), file)
+	return visit(EntryOf(as, info), file)
 }
 
 // skipsLink reports whether a link leads out of the copied folder, and says so. After another link,
@@ -149,31 +158,23 @@ func EachEntry(in io.Reader, visit func(*tar.Header, io.Reader) error) error {
 }
 
 // Unpack writes a tar stream into the directory.
-func (d *Dir) Unpack(in io.Reader) error {
-	return EachEntry(in, func(header *tar.Header, content io.Reader) error {
-		switch header.Typeflag {
-		case tar.TypeDir:
-			return d.MakeFolder(header.Name)
-		case tar.TypeReg:
-			return d.Write(EntryOf(header.Name, header.FileInfo()), content)
-		case tar.TypeLink:
-			return d.duplicate(header.Linkname, header.Name)
-		case tar.TypeSymlink:
-			return d.Link(header.Linkname, header.Name)
-		}
-		d.Note(header.Name + " was left out, because it is no file, folder or link.")
-		return nil
-	})
-}
+func (d *Dir) Unpack(in io.Reader) error { return EachEntry(in, d.Store) }
 
-// duplicate stands in for a hard link, which not every volume has.
-func (d *Dir) duplicate(from, to string) error {
-	file, info, err := d.OpenFile(from)
-	if err != nil {
-		return err
+// Store writes one entry of a tar stream.
+func (d *Dir) Store(header *tar.Header, content io.Reader) error {
+	switch header.Typeflag {
+	case tar.TypeDir:
+		return d.MakeFolder(header.Name)
+	case tar.TypeReg:
+		return d.Write(EntryOf(header.Name, header.FileInfo()), content)
+	case tar.TypeLink:
+		// Not every volume has hard links.
+		return d.visitFile(header.Linkname, header.Name, d.Write)
+	case tar.TypeSymlink:
+		return d.Link(header.Linkname, header.Name)
 	}
-	defer func() { _ = file.Close() }()
-	return d.Write(EntryOf(to, info), file)
+	d.Note(header.Name + " was left out, because it is no file, folder or link.")
+	return nil
 }
 
 // Link creates a symbolic link. It replaces only another link.

@@ -87,8 +87,11 @@ func (d *Dir) IsFolder(name string) bool {
 	return err == nil && info.IsDir()
 }
 
+// Inspect describes the world that a folder may hold.
+func (d *Dir) Inspect(folder string) datadir.World { return datadir.Inspect(d.FS(), folder) }
+
 // IsWorld reports whether a path leads to the folder of a world.
-func (d *Dir) IsWorld(name string) bool { return d.Exists(path.Join(name, datadir.LevelFile)) }
+func (d *Dir) IsWorld(name string) bool { return d.Inspect(name).Exists() }
 
 // MakeFolder creates a folder and its parents, unless it exists.
 func (d *Dir) MakeFolder(name string) error {
@@ -120,7 +123,7 @@ func (d *Dir) OpenFile(name string) (*os.File, fs.FileInfo, error) {
 // Walk visits a path and everything below it, without following the links below it. It passes over
 // what a running game removes meanwhile, and over the file system's lost+found, which only root can read.
 func (d *Dir) Walk(top string, visit func(name string, info fs.FileInfo) error) error {
-	return fs.WalkDir(d.Root.FS(), top, func(name string, entry fs.DirEntry, err error) error {
+	return fs.WalkDir(d.FS(), top, func(name string, entry fs.DirEntry, err error) error {
 		var info fs.FileInfo
 		if err == nil {
 			info, err = entry.Info()

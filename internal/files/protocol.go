@@ -38,6 +38,9 @@ const (
 	ClaimDir = "/claim"
 	// ImportedWorld is the name of the main world in the tar stream of an import.
 	ImportedWorld = "world"
+	// Revision is in the first Reply to a Ping or a Put. An agent of 0.5.0 sends
+	// none, and ignores the options that came later.
+	Revision = 1
 	// BufferSize is the size of the buffers on both ends of a stream.
 	BufferSize = 256 << 10
 )
@@ -54,10 +57,13 @@ const (
 	// Get: a Reply with one entry. Then the file's bytes, or the folder's content as a tar stream.
 	Get Operation = "get"
 	// Put: a Reply with the path of each source. Then the plugin's tar stream, and a second Reply.
+	// If the Request is Listed, the plugin first sends an Entry for each world, one for each path and an
+	// empty one, and waits for a Reply.
 	Put Operation = "put"
 	// Remove: a Reply with the removed paths.
 	Remove Operation = "remove"
 	// Import: a Reply, the plugin's tar stream, and a Reply with the paths of the world and of the old one, if any.
+	// An undo has only the last Reply.
 	Import Operation = "import"
 	// Export: a Reply with one entry, and a tar stream that ends only if it is consistent.
 	Export Operation = "export"
@@ -70,16 +76,28 @@ type Request struct {
 	Place
 
 	Operation Operation `json:"operation"`
-	// Paths are clean, and relative to the Place.
+	// Paths are clean, and relative to the Place. An Import without one replaces the main world.
 	Paths []string `json:"paths,omitempty"`
 	// Sources are what a Put or an Import will send.
 	Sources []Entry `json:"sources,omitempty"`
 	// Folder means that a Put's path is a folder, and lets List, Get and Remove descend into folders.
 	Folder bool `json:"folder,omitempty"`
-	// DryRun ends a Put, a Remove or an Import after its checks, with one Reply.
+	// DryRun ends a Put, a Remove or an Import with the Reply that follows its checks.
 	DryRun bool `json:"dryRun,omitempty"`
 	// IgnoreMissing lets a Remove pass over paths that do not exist.
 	IgnoreMissing bool `json:"ignoreMissing,omitempty"`
+	// Listed means that a Put lists its paths before it sends them.
+	Listed bool `json:"listed,omitempty"`
+	// ReplaceWorlds lets a Put set aside the worlds that it would otherwise mix with its own.
+	ReplaceWorlds bool `json:"replaceWorlds,omitempty"`
+	// Replaced turns an Import into an undo, which brings back the world in this folder.
+	Replaced string `json:"replaced,omitempty"`
+	// Version is the server's Minecraft version, if its spec names one.
+	Version string `json:"version,omitempty"`
+	// Force skips the checks of whether a world suits its destination.
+	Force bool `json:"force,omitempty"`
+	// SinglePlayer converts an Export to the vanilla layout.
+	SinglePlayer bool `json:"singlePlayer,omitempty"`
 }
 
 // Place is a directory in a pod, and what may be done there.
@@ -91,7 +109,7 @@ type Place struct {
 	InUse    string `json:"inUse,omitempty"`
 	// OtherVolumes are the paths at which the game sees another volume.
 	OtherVolumes []string `json:"otherVolumes,omitempty"`
-	// Level is the main world's folder until the game's configuration exists. It may be empty.
+	// Level is the main world's folder according to the spec. It may be empty.
 	Level string `json:"level,omitempty"`
 	// Agent pauses the autosave of a running game.
 	Agent *job.Agent `json:"agent,omitempty"`
@@ -107,12 +125,18 @@ type Entry struct {
 	Modified time.Time `json:"modified,omitzero"`
 	Link     string    `json:"link,omitempty"`
 	IsWorld  bool      `json:"isWorld,omitempty"`
+	// Digest is set for a world in the list of a Put.
+	Digest Digest `json:"digest,omitzero"`
+	// IsDimension and Terrain describe the source of an Import, as datadir.World does.
+	IsDimension bool     `json:"isDimension,omitempty"`
+	Terrain     []string `json:"terrain,omitempty"`
 }
 
 // Reply is an answer to a Request.
 type Reply struct {
-	Entries []Entry  `json:"entries,omitempty"`
-	Paths   []string `json:"paths,omitempty"`
+	Entries  []Entry  `json:"entries,omitempty"`
+	Paths    []string `json:"paths,omitempty"`
+	Revision int      `json:"revision,omitempty"`
 }
 
 // Message is a sentence for the owner. An Error ends the operation.

@@ -33,6 +33,8 @@ type export struct {
 	dir     *files.Dir
 	folders []string
 	packer  files.Packer
+	// moves convert the layout on the way.
+	moves []datadir.Move
 	// sent has each path as it was sent.
 	sent   map[string]fs.FileInfo
 	buffer bytes.Buffer
@@ -60,6 +62,11 @@ func (s *server) exportWorld(ctx context.Context) error {
 		return err
 	}
 	e := &export{dir: s.dir, folders: folders, packer: files.NewPacker(s.stream.Writer), sent: map[string]fs.FileInfo{}}
+	if moves := s.dir.Inspect(folders[0]).ToVanilla(); s.SinglePlayer {
+		e.moves = moves
+	} else if len(moves) > 0 {
+		s.note("The world has the layout of Paper or Spigot. To open it in single-player, export it with --single-player.")
+	}
 	pauser := job.Pauser{Agent: s.Agent, Clock: s.clock, Limits: job.DefaultPauseLimits, OnStep: func(step string) { s.note(step + ".") }}
 	if err := pauser.While(ctx, e.copy); err != nil {
 		return err
@@ -75,8 +82,8 @@ func (s *server) foldersToExport() ([]string, error) {
 	if world == "." {
 		world = s.mainWorld()
 	}
-	folders := slices.DeleteFunc(datadir.WorldFolders(world), func(folder string) bool { return !s.dir.Exists(folder) })
-	others := slices.DeleteFunc(s.findWorlds(".", worldDepth), func(other string) bool { return slices.Contains(folders, other) })
+	folders := slices.DeleteFunc(foldersOf(s.dir, world), func(folder string) bool { return !s.dir.Exists(folder) })
+	others := slices.DeleteFunc(s.findWorlds(), func(other string) bool { return slices.Contains(folders, other) })
 	if len(others) > 0 && s.path() == "." {
 		s.note("Other worlds, which --world exports: " + strings.Join(others, ", "))
 	}
@@ -106,7 +113,7 @@ func (e *export) copy(ctx context.Context) error {
 func (e *export) visit(name string, info fs.FileInfo) error {
 	before, isSent := e.sent[name]
 	switch {
-	case strings.Contains(name, serverspec.InternalFileMarker), path.Base(name) == datadir.SessionLock:
+	case strings.Contains(name, serverspec.InternalFileMarker), path.Base(name) == datadir.SessionLock, datadir.Moved(name, e.moves) == "":
 	case isSent && datadir.HoldsTerrain(name, info) && datadir.Changed(before, info):
 		return changing(name)
 	case isSent:
@@ -126,7 +133,7 @@ func changing(name string) error {
 }
 
 func (e *export) entryOf(name string, info fs.FileInfo) files.Entry {
-	return files.EntryOf(strings.TrimPrefix(name, path.Dir(e.folders[0])+"/"), info)
+	return files.EntryOf(datadir.Below(datadir.Moved(name, e.moves), path.Dir(e.folders[0])), info)
 }
 
 func (e *export) sendFile(name string) error {

@@ -5,16 +5,10 @@ package fileserver
 import (
 	"errors"
 	"fmt"
-	"io/fs"
-	"path"
 	"slices"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 )
-
-// worldDepth is how far below the data directory worlds are looked for. It reaches plugins/NAME/WORLD,
-// and spares the millions of tiles of a web map.
-const worldDepth = 3
 
 // newGuard returns the rule for every change, whether it comes from a command or through SFTP.
 func (s *server) newGuard() func(name string) error {
@@ -27,7 +21,7 @@ func (s *server) newGuard() func(name string) error {
 	}
 	var inUse []string
 	if s.InUse != "" {
-		for _, world := range slices.Concat(datadir.WorldFolders(s.mainWorld()), s.findWorlds(".", worldDepth)) {
+		for _, world := range slices.Concat(datadir.WorldFolders(s.mainWorld()), s.findWorlds()) {
 			inUse = append(inUse, world, s.dir.Resolve(world))
 		}
 	}
@@ -49,33 +43,4 @@ func (s *server) checkVolume(name string) error {
 		}
 	}
 	return nil
-}
-
-// mainWorld returns the folder of the world that the game opens.
-func (s *server) mainWorld() string {
-	if s.Level != "" && !s.hasStarted() {
-		return path.Clean(s.Level)
-	}
-	return path.Clean(datadir.MainWorld(s.dir.Root.FS()))
-}
-
-func (s *server) hasStarted() bool { return s.dir.Exists("server.properties") }
-
-// findWorlds returns the worlds in and below a folder, except those that an import has put aside.
-func (s *server) findWorlds(folder string, depth int) []string {
-	switch {
-	case s.dir.IsWorld(folder):
-		return []string{folder}
-	case depth == 0, folder == replacedDir, folder == datadir.ImportDir:
-		return nil
-	}
-	// The game runs as the same user, so it has no world in a folder that cannot be read.
-	entries, _ := fs.ReadDir(s.dir.Root.FS(), folder)
-	var worlds []string
-	for _, entry := range entries {
-		if !entry.Type().IsRegular() {
-			worlds = append(worlds, s.findWorlds(path.Join(folder, entry.Name()), depth-1)...)
-		}
-	}
-	return worlds
 }

@@ -10,23 +10,13 @@ import (
 	"io/fs"
 	"path"
 	"path/filepath"
-	"strconv"
+	"slices"
+	"strings"
 
-	"github.com/dustin/go-humanize"
 	"golang.org/x/sys/unix"
 
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
-	"github.com/spawnery/spawnery-operator/internal/volume"
-)
-
-const (
-	// replacedDir has a folder for each world that an import has replaced.
-	replacedDir = "replaced-worlds"
-	// blockSize is what a file may take beyond its content.
-	blockSize = 4 << 10
-	// spareBytes stay free after an import, so that the game can start.
-	spareBytes = 1 << 20
 )
 
 // importWorld receives a world beside the old one, and swaps them when it is complete.
@@ -36,70 +26,80 @@ func (s *server) importWorld(ctx context.Context) error {
 		return err
 	}
 	defer unlock()
-	plan, err := s.planImport()
+	world, err := s.destination()
 	if err != nil {
+		return err
+	}
+	if s.Replaced != "" {
+		return s.undoImport(ctx, world)
+	}
+	needed := int64(spareBytes)
+	for _, source := range s.Sources {
+		needed += source.Size + source.Files*blockSize
+		if !s.Force {
+			err = cmp.Or(err, s.checkName(source, world), s.checkShape(source, world))
+		}
+	}
+	if err := cmp.Or(err, s.checkSpace("the world needs %s beside the old one", needed)); err != nil {
 		return err
 	}
 	if s.DryRun {
 		return s.stream.Send(files.Reply{})
 	}
-	if err := s.dir.Root.Mkdir(datadir.ImportDir, 0o777); err != nil {
-		return fmt.Errorf("another import is not finished: %w", err)
-	}
-	if err = s.receiveWorld(); err == nil {
-		err = plan.commit(ctx, s.dir)
-	}
-	if err := errors.Join(err, settle(ctx, s.dir)); err != nil {
-		return err
-	}
-	return s.stream.Send(files.Reply{Paths: []string{plan.World, plan.Replaced}})
+	r := s.newReplacement(path.Join(receivedDir, files.ImportedWorld), world)
+	r.keep = s.pluginWorlds(s.dir.Inspect(world))
+	return r.run(ctx, s.receiveWorld)
 }
 
-// planImport finds everything that could keep the swap from finishing.
-func (s *server) planImport() (swap, error) {
-	plan := swap{World: s.mainWorld()}
-	if !fs.ValidPath(plan.World) || plan.World == "." {
-		return swap{}, fmt.Errorf("level-name is %q; set it to a folder inside the data directory", plan.World)
-	}
-	for _, folder := range datadir.WorldFolders(plan.World) {
-		if err := s.checkMove(folder); err != nil {
-			return swap{}, err
+// destination returns the world that an import or an undo replaces.
+func (s *server) destination() (string, error) {
+	world := s.nextWorld()
+	if len(s.Paths) == 0 || s.path() == world {
+		if !filepath.IsLocal(world) || world == "." {
+			return "", fmt.Errorf("level-name is %q; set it to a folder inside the data directory", world)
 		}
-		if s.dir.Exists(folder) {
-			plan.Replaced = s.nameForReplaced()
-		}
+		return world, s.checkReplacement(world)
 	}
-	needed := int64(spareBytes)
-	for _, source := range s.Sources {
-		needed += source.Size + source.Files*blockSize
+	entries, _ := fs.ReadDir(s.dir.FS(), s.path())
+	if isReserved(s.path()) || datadir.Within(world, s.path()) || len(entries) > 0 && !s.dir.IsWorld(s.path()) && !s.Force {
+		return "", fmt.Errorf("%s is not the folder of a world; set --into to an existing world or to a new folder", s.path())
 	}
-	if free, known := volume.FreeBytes(s.dir.Root.Name()); known && free < needed {
-		return swap{}, fmt.Errorf("the world needs %s beside the old one, and the claim has %s free. Nothing was changed; "+
-			"make room with files rm, or raise storage.size", humanize.IBytes(uint64(needed)), humanize.IBytes(uint64(free)))
-	}
-	return plan, nil
+	return s.path(), s.checkReplacement(s.path())
 }
 
-// checkMove finds out whether a folder can be moved, which changes the folder itself and its parent.
-func (s *server) checkMove(folder string) error {
-	if target, err := s.dir.Root.Readlink(folder); err == nil {
-		return fmt.Errorf("%s is a link to %s; set level-name to the world's own folder, or remove the link", folder, target)
+// checkName keeps the copy of another world of this server from replacing the main one by default.
+func (s *server) checkName(source files.Entry, main string) error {
+	if len(s.Paths) > 0 || source.Name == path.Base(main) {
+		return nil
 	}
-	for _, name := range []string{folder, path.Dir(folder)} {
-		if err := unix.Access(filepath.Join(s.dir.Root.Name(), name), unix.W_OK); errors.Is(err, fs.ErrPermission) {
-			return &fs.PathError{Op: "moving", Path: name, Err: err}
-		}
+	others := s.findWorlds()
+	for _, folder := range s.pluginWorlds(s.dir.Inspect(main)) {
+		others = append(others, path.Join(main, folder))
 	}
-	return s.dir.MayChange(folder)
+	if at := slices.IndexFunc(others, func(other string) bool { return other != main && strings.EqualFold(path.Base(other), source.Name) }); at >= 0 {
+		return fmt.Errorf("the server has another world named %s; add --into %q to replace that one, or --into %q to replace the main world",
+			source.Name, others[at], main)
+	}
+	return nil
 }
 
-func (s *server) nameForReplaced() string {
-	first := path.Join(replacedDir, s.clock.Now().UTC().Format("2006-01-02-150405"))
-	name := first
-	for n := 2; s.dir.Exists(name); n++ {
-		name = first + "-" + strconv.Itoa(n)
+// checkShape refuses a world whose terrain the game would not find at its destination.
+func (s *server) checkShape(source files.Entry, world string) error {
+	old := s.dir.Inspect(world)
+	switch {
+	case s.isMain(world) && source.IsDimension:
+		return files.ErrLoneDimension
+	case s.isMain(world), len(source.Terrain) == 0:
+		return nil
+	case isInsideWorld(s.dir, world) && !slices.Equal(source.Terrain, []string{"."}):
+		return fmt.Errorf("%s is the folder of one dimension; import a folder whose only terrain is in region/, or add --force", world)
+	case isInsideWorld(s.dir, world), len(old.Regions) == 0:
+		return nil
+	case (source.IsDimension || old.IsLoneDimension()) && !slices.Equal(source.Terrain, old.Terrain()):
+		return fmt.Errorf("%s has its terrain in the folders %q, but the new world has it in %q; set --into to another folder, or add --force",
+			world, old.Terrain(), source.Terrain)
 	}
-	return name
+	return nil
 }
 
 func (s *server) receiveWorld() error {
@@ -121,26 +121,25 @@ func (s *server) receiveWorld() error {
 	if !received.IsFolder(files.ImportedWorld) {
 		return errors.New("the plugin has sent no world")
 	}
-	return s.joinDimensions(received)
+	return s.adaptLayout(received)
 }
 
-// joinDimensions moves the Nether and the End of a Bukkit world to where other games look for them.
-// Bukkit moves them out again by itself (PaperMC/docs 9bca0c06, migration.md), so a game that has not
-// started yet gets this layout too.
-func (s *server) joinDimensions(received *files.Dir) error {
-	if s.dir.Exists(path.Join(datadir.GameDir(s.dir.Root.FS()), "bukkit.yml")) {
+// adaptLayout converts a world of Bukkit or Paper for other games. Those two convert it back by themselves
+// (PaperMC/docs 9bca0c06, migration.md), so a game that has not started yet gets this layout too.
+func (s *server) adaptLayout(received *files.Dir) error {
+	moves := received.Inspect(files.ImportedWorld).ToVanilla()
+	if len(moves) == 0 || s.isBukkit() {
 		return nil
 	}
-	for _, dimension := range datadir.BukkitDimensions {
-		from, to := path.Join(files.ImportedWorld+dimension.Suffix, dimension.Folder), path.Join(files.ImportedWorld, dimension.Folder)
-		if !received.Exists(from) {
-			continue
+	for _, move := range moves {
+		err := received.Root.RemoveAll(cmp.Or(move.To, move.From))
+		if err == nil && move.To != "" {
+			err = step{merge, move.From, move.To}.run(received)
 		}
-		// Bukkit has ignored what an earlier game left in the main folder.
-		if err := cmp.Or(received.Root.RemoveAll(to), received.Root.Rename(from, to), received.Root.RemoveAll(path.Dir(from))); err != nil {
+		if err != nil {
 			return err
 		}
-		s.note(fmt.Sprintf("This server has no bukkit.yml, so %s goes into the main world's folder.", from))
 	}
+	s.note("This server has no bukkit.yml, so the world is converted from the layout of Paper or Spigot to the vanilla layout.")
 	return nil
 }

@@ -5,8 +5,10 @@ package fileserver
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"math/rand/v2"
 	"os"
@@ -127,14 +129,45 @@ func TestKilledImportLeavesTheWholeOldOrTheWholeNewWorld(t *testing.T) {
 }
 
 func TestSwapIsFinishedAfterEachOfItsSteps(t *testing.T) {
-	for done, all := 0, 1; done <= all; done++ {
-		dir, plan := openTree(t, beforeImport()), swap{World: "world", Replaced: replaced}
-		newWorld().Write(t, filepath.Join(dir.Root.Name(), receivedDir))
-		must(t, plan.commit(t.Context(), dir))
-		steps := plan.steps(t.Context(), dir)
-		all = len(steps)
-		for _, step := range steps[:done] {
-			must(t, step())
+	const plots = "dimensions/minecraft/plots"
+	for _, from := range []string{receivedDir, replacedDir + "/earlier"} {
+		for done, all := 0, 1; done <= all; done++ {
+			before, after := beforeImport(), afterImport()
+			before["world/"+plots+"/a"], after["world/"+plots+"/a"] = "kept", "kept"
+			dir := openTree(t, before)
+			newWorld().Write(t, filepath.Join(dir.Root.Name(), from))
+			r := (&server{dir: dir, clock: newClock(), messages: json.NewEncoder(io.Discard)}).newReplacement(from+"/world", "world")
+			r.keep = []string{plots}
+			plan, err := r.plan()
+			all = len(plan)
+			must(t, err, dir.MakeFolder(datadir.ImportDir), plan.commit(t.Context(), dir))
+			for _, step := range plan[:done] {
+				must(t, step.run(dir))
+			}
+			must(t, Settle(t.Context(), dir.Root.Name()))
+			after.Expect(t, dir.Root.Name())
+		}
+	}
+}
+
+func TestPlanOfTheFirstFormatIsFinishedAfterEachOfItsRenames(t *testing.T) {
+	const received, placing = ".spawnery-import/received", ".spawnery-import/placing"
+	renames := [][2]string{
+		{"world", replaced + "/world"},
+		{"world_nether", replaced + "/world_nether"},
+		{"world_the_end", replaced + "/world_the_end"},
+		{received, placing},
+		{placing + "/world", "world"},
+		{placing + "/world_nether", "world_nether"},
+	}
+	for done := range len(renames) + 1 {
+		before := beforeImport()
+		before[".spawnery-import/plan.json"] = `{"world":"world","replaced":"` + replaced + `"}`
+		dir := openTree(t, before)
+		newWorld().Write(t, filepath.Join(dir.Root.Name(), received))
+		must(t, dir.MakeFolder(replaced))
+		for _, rename := range renames[:done] {
+			must(t, dir.Root.Rename(rename[0], rename[1]))
 		}
 		must(t, Settle(t.Context(), dir.Root.Name()))
 		afterImport().Expect(t, dir.Root.Name())

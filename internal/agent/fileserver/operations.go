@@ -40,7 +40,7 @@ func (s *server) namesIn(folder string) ([]string, error) {
 	if info, err := s.dir.Root.Stat(folder); err != nil || !info.IsDir() {
 		return []string{folder}, err
 	}
-	entries, err := fs.ReadDir(s.dir.Root.FS(), folder)
+	entries, err := fs.ReadDir(s.dir.FS(), folder)
 	names := make([]string, len(entries))
 	for i, entry := range entries {
 		names[i] = path.Join(folder, entry.Name())
@@ -54,7 +54,7 @@ func (s *server) describe(name string) files.Entry {
 	if err != nil {
 		return files.Entry{Name: path.Base(name)}
 	}
-	entry := files.EntryOf(path.Base(name), info)
+	entry := files.EntryOf(files.Escape(path.Base(name)), info)
 	entry.Link, _ = s.dir.Root.Readlink(name)
 	if info.IsDir() && s.Folder {
 		sum, _ := s.dir.Describe(name)
@@ -104,27 +104,6 @@ func (s *server) getFolder() error {
 	return packer.Close()
 }
 
-func (s *server) put(context.Context) error {
-	var reply files.Reply
-	for _, source := range s.Sources {
-		target := s.path()
-		if s.Folder || s.dir.IsFolder(target) {
-			target = path.Join(target, source.Name)
-		}
-		if source.IsWorld && s.dir.IsWorld(target) {
-			return fmt.Errorf("%s holds a world already, and a copy would mix the two; use files import, or remove it first", target)
-		}
-		reply.Paths = append(reply.Paths, target)
-	}
-	if err := s.stream.Send(reply); err != nil || s.DryRun {
-		return err
-	}
-	if err := s.dir.Unpack(s.stream.Reader); err != nil {
-		return err
-	}
-	return s.stream.Send(files.Reply{})
-}
-
 // remove checks all paths before it removes the first. It writes nothing, so it works on a full disk.
 func (s *server) remove(context.Context) error {
 	var found []string
@@ -139,7 +118,8 @@ func (s *server) remove(context.Context) error {
 	if s.DryRun {
 		return s.stream.Send(files.Reply{})
 	}
-	for _, name := range found {
+	for i, name := range found {
+		found[i] = files.Escape(name)
 		if err := s.dir.Root.RemoveAll(name); err != nil {
 			return err
 		}

@@ -45,7 +45,7 @@ type server struct {
 func Serve(ctx context.Context, cfg Config) {
 	s := &server{stream: files.NewStream(cfg.In, cfg.Out), clock: cfg.Clock, messages: json.NewEncoder(cfg.Err)}
 	if err := s.serve(ctx); err != nil {
-		s.tell(files.Message{Error: explain(err)})
+		s.tell(files.Message{Error: files.Escape(explain(err))})
 	}
 	_, _ = io.Copy(io.Discard, cfg.In)
 }
@@ -64,7 +64,7 @@ func (s *server) serve(ctx context.Context) error {
 		return err
 	}
 	if s.Operation == files.Ping {
-		return s.stream.Send(files.Reply{})
+		return s.stream.Send(files.Reply{Revision: files.Revision})
 	}
 	operation, known := map[files.Operation]func(context.Context) error{
 		files.List: s.list, files.Get: s.get, files.Put: s.put, files.Remove: s.remove,
@@ -77,13 +77,15 @@ func (s *server) serve(ctx context.Context) error {
 		return err
 	}
 	defer s.dir.Close()
-	if s.ReadOnly == "" && s.InUse == "" {
+	// A game starts on a settled claim, so a swap that is open beside it only adds a new world.
+	if s.ReadOnly == "" {
 		if err := Settle(ctx, s.dir.Root.Name()); err != nil {
 			// The owner may have come to repair just this.
 			s.note(err.Error())
 		}
 	}
-	for _, name := range s.Paths {
+	for i, name := range s.Paths {
+		s.Paths[i] = s.dir.Unescape(name)
 		if err := s.checkVolume(name); err != nil {
 			return err
 		}

@@ -22,68 +22,160 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/volume"
 )
 
-// A world has up to three folders, and no system call swaps them all. The files show how far an import has come:
-//
-//	no plan                the old world is untouched; the import is undone
-//	plan, receivedDir      the old folders are being moved away
-//	plan, placingDir       the new folders are being moved in
-const (
-	receivedDir = datadir.ImportDir + "/received"
-	placingDir  = datadir.ImportDir + "/placing"
-)
+// receivedDir holds the files for a world until all of them have arrived.
+const receivedDir = datadir.ImportDir + "/received"
 
-var errBusy = errors.New("an import or an export of this world is running; wait until it has ended")
+var errBusy = errors.New("an import, an export or a copy of a world is running; wait until it has ended")
 
-// swap is the content of datadir.ImportPlan.
-type swap struct {
-	// World is the main world's folder.
-	World string `json:"world"`
-	// Replaced receives the old folders. It is empty if there are none.
-	Replaced string `json:"replaced,omitempty"`
+// swap is the content of datadir.ImportPlan. No system call replaces several folders, so put, import and
+// undo store their renames first. Without a stored plan, the worlds are untouched. With one, Settle runs
+// all steps again. An agent of 0.5.0 cannot parse the list, so it starts no game on a half-swapped world.
+type swap []step
+
+type step struct {
+	Action action `json:"action"`
+	From   string `json:"from"`
+	To     string `json:"to,omitempty"`
 }
 
-// commit decides the import. The remaining steps only rename and remove.
-func (p swap) commit(ctx context.Context, dir *files.Dir) error {
-	plan, err := json.Marshal(p)
-	const draft = datadir.ImportPlan + ".draft"
-	err = cmp.Or(err, dir.MakeFolder(path.Dir(p.World)), dir.MakeFolder(cmp.Or(p.Replaced, ".")),
-		dir.Write(files.Entry{Name: draft, Size: int64(len(plan))}, bytes.NewReader(plan)), volume.Sync(ctx, dir.Root.Name()))
+type action string
+
+const (
+	// moveOnce renames From unless To exists, because a later step may have filled From again.
+	moveOnce action = "moveOnce"
+	// merge renames From. If both are folders, it merges their entries.
+	merge action = "merge"
+	// discard removes a file or an empty folder.
+	discard action = "discard"
+)
+
+// forgetSoftware removes the record of what ran the old main world.
+var forgetSoftware = step{Action: discard, From: serverspec.SoftwareFile}
+
+func (s step) run(dir *files.Dir) error {
+	from, to := dir.Unescape(s.From), dir.Unescape(s.To)
+	if _, err := dir.Root.Lstat(from); errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	switch s.Action {
+	case moveOnce, merge:
+		if s.Action == moveOnce && dir.Exists(to) {
+			return nil
+		}
+		return cmp.Or(dir.Root.MkdirAll(path.Dir(to), 0o777), mergePath(dir, from, to))
+	case discard:
+		if err := dir.Root.Remove(from); !errors.Is(err, unix.ENOTEMPTY) {
+			return err
+		}
+		return nil
+	}
+	return fmt.Errorf("a newer release has planned the step %q; upgrade the operator", s.Action)
+}
+
+// mergePath replaces a file as Dir.Write does: it keeps its permissions, and a link to it stays a link.
+func mergePath(dir *files.Dir, from, to string) error {
+	info, err := dir.Root.Lstat(from)
 	if err != nil {
+		return err
+	}
+	switch old, err := dir.Root.Stat(to); {
+	case err != nil, info.Mode()&fs.ModeSymlink != 0:
+		return dir.Root.Rename(from, to)
+	case !info.IsDir():
+		// Some file servers refuse this, and the content matters more.
+		_ = dir.Root.Chmod(from, old.Mode().Perm())
+		return dir.Root.Rename(from, dir.Resolve(to))
+	}
+	entries, err := fs.ReadDir(dir.FS(), from)
+	for _, entry := range entries {
+		err = cmp.Or(err, mergePath(dir, path.Join(from, entry.Name()), path.Join(to, entry.Name())))
+	}
+	return err
+}
+
+// transact lets receive fill receivedDir, and then runs the swap that it returns. The caller holds the lock.
+func (s *server) transact(ctx context.Context, receive func() (swap, error)) error {
+	if err := s.dir.Root.Mkdir(datadir.ImportDir, 0o777); errors.Is(err, fs.ErrExist) {
+		return fmt.Errorf("another import is not finished: %w", err)
+	} else if err != nil {
+		return err
+	}
+	plan, err := receive()
+	if err == nil {
+		err = plan.commit(ctx, s.dir)
+	}
+	return errors.Join(err, settle(ctx, s.dir))
+}
+
+// commit decides the swap. It creates the folders first, so that the steps need no free space.
+func (p swap) commit(ctx context.Context, dir *files.Dir) error {
+	var stored swap
+	for _, s := range p {
+		if s.Action == moveOnce {
+			if err := dir.MakeFolder(path.Dir(s.To)); err != nil {
+				return err
+			}
+		}
+		stored = append(stored, step{s.Action, files.Escape(s.From), files.Escape(s.To)})
+	}
+	plan, err := json.Marshal(stored)
+	const draft = datadir.ImportPlan + ".draft"
+	if err := cmp.Or(err, dir.Root.WriteFile(draft, plan, dir.MinMode), volume.Sync(ctx, dir.Root.Name())); err != nil {
 		return err
 	}
 	return dir.Root.Rename(draft, datadir.ImportPlan)
 }
 
-// steps returns what remains of the swap. Each step is atomic, and may be repeated.
-func (p swap) steps(ctx context.Context, dir *files.Dir) []func() error {
-	flush := func() error { return volume.Sync(ctx, dir.Root.Name()) }
-	move := func(from, to string) func() error { return func() error { return moveIfExists(dir, from, to) } }
-	steps := []func() error{flush}
-	folders := datadir.WorldFolders(p.World)
-	if dir.Exists(receivedDir) {
-		for _, folder := range folders {
-			steps = append(steps, move(folder, path.Join(cmp.Or(p.Replaced, replacedDir), path.Base(folder))))
+// run flushes around each step, so that a power cut cannot reorder them.
+func (p swap) run(ctx context.Context, dir *files.Dir) error {
+	for _, s := range p {
+		if err := volume.Sync(ctx, dir.Root.Name()); err != nil {
+			return err
 		}
-		steps = append(steps, flush, move(receivedDir, placingDir), flush)
+		if err := s.run(dir); err != nil {
+			return err
+		}
 	}
-	for i, received := range datadir.WorldFolders(files.ImportedWorld) {
-		steps = append(steps, move(path.Join(placingDir, received), folders[i]))
-	}
-	// The record of the software that ran last describes the old world.
-	return append(steps, func() error { return dir.Root.RemoveAll(serverspec.SoftwareFile) }, flush)
+	return volume.Sync(ctx, dir.Root.Name())
 }
 
-func moveIfExists(dir *files.Dir, from, to string) error {
-	if _, err := dir.Root.Lstat(from); errors.Is(err, fs.ErrNotExist) {
-		return nil
+// parsePlan also reads the plan of 0.5.0, which renames receivedDir once the old folders are out of the way.
+func parsePlan(document []byte, dir *files.Dir) (swap, error) {
+	var plan swap
+	if !bytes.HasPrefix(document, []byte("{")) {
+		err := json.Unmarshal(document, &plan)
+		return plan, err
 	}
-	if err := dir.Root.MkdirAll(path.Dir(to), 0o777); err != nil {
-		return err
+	const placingDir = datadir.ImportDir + "/placing"
+	var old struct{ World, Replaced string }
+	err := json.Unmarshal(document, &old)
+	if dir.Exists(receivedDir) {
+		plan = append(setAside(dir, old.World, cmp.Or(old.Replaced, replacedDir)), step{moveOnce, receivedDir, placingDir})
 	}
-	return dir.Root.Rename(from, to)
+	return append(append(plan, place(dir, path.Join(placingDir, files.ImportedWorld), old.World)...), forgetSoftware), err
 }
 
-// Settle finishes or undoes an interrupted import. It runs before a game or a backup reads the directory.
+// setAside moves the folders that a world has now into another folder.
+func setAside(dir *files.Dir, world, into string) swap {
+	var plan swap
+	for _, folder := range foldersOf(dir, world) {
+		if dir.Exists(folder) {
+			plan = append(plan, step{moveOnce, folder, path.Join(into, path.Base(folder))})
+		}
+	}
+	return plan
+}
+
+// place moves the folders of a world to where it is played.
+func place(dir *files.Dir, from, world string) swap {
+	var plan swap
+	for i, folder := range foldersOf(dir, world) {
+		plan = append(plan, step{merge, datadir.WorldFolders(from)[i], folder})
+	}
+	return plan
+}
+
+// Settle finishes or undoes an interrupted swap. It runs before a game or a backup reads the directory.
 func Settle(ctx context.Context, directory string) error {
 	if _, err := os.Lstat(filepath.Join(directory, datadir.ImportDir)); errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission) {
 		return nil
@@ -106,19 +198,18 @@ func settle(ctx context.Context, dir *files.Dir) error {
 	if errors.Is(err, fs.ErrNotExist) {
 		return dir.Root.RemoveAll(datadir.ImportDir)
 	}
-	var plan swap
-	if err := cmp.Or(err, json.Unmarshal(document, &plan)); err != nil {
+	plan, parseErr := parsePlan(document, dir)
+	if err := cmp.Or(err, parseErr); err != nil {
 		return fmt.Errorf("reading %s: %w", datadir.ImportPlan, err)
 	}
-	for _, step := range plan.steps(ctx, dir) {
-		if err := step(); err != nil {
-			return fmt.Errorf("finishing the import, whose files are in %s: %w", datadir.ImportDir, err)
-		}
+	if err := plan.run(ctx, dir); err != nil {
+		return fmt.Errorf("finishing the import, whose files are in %s: %w", datadir.ImportDir, err)
 	}
-	return dir.Root.RemoveAll(datadir.ImportDir)
+	// A plan that came back after a power cut could act on later changes.
+	return cmp.Or(dir.Root.RemoveAll(datadir.ImportDir), volume.Sync(ctx, dir.Root.Name()))
 }
 
-// lock keeps an import apart from other imports and from exports. All files pods of a claim run on one
+// lock keeps a swap apart from other swaps and from exports. All files pods of a claim run on one
 // node, and the kernel releases the lock of a killed process. A volume without locks goes unlocked.
 func lock(dir *files.Dir, kind int) (func(), error) {
 	handle, err := dir.Root.Open(".")

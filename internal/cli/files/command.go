@@ -80,6 +80,8 @@ type invocation struct {
 	// target is as it was at the start.
 	target  *remote.Target
 	restart lifecycle.Restart
+	// check carries out a dry run that needs more than one Reply. It may be nil.
+	check func(*remote.Session, files.Request) error
 
 	// stderr orders the notes of several connections and the progress.
 	stderr sync.Mutex
@@ -113,7 +115,7 @@ func (in *invocation) request(operation files.Operation, given ...string) (files
 		if err != nil {
 			return files.Request{}, err
 		}
-		request.Paths = append(request.Paths, clean)
+		request.Paths = append(request.Paths, files.Escape(clean))
 	}
 	return request, nil
 }
@@ -129,21 +131,6 @@ func (in *invocation) with(ctx context.Context, access remote.Access, work func(
 
 func (in *invocation) read(ctx context.Context, request files.Request, talk func(files.Stream) error) error {
 	return in.with(ctx, remote.Read, func(s *remote.Session) error { return s.Call(ctx, request, talk) })
-}
-
-// dryRun finds a mistake before --restart disturbs players for it.
-func (in *invocation) dryRun(ctx context.Context, request files.Request) error {
-	if in.target.Server() == "" {
-		return nil
-	}
-	session, err := in.connector.Open(ctx, in.target.Name, remote.Read)
-	if err != nil {
-		// Some claims can be reached only after the stop.
-		return ctx.Err()
-	}
-	defer session.Close(ctx)
-	request.DryRun = true
-	return session.Call(ctx, request, func(stream files.Stream) error { return stream.Receive(&files.Reply{}) })
 }
 
 // change lets work carry out a request with the right to write. With --restart, the world is stopped meanwhile.

@@ -112,7 +112,7 @@ func TestMistakeIsFoundBeforeTheWorldIsStopped(t *testing.T) {
 	h := newHarness(t, tree{"real/level.dat": "old", "world": "-> real"}, tree{"real/level.dat": "new"})
 	h.startWorld()
 	for _, line := range []string{"rm survival missing", "rm survival real", "put survival real /", "import survival real"} {
-		if said := h.run(line + " --restart"); !strings.HasPrefix(said, "error: ") || strings.Contains(said, "in use") || len(h.pods) > 0 {
+		if said := h.run(line + " --restart"); !regexp.MustCompile(`^(Warning: .*\n)?error: `).MatchString(said) || strings.Contains(said, "in use") || len(h.pods) > 0 {
 			t.Errorf("%s says %q", line, said)
 		}
 	}

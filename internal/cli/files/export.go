@@ -7,6 +7,7 @@ import (
 	"bufio"
 	"cmp"
 	"context"
+	"fmt"
 	"io"
 	"path"
 	"time"
@@ -28,7 +29,8 @@ func exportCommand(in *invocation) (*cobra.Command, action) {
 		Example: "  kubectl spawnery files export survival survival.zip",
 		Args:    arguments(1, "TARGET"),
 	}
-	choice := cmd.Flags().String("world", "", "the folder of another world than the main one")
+	choice := cmd.Flags().String("world", "", "the folder of a world other than the main one")
+	singlePlayer := cmd.Flags().Bool("single-player", false, "convert a world of Paper or Spigot to the layout of single-player, Fabric and Forge")
 	return cmd, func(ctx context.Context, args []string) error {
 		request, err := in.request(files.Export, *choice)
 		if err != nil {
@@ -36,6 +38,11 @@ func exportCommand(in *invocation) (*cobra.Command, action) {
 		}
 		local := localPath(args, path.Base(in.target.Name)+time.Now().Format("-2006-01-02-150405.zip"))
 		return in.with(ctx, remote.ReadStill, func(s *remote.Session) error {
+			if request.SinglePlayer = *singlePlayer; request.SinglePlayer {
+				if err := requireRevision(ctx, s); err != nil {
+					return fmt.Errorf("%w, or leave out --single-player", err)
+				}
+			}
 			return s.Call(ctx, request, func(stream files.Stream) error {
 				total, err := in.receive(stream, local, saveZip)
 				if err == nil {

@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"slices"
 	"strings"
 	"testing"
 
@@ -46,6 +47,8 @@ type harness struct {
 	pods []*corev1.Pod
 	// oldAgent makes the agent answer as that of an earlier release.
 	oldAgent bool
+	// withoutRevision lists the containers that answer as in 0.5.0.
+	withoutRevision []string
 	// cutAfter ends each connection after that many bytes to the pod.
 	cutAfter int64
 }
@@ -113,6 +116,11 @@ func (h *harness) exec(ctx context.Context, process podexec.Process) error {
 	stream := files.Stream{Reader: bufio.NewReader(process.Stdin), Writer: &first}
 	err := stream.Receive(&request)
 	request.Mount = h.claim
+	if slices.Contains(h.withoutRevision, process.Container) {
+		if request.Listed = false; request.Operation == files.Ping {
+			return files.Stream{Writer: process.Stdout}.Send(files.Reply{})
+		}
+	}
 	if err := errors.Join(err, stream.Send(request)); err != nil {
 		return err
 	}

@@ -3,67 +3,143 @@
 package files
 
 import (
+	"cmp"
 	"context"
 	"fmt"
-	"path"
 
 	"github.com/spf13/cobra"
 
 	"github.com/spawnery/spawnery-operator/internal/cli/files/remote"
 	"github.com/spawnery/spawnery-operator/internal/cli/files/worldsource"
 	"github.com/spawnery/spawnery-operator/internal/files"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
 func importCommand(in *invocation) (*cobra.Command, action) {
 	cmd := &cobra.Command{
 		Use:   "import TARGET ZIP_OR_FOLDER",
 		Short: "Replace the world with one from this machine",
-		Long: "Finds the world in a zip or a folder, at any depth, with Bukkit's Nether and End beside it. The world\n" +
-			"is replaced whole or not at all. The old one stays in replaced-worlds/, so the claim needs room for both.",
-		Example: "  kubectl spawnery files import survival castle.zip --restart",
-		Args:    arguments(0, "TARGET", "ZIP_OR_FOLDER"),
+		Long: "Finds the world in a zip, a .tar.gz, a .tar or a folder, at any depth, with Bukkit's Nether and End\n" +
+			"beside it. The world is replaced whole or not at all, and plugin worlds are kept. The old one stays in\n" +
+			"replaced-worlds/, so the claim needs room for both.",
+		Example: "  kubectl spawnery files import survival castle.zip --restart\n" +
+			"  kubectl spawnery files import survival arena.tar.gz --into arena --restart\n" +
+			"  kubectl spawnery files import survival --undo replaced-worlds/2026-12-31-202041 --restart",
 	}
 	in.restart.AddFlags(cmd)
-	choice := cmd.Flags().String("world", "", "the world's folder in ZIP_OR_FOLDER, if that has several")
+	options := worldsource.Options{Warn: in.note}
+	cmd.Flags().StringVar(&options.World, "world", "", "the world's folder in ZIP_OR_FOLDER, if that has several")
+	cmd.Flags().StringVar(&options.Encoding, "encoding", "", "the encoding of names in a zip that are not UTF-8, such as cp866 or Shift_JIS (default cp437)")
+	into := cmd.Flags().String("into", "", "the folder on the server to create or replace (default: the main world)")
+	force := cmd.Flags().Bool("force", false, "import even a single dimension, a newer world, or one with the name of another world")
+	undo := cmd.Flags().String("undo", "", "instead of ZIP_OR_FOLDER, move back the world in this folder of replaced-worlds/")
+	cmd.MarkFlagsMutuallyExclusive("undo", "world")
+	cmd.Args = func(cmd *cobra.Command, args []string) error {
+		if *undo != "" {
+			return arguments(0, "TARGET")(cmd, args)
+		}
+		return arguments(0, "TARGET", "ZIP_OR_FOLDER")(cmd, args)
+	}
 	return cmd, func(ctx context.Context, args []string) error {
-		world, err := worldsource.Open(args[0], *choice)
+		request, err := in.request(files.Import, *into)
+		if err != nil {
+			return err
+		}
+		if request.Force = *force; !cmd.Flags().Changed("into") {
+			request.Paths = nil
+		}
+		if world := in.target.World; world != nil {
+			request.Version = podspec.SoftwareOfGroup(world.Group).Version
+		}
+		if *undo != "" {
+			return in.undoImport(ctx, request, *undo)
+		}
+		world, err := worldsource.Open(args[0], options)
 		if err != nil {
 			return err
 		}
 		defer world.Close()
-		request := files.Request{Operation: files.Import, Sources: []files.Entry{world.Total}}
-		return in.change(ctx, request, func(s *remote.Session) error { return in.importWorld(ctx, s, request, source{world.Total, world.Pack}) })
+		return in.importWorld(ctx, request, world)
 	}
 }
 
-func (in *invocation) importWorld(ctx context.Context, s *remote.Session, request files.Request, world source) error {
-	var paths []string
-	var outcome string
-	err := s.Call(ctx, request, func(stream files.Stream) error {
-		_, err := receivePaths(stream, 0)
-		if err != nil {
-			return err
-		}
-		outcome = "\nThe old world is unchanged."
-		if err := in.send(stream, []source{world}, []string{files.ImportedWorld}); err != nil {
-			return err
-		}
-		outcome = "\nThe server has the whole old world or the whole new one. To be sure, import again."
-		paths, err = receivePaths(stream, 2)
+// importWorld first makes the checks that need no pod, because some claims cannot be read before the stop.
+func (in *invocation) importWorld(ctx context.Context, request files.Request, world *worldsource.World) error {
+	if world.Total.IsDimension && len(request.Paths) == 0 && !request.Force {
+		return fmt.Errorf("%s: %w", world.Total.Name, files.ErrLoneDimension)
+	}
+	if err := request.CheckVersion(world.Version, in.note); err != nil {
 		return err
-	})
-	if err != nil {
-		return fmt.Errorf("%w%s", err, outcome)
 	}
-	in.say("Imported %s into %s/ of %s.", amount(world.Entry), paths[0], in.target.Name)
-	if old := paths[1]; old != "" {
-		back := []string{"files", "import", in.target.Name, path.Base(old)}
-		if in.target.World != nil {
-			back = append(back, "--restart")
+	request.Sources = []files.Entry{world.Total}
+	return in.checkAndChange(ctx, request, func(s *remote.Session, request files.Request) error {
+		if err := requireRevision(ctx, s); err != nil {
+			return err
 		}
-		in.say("The old world is kept in %s.", old)
-		in.say("To go back: %s && %s", in.hint("files", "get", in.target.Name, old), in.hint(back...))
-		in.say("To free its space: %s", in.hint("files", "rm", "-r", in.target.Name, old))
+		var paths []string
+		var outcome string
+		err := s.Call(ctx, request, func(stream files.Stream) error {
+			_, err := receivePaths(stream, 0)
+			if err != nil || request.DryRun {
+				return err
+			}
+			outcome = "\nThe old world is unchanged."
+			if err := in.send(stream, []source{{Entry: world.Total, pack: world.Pack}}, []string{files.ImportedWorld}); err != nil {
+				return err
+			}
+			outcome = "\nThe server has the whole old world or the whole new one. To be sure, import again."
+			if paths, err = receivePaths(stream, 2); err == nil {
+				in.say("Imported %s into %s/ of %s.", amount(world.Total), paths[0], in.target.Name)
+				in.sayReplaced(request, paths[1])
+			}
+			return err
+		})
+		if err != nil {
+			return fmt.Errorf("%w%s", err, outcome)
+		}
+		return nil
+	})
+}
+
+func (in *invocation) undoImport(ctx context.Context, request files.Request, replaced string) error {
+	var err error
+	if request.Replaced, err = in.target.Path(replaced); err != nil {
+		return err
 	}
-	return nil
+	return in.checkAndChange(ctx, request, func(s *remote.Session, request files.Request) error {
+		if err := requireRevision(ctx, s); err != nil {
+			return err
+		}
+		return s.Call(ctx, request, func(stream files.Stream) error {
+			if request.DryRun {
+				return stream.Receive(&files.Reply{})
+			}
+			paths, err := receivePaths(stream, 2)
+			if err == nil {
+				in.say("Moved the world in %s back to %s/ of %s.", request.Replaced, paths[0], in.target.Name)
+				in.sayReplaced(request, paths[1])
+			}
+			return err
+		})
+	})
+}
+
+func (in *invocation) sayReplaced(request files.Request, replaced string) {
+	if replaced == "" {
+		return
+	}
+	undo := []string{"files", "import", in.target.Name, "--undo", replaced}
+	if into := cmp.Or(request.Paths...); into != "" {
+		undo = append(undo, "--into", into)
+	}
+	if in.target.World != nil {
+		undo = append(undo, "--restart")
+	}
+	which := "The old world"
+	if request.Replaced != "" {
+		which = "The world that it replaces"
+	}
+	in.say("%s is kept in %s.", which, replaced)
+	in.say("To go back: %s", in.hint(undo...))
+	in.say("To free its space: %s", in.hint("files", "rm", "-r", in.target.Name, replaced))
 }

@@ -3,15 +3,13 @@
 package files
 
 import (
-	"archive/tar"
+	"bufio"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"math"
-	"os"
 	"path"
-	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -25,12 +23,14 @@ func putCommand(in *invocation) (*cobra.Command, action) {
 		Use:   "put TARGET LOCAL... PATH",
 		Short: "Copy files or folders from this machine",
 		Long: "If PATH is a folder or ends with a slash, the copies go into it. LOCAL/. stands for a folder's content.\n" +
-			"Each file is replaced whole, so an interrupted copy leaves the old one. It belongs to the game's user.",
+			"All paths and the free space are checked first. Each file and each world is written whole, so an\n" +
+			"interrupted copy can be repeated. The files belong to the game's user.",
 		Example: "  kubectl spawnery files put survival Chunky.jar plugins/ --restart\n  kubectl spawnery files put pvc/maps lobby /",
 		Args:    arguments(math.MaxInt, "TARGET", "LOCAL", "PATH"),
 	}
 	in.restart.AddFlags(cmd)
 	fromTar := cmd.Flags().Bool("tar", false, "unpack the tar archive LOCAL into PATH, with all its links")
+	replace := cmd.Flags().Bool("replace-worlds", false, "if the copy has a world that exists, move the old one to replaced-worlds/")
 	return cmd, func(ctx context.Context, args []string) error {
 		locals, to := args[:len(args)-1], args[len(args)-1]
 		request, err := in.request(files.Put, to)
@@ -38,6 +38,7 @@ func putCommand(in *invocation) (*cobra.Command, action) {
 			return err
 		}
 		request.Folder = len(locals) > 1 || strings.HasSuffix(to, "/")
+		request.ReplaceWorlds = *replace
 		inspect := in.inspectPath
 		if *fromTar {
 			inspect = inspectTar
@@ -47,9 +48,8 @@ func putCommand(in *invocation) (*cobra.Command, action) {
 			if sources[i], err = inspect(local); err != nil {
 				return fmt.Errorf("reading %s on this machine: %w", local, err)
 			}
-			request.Sources = append(request.Sources, files.Entry{Name: sources[i].Name, IsWorld: sources[i].IsWorld})
 		}
-		return in.change(ctx, request, func(s *remote.Session) error {
+		return in.checkAndChange(ctx, request, func(s *remote.Session, request files.Request) error {
 			if *fromTar {
 				// The archive of a whole directory has the mount points of other volumes.
 				s.Place.OtherVolumes = nil
@@ -59,85 +59,21 @@ func putCommand(in *invocation) (*cobra.Command, action) {
 	}
 }
 
-// source is something to send.
-type source struct {
-	files.Entry
-
-	pack func(p files.Packer, as string) error
-}
-
-// inspectPath follows a link that the owner has named.
-func (in *invocation) inspectPath(local string) (source, error) {
-	folder, err := filepath.EvalSymlinks(local)
-	if err != nil {
-		return source{}, err
-	}
-	name := "."
-	if info, err := os.Stat(folder); err == nil && !info.IsDir() {
-		folder, name = filepath.Dir(folder), filepath.Base(folder)
-	}
-	withDir := func(work func(*files.Dir) error) error {
-		dir, err := files.Open(folder)
-		if err != nil {
-			return err
-		}
-		defer dir.Close()
-		dir.Note = in.note
-		return work(dir)
-	}
-	found := source{pack: func(p files.Packer, as string) error {
-		return withDir(func(dir *files.Dir) error { return dir.Pack(p, name, as) })
-	}}
-	err = withDir(func(dir *files.Dir) error {
-		found.Entry, err = dir.Describe(name)
-		return err
-	})
-	if found.Name = filepath.Base(local); !filepath.IsLocal(found.Name) {
-		found.Name = "."
-	}
-	return found, err
-}
-
-// inspectTar reads the whole archive, so that a damaged one changes nothing.
-func inspectTar(local string) (source, error) {
-	each := func(visit func(*tar.Header, io.Reader) error) error {
-		archive, err := os.Open(local)
-		if err != nil {
-			return err
-		}
-		defer func() { _ = archive.Close() }()
-		return files.EachEntry(archive, visit)
-	}
-	found := source{Entry: files.Entry{Name: "."}, pack: func(p files.Packer, as string) error {
-		return each(func(header *tar.Header, content io.Reader) error {
-			header.Name, header.Format = path.Join(as, header.Name), tar.FormatPAX
-			if header.Typeflag == tar.TypeLink {
-				header.Linkname = path.Join(as, header.Linkname)
-			}
-			return p.Copy(header, content)
-		})
-	}}
-	err := each(func(header *tar.Header, _ io.Reader) error {
-		if header.FileInfo().Mode().IsRegular() {
-			found.Size, found.Files = found.Size+header.Size, found.Files+1
-		}
-		return nil
-	})
-	if errors.Is(err, tar.ErrHeader) || errors.Is(err, files.ErrCut) {
-		return source{}, fmt.Errorf("%w; --tar takes a complete archive without compression", err)
-	}
-	return found, err
-}
-
 func (in *invocation) put(ctx context.Context, s *remote.Session, request files.Request, sources []source) error {
 	var total files.Entry
+	request.Sources, request.Listed = nil, true
 	for _, source := range sources {
 		total.Size, total.Files = total.Size+source.Size, total.Files+source.Files
+		request.Sources = append(request.Sources, files.Entry{Name: files.Escape(source.Name)})
 	}
-	return s.Call(ctx, request, func(stream files.Stream) error {
-		targets, err := receivePaths(stream, len(sources))
-		if err != nil {
+	var outcome string
+	err := s.Call(ctx, request, func(stream files.Stream) error {
+		targets, err := announce(stream, request, sources)
+		if err != nil || request.DryRun {
 			return err
+		}
+		if total.Files > 1 {
+			outcome = "\nThe copy may be incomplete, but each file and each world is either old or new. To finish it, repeat the command."
 		}
 		if err := in.send(stream, sources, targets); err != nil {
 			return err
@@ -148,9 +84,46 @@ func (in *invocation) put(ctx context.Context, s *remote.Session, request files.
 		if len(targets) > 1 {
 			targets = request.Paths
 		}
-		in.say("Copied %s to %s in %s.", amount(total), path.Join("/", targets[0]), in.target.Name)
+		in.say("Copied %s to %s in %s.", amount(total), path.Join("/", files.Escape(targets[0])), in.target.Name)
 		return nil
 	})
+	if err != nil {
+		return fmt.Errorf("%w%s", err, outcome)
+	}
+	return nil
+}
+
+// announce lets the pod check the whole list, and returns the target of each source.
+func announce(stream files.Stream, request files.Request, sources []source) ([]string, error) {
+	var reply files.Reply
+	if err := stream.Receive(&reply); err != nil {
+		return nil, err
+	}
+	if len(reply.Paths) != len(sources) {
+		return nil, errBadReply
+	}
+	for i, target := range reply.Paths {
+		reply.Paths[i] = files.Unescape(target)
+	}
+	list := listOf(sources, reply.Paths, files.Unescape(request.Paths[0]))
+	if reply.Revision < files.Revision {
+		// Such a pod takes no list. It replaces single files safely, but could mix worlds.
+		if slices.ContainsFunc(list, func(entry files.Entry) bool { return entry.IsWorld }) {
+			return nil, errOldPod
+		}
+		return reply.Paths, nil
+	}
+	buffer := bufio.NewWriterSize(stream.Writer, files.BufferSize)
+	for _, entry := range append(list, files.Entry{}) {
+		entry.Name = files.Escape(entry.Name)
+		if err := (files.Stream{Writer: buffer}).Send(entry); err != nil {
+			return nil, err
+		}
+	}
+	if err := buffer.Flush(); err != nil {
+		return nil, err
+	}
+	return reply.Paths, stream.Receive(&files.Reply{})
 }
 
 // send writes one tar stream, in which each source has the name of its target.

@@ -3,12 +3,13 @@
 package files
 
 import (
+	"archive/tar"
 	"archive/zip"
 	"bytes"
+	"compress/gzip"
 	"errors"
 	"maps"
 	"os"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -16,6 +17,33 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/testing/filetree"
 )
+
+const (
+	region        = "region/r.0.0.mca"
+	settings      = "data/minecraft/world_gen_settings.dat"
+	overworld     = "dimensions/minecraft/overworld/"
+	paperSettings = overworld + settings
+)
+
+func tarOf(t *testing.T, content tree) string {
+	t.Helper()
+	var out bytes.Buffer
+	archive := tar.NewWriter(&out)
+	if err := errors.Join(archive.AddFS(os.DirFS(content.Write(t, t.TempDir()))), archive.Close()); err != nil {
+		t.Fatal(err)
+	}
+	return out.String()
+}
+
+func gzipOf(t *testing.T, content string) string {
+	t.Helper()
+	var out bytes.Buffer
+	packer := gzip.NewWriter(&out)
+	if _, err := packer.Write([]byte(content)); errors.Join(err, packer.Close()) != nil {
+		t.Fatal("cannot compress")
+	}
+	return out.String()
+}
 
 func zipOf(t *testing.T, content tree) string {
 	t.Helper()
@@ -57,10 +85,19 @@ func TestImportFindsWorldsAsPeopleHaveThem(t *testing.T) {
 		"regions alone": {
 			nil, zipped(tree{"m/dimensions/minecraft/overworld/region/r.0.0.mca": "r"}), "in", tree{"world/dimensions/minecraft/overworld/region/r.0.0.mca": "r"},
 		},
-		"Bukkit's server folder":   {tree{"bukkit.yml": ""}, bukkit, "in", apart},
-		"Bukkit's main folder":     {tree{"bukkit.yml": ""}, bukkit, "in/w", apart},
-		"Bukkit's for other games": {nil, zipped(bukkit), "in", tree{"world/level.dat": "l", "world/DIM-1/n": "n", "world/DIM1/e": "e"}},
-		"another level-name":       {tree{"server.properties": "level-name=maps/island"}, tree{"in/level.dat": "l"}, "in", tree{"maps/island/level.dat": "l"}},
+		"Bukkit's server folder":     {tree{"bukkit.yml": ""}, bukkit, "in", apart},
+		"Bukkit's main folder":       {tree{"bukkit.yml": ""}, bukkit, "in/w", apart},
+		"Bukkit's for other games":   {nil, zipped(bukkit), "in", tree{"world/level.dat": "l", "world/DIM-1/n": "n", "world/DIM1/e": "e"}},
+		"Paper 26's for other games": {nil, tree{"in/level.dat": "l", "in/" + paperSettings: "seed"}, "in", tree{"world/level.dat": "l", "world/" + settings: "seed"}},
+		"Paper 26's for Paper": {
+			tree{"bukkit.yml": ""}, tree{"in/level.dat": "l", "in/" + paperSettings: "seed"}, "in", tree{"world/level.dat": "l", "world/" + paperSettings: "seed"},
+		},
+		"a panel's backup":   {tree{"bukkit.yml": ""}, tree{"in": gzipOf(t, tarOf(t, bukkit))}, "in", apart},
+		"a padded .tar.gz":   {nil, tree{"in": gzipOf(t, tarOf(t, single)) + strings.Repeat("\x00", 99)}, "in", single},
+		"a plain tar":        {nil, tree{"in": tarOf(t, single)}, "in", single},
+		"a Russian zip":      {nil, zipped(tree{"level.dat": "l", "\x8c\xa8\xe0": "d"}), "in --encoding cp866", tree{"world/level.dat": "l", "world/Мир": "d"}},
+		"a Japanese zip":     {nil, zipped(tree{"w\\level.dat": "l", "w\\\x95\x5c": "d"}), "in --encoding shift_jis", tree{"world/level.dat": "l", "world/表": "d"}},
+		"another level-name": {tree{"server.properties": "level-name=maps/island"}, tree{"in/level.dat": "l"}, "in", tree{"maps/island/level.dat": "l"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := newHarness(t, test.onClaim, test.local)
@@ -74,6 +111,7 @@ func TestImportFindsWorldsAsPeopleHaveThem(t *testing.T) {
 
 func TestImportRefusesBeforeAnythingChanges(t *testing.T) {
 	good := zipOf(t, tree{"level.dat": "intact"})
+	packed := gzipOf(t, tarOf(t, tree{"level.dat": "intact"}))
 	for want, local := range map[string]tree{
 		"it has no world; name":     {"in": zipOf(t, tree{"pack.mcmeta": "x"})},
 		"but the archive map.zip":   {"in": zipOf(t, tree{"map.zip": "x"})},
@@ -83,6 +121,13 @@ func TestImportRefusesBeforeAnythingChanges(t *testing.T) {
 		"is empty":                  {"in/level.dat": ""},
 		"is a link":                 {"in/level.dat": "x", "in/region": "-> .."},
 		"no complete zip":           {"in": good[:len(good)-30]},
+		"Bedrock Edition":           {"in/level.dat": "x", "in/chunks.dat": "x"},
+		"the 7z format":             {"in": "7z\xbc\xaf\x27\x1c"},
+		"the RAR format":            {"in": "Rar!\x1a\x07"},
+		"unexpected EOF":            {"in": packed[:len(packed)-20]},
+		"gzip: invalid checksum":    {"in": packed[:len(packed)-8] + "12345678"},
+		"nether: this is a single":  {"in": zipOf(t, tree{"world_nether/level.dat": "n", "world_nether/DIM-1/" + region: "lava"})},
+		"DIM1: this is a single":    {"in": zipOf(t, tree{"DIM1/" + region: "e"})},
 		"checksum":                  {"in": strings.Replace(good, "intact", "broken", 1)},
 	} {
 		t.Run(want, func(t *testing.T) {
@@ -92,20 +137,6 @@ func TestImportRefusesBeforeAnythingChanges(t *testing.T) {
 			onClaim.Expect(t, h.claim)
 		})
 	}
-}
-
-func TestPrintedCommandsUndoAnImport(t *testing.T) {
-	old := tree{"world/level.dat": "old", "world_the_end/DIM1/e": "e", "bukkit.yml": ""}
-	h := newHarness(t, old, tree{"map/level.dat": "new"})
-	said := h.run("import survival map")
-	commands := regexp.MustCompile(`files (get .*) && .*files (import .*) --restart`).FindStringSubmatch(said)
-	if commands == nil {
-		t.Fatalf("import says %q", said)
-	}
-	h.succeeds(commands[1], "Copied 2 files")
-	h.succeeds(commands[2], "Imported 2 files")
-	h.must(os.RemoveAll(h.claim + "/replaced-worlds"))
-	old.Expect(t, h.claim)
 }
 
 func TestExportHasTheWorldsFoldersAlone(t *testing.T) {
@@ -118,10 +149,48 @@ func TestExportHasTheWorldsFoldersAlone(t *testing.T) {
 
 	tree{"maps/island/data": "-> ../../plugins"}.Write(t, h.claim)
 	h.fails("export survival out.zip", "is a link")
+	h.expectZip(want)
+}
+
+func TestExportForSinglePlayerHasTheVanillaLayout(t *testing.T) {
+	for name, test := range map[string]struct{ onClaim, want tree }{
+		"Paper 26": {
+			tree{"world/level.dat": "l", "world/" + paperSettings: "seed", "world/" + settings: "stale", "world/" + overworld + region: "r"},
+			tree{"world/level.dat": "l", "world/" + settings: "seed", "world/" + overworld + region: "r"},
+		},
+		"Bukkit": {
+			tree{"world/level.dat": "l", "world/DIM-1/stale": "x", "world_nether/level.dat": "n", "world_nether/DIM-1/" + region: "r"},
+			tree{"world/level.dat": "l", "world/DIM-1/" + region: "r"},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := newHarness(t, test.onClaim, nil)
+			h.succeeds("export survival out.zip", "export it with --single-player")
+			h.expectZip(test.onClaim)
+			h.succeeds("export survival out.zip --single-player", "Exported")
+			h.expectZip(test.want)
+			test.onClaim.Expect(t, h.claim)
+		})
+	}
+}
+
+func TestNameThatIsNotUTF8IsCopiedListedAndRemoved(t *testing.T) {
+	h := newHarness(t, tree{"world/level.dat": "l", "world/H\xf6hle/a": "cave", "world/H\xf6hle/\xe4": "b", `as\xe4typed`: "literal"}, nil)
+	h.succeeds("export survival out.zip", "Exported world (6 B)")
+	h.succeeds("get survival world", "Copied 3 files")
+	h.succeeds("put survival world copy\xff", `Copied 3 files (6 B) to /copy\xff`)
+	h.succeeds("ls survival world", `H\xf6hle/`)
+	h.succeeds(`cat survival copy\xff/H\xf6hle/a`, "cave")
+	h.succeeds(`rm -r survival as\xe4typed copy\xff`+" world/H\xf6hle", `Removed world/H\xf6hle`)
+	tree{"world/level.dat": "l"}.Expect(t, h.claim)
+}
+
+func (h *harness) expectZip(want tree) {
+	h.Helper()
 	archive, err := zip.OpenReader("out.zip")
 	h.must(err)
-	if diff := cmp.Diff(want, filetree.Read(t, archive)); diff != "" {
-		t.Errorf("the zip differs (-want +got):\n%s", diff)
+	if diff := cmp.Diff(want, filetree.Read(h, archive)); diff != "" {
+		h.Errorf("the zip differs (-want +got):\n%s", diff)
 	}
 	h.must(archive.Close())
 }

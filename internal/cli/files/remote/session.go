@@ -28,6 +28,8 @@ type Connector struct {
 	Run    podexec.Runner
 	// Note receives sentences for the owner, from any goroutine.
 	Note func(string)
+	// MinRevision is the files.Revision that a world's agent needs. A files pod stands in for an older one.
+	MinRevision int
 }
 
 // Session is a container that serves a Target. It may be used concurrently.
@@ -59,7 +61,7 @@ func (c Connector) open(ctx context.Context, argument string, access Access) (*S
 	if access == Read && agentRuns(t.inputs.Server) {
 		s := &Session{Connector: c, Target: t, Place: t.placeInAgent(), pod: t.Server(), container: naming.ContainerAgent}
 		// The agent of an earlier release fails, and a world then gets a pod.
-		if err := s.ping(ctx); err == nil || t.IsEphemeral() {
+		if revision, err := s.Revision(ctx); err == nil && revision >= c.MinRevision || t.IsEphemeral() {
 			return s, err
 		}
 	}
@@ -113,7 +115,15 @@ func (s *Session) renew(ctx context.Context) {
 }
 
 func (s *Session) ping(ctx context.Context) error {
+	_, err := s.Revision(ctx)
+	return err
+}
+
+// Revision asks the pod for its files.Revision.
+func (s *Session) Revision(ctx context.Context) (int, error) {
 	ctx, cancel := context.WithTimeout(ctx, renewInterval)
 	defer cancel()
-	return s.exchange(ctx, files.Request{Operation: files.Ping}, func(stream files.Stream) error { return stream.Receive(&files.Reply{}) })
+	var reply files.Reply
+	err := s.exchange(ctx, files.Request{Operation: files.Ping}, func(stream files.Stream) error { return stream.Receive(&reply) })
+	return reply.Revision, err
 }

@@ -5,10 +5,9 @@ package worldsource
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"path"
+	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 )
@@ -16,61 +15,62 @@ import (
 // maxListed limits the worlds that an error names.
 const maxListed = 10
 
-// choose returns the folder of the one world among the paths. choice may be empty.
-func choose(names []string, choice string) (string, error) {
-	worlds := findWorlds(names)
+var archiveName = regexp.MustCompile(`(?i)\.(zip|tar|tar\.gz|tgz)$`)
+
+// choose returns the one world among the files. choice may be empty, or name a part of a world.
+func choose(names []string, choice string) (datadir.World, error) {
+	listing := datadir.Listing{}
+	for _, name := range names {
+		listing.Add(name)
+	}
+	worlds := candidates(listing)
 	listed := fmt.Sprintf("%q", worlds[:min(len(worlds), maxListed)])
-	if choice != "" && len(worlds) > 0 {
-		if !slices.Contains(worlds, path.Clean(choice)) {
-			return "", fmt.Errorf("it has no world %q; set --world to one of %s", choice, listed)
-		}
-		worlds = []string{path.Clean(choice)}
-	}
 	switch {
-	case len(worlds) > 1:
-		return "", fmt.Errorf("it has %d worlds; choose one with --world: %s", len(worlds), listed)
 	case len(worlds) == 0:
-		return "", noWorld(names)
-	case slices.Contains(names, path.Join(worlds[0], "db/CURRENT")) && !slices.ContainsFunc(names, datadir.IsRegion):
-		return "", errors.New("it has a database and no regions, like a world of the Bedrock Edition; convert it to the Java Edition first")
+		return datadir.World{}, noWorld(names)
+	case choice == "" && len(worlds) > 1:
+		return datadir.World{}, fmt.Errorf("it has %d worlds; choose one with --world: %s", len(worlds), listed)
+	case choice == "":
+		choice = worlds[0]
 	}
-	return worlds[0], nil
+	world := datadir.Inspect(listing, path.Clean(choice))
+	has := func(name string) bool { return slices.Contains(names, path.Join(world.Folder, name)) }
+	switch {
+	case !world.Exists():
+		return world, fmt.Errorf("it has no world %q; set --world to one of %s", choice, listed)
+	case len(world.Regions) == 0 && (has("db/CURRENT") || has("chunks.dat")):
+		// The second file is that of the old Pocket Edition (mcedit/pymclevel 0a64c23, pocket.py).
+		return world, errors.New("it has a database and no regions, like a world of the Bedrock Edition; convert it to the Java Edition first")
+	}
+	return world, nil
 }
 
 func noWorld(names []string) error {
-	if at := slices.IndexFunc(names, func(name string) bool { return strings.EqualFold(path.Ext(name), ".zip") }); at >= 0 {
+	if at := slices.IndexFunc(names, archiveName.MatchString); at >= 0 {
 		return fmt.Errorf("it has no world, but the archive %s; if the world is in there, import that file", names[at])
 	}
-	return errors.New("it has no world; name a zip or a folder that has " + datadir.LevelFile + " somewhere inside")
+	return errors.New("it has no world; name an archive or a folder that has " + datadir.LevelFile + " somewhere inside")
 }
 
-// findWorlds returns the sorted folders of worlds, except those that are part of another. Without any
-// level.dat, regions count, because a map for a server such as Minestom needs nothing else.
-func findWorlds(names []string) []string {
-	found, terrain := map[string]bool{}, map[string]bool{}
-	for _, name := range names {
-		if path.Base(name) == datadir.LevelFile {
-			found[path.Dir(name)] = true
-		} else if datadir.IsRegion(name) {
-			terrain[worldOfRegion(name)] = true
+// candidates returns the folders of the worlds that are not part of another. Those with a level.dat hide
+// those without, which may be the caches of plugins.
+func candidates(listing datadir.Listing) []string {
+	// A single folder such as DIM1 is the source itself, and does not make the archive a world.
+	if top, _ := listing.ReadDir("."); len(top) == 1 && datadir.Inspect(listing, top[0].Name()).IsLoneDimension() {
+		return []string{top[0].Name()}
+	}
+	worlds := datadir.Find(listing, ".", -1)
+	needsLevel := slices.ContainsFunc(worlds, func(world datadir.World) bool { return world.HasLevel })
+	var folders []string
+	for _, world := range worlds {
+		if world.HasLevel == needsLevel && !slices.ContainsFunc(folders, func(earlier string) bool { return isPartOf(earlier, world.Folder) }) {
+			folders = append(folders, world.Folder)
 		}
 	}
-	if len(found) == 0 {
-		found = terrain
-	}
-	all := slices.Sorted(maps.Keys(found))
-	return slices.DeleteFunc(slices.Clone(all), func(world string) bool {
-		return slices.ContainsFunc(all, func(other string) bool { return other != world && partOf(other, world) >= 0 })
-	})
+	return folders
 }
 
-// worldOfRegion knows WORLD/region, and WORLD/dimensions/NAMESPACE/NAME/region (PaperMC/Paper, pull request 13736).
-func worldOfRegion(name string) string {
-	world, _, _ := strings.Cut("/"+path.Dir(path.Dir(name)), "/dimensions/")
-	return path.Join(".", world)
-}
-
-// partOf returns which of a world's folders has a path, or -1.
-func partOf(world, name string) int {
-	return slices.IndexFunc(datadir.WorldFolders(world), func(folder string) bool { return datadir.Within(name, folder) })
+// isPartOf reports whether one of a world's folders has a path.
+func isPartOf(world, name string) bool {
+	return slices.ContainsFunc(datadir.WorldFolders(world), func(folder string) bool { return datadir.Within(name, folder) })
 }

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package worldsource finds a world in a zip or a folder on the owner's machine.
+// Package worldsource finds a world in an archive or a folder on the owner's machine.
 package worldsource
 
 import (
-	"archive/zip"
 	"errors"
 	"fmt"
 	"io"
@@ -16,50 +15,72 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"golang.org/x/text/encoding/charmap"
-
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 )
 
-// maxFileBytes is far above any file of a world, and keeps the sum of a forged archive from overflowing.
-const maxFileBytes = 1 << 38
+// Options say how to read a source.
+type Options struct {
+	// World names the world's folder. It may be empty if there is only one.
+	World string
+	// Encoding is that of the names in a zip that are not UTF-8. It may be empty.
+	Encoding string
+	Warn     func(string)
+}
 
 // World is one world, ready to be sent.
 type World struct {
-	// Total has the size and the number of its files.
+	// Total has its name, its dimensions, and the size and the number of its files.
 	Total files.Entry
+	// Version is the Minecraft version that has saved it, or "".
+	Version string
 
 	folder  string
 	members []member
+	// each visits at least the members.
+	each    func(files.Visitor) error
 	closers []func()
 }
 
 type member struct {
 	files.Entry
 
-	open func() (io.ReadCloser, error)
+	// A member of a tar archive cannot be opened, so it has the version if it is a level.dat.
+	open    func() (io.ReadCloser, error)
+	version string
+	// isGuessed is true if the encoding of the name is unknown.
+	isGuessed bool
 }
 
-// Open finds the world. choice names its folder, and may be empty if there is only one.
-func Open(local, choice string) (*World, error) {
-	w := &World{}
+// Open finds the world.
+func Open(local string, options Options) (*World, error) {
+	w := &World{Total: files.Entry{Name: archiveName.ReplaceAllString(filepath.Base(local), "")}}
+	w.each = w.eachMember
 	info, err := os.Stat(local)
 	switch {
 	case err != nil:
 	case info.IsDir():
-		err = w.readFolders(local)
+		err = w.readFolders(local, options.World)
 	default:
-		err = w.readZip(local)
+		err = w.readArchive(local, options.Encoding)
 	}
 	if err == nil {
-		err = w.keepWorld(filepath.ToSlash(choice))
+		err = w.keepWorld(filepath.ToSlash(options.World))
 	}
 	if err != nil {
 		w.Close()
 		return nil, fmt.Errorf("%s cannot be imported: %w", local, err)
 	}
+	if at := slices.IndexFunc(w.members, w.mayBeGarbled); at >= 0 {
+		options.Warn(fmt.Sprintf("Warning: the zip does not name the encoding of its file names. If %s looks wrong, import it with "+
+			"--encoding, such as cp866 for Russian or Shift_JIS for Japanese.", w.members[at].Name))
+	}
 	return w, nil
+}
+
+// mayBeGarbled ignores the name of the world's own folder, which the import drops.
+func (w *World) mayBeGarbled(m member) bool {
+	return m.isGuessed && strings.ContainsFunc(strings.TrimPrefix(m.Name, w.folder), func(r rune) bool { return r >= utf8.RuneSelf })
 }
 
 // Close releases the zip or the folders.
@@ -70,12 +91,12 @@ func (w *World) Close() {
 }
 
 // readFolders also takes the Nether and the End that Bukkit keeps beside a world's own folder.
-func (w *World) readFolders(local string) error {
+func (w *World) readFolders(local, choice string) error {
 	absolute, err := filepath.Abs(local)
 	if err != nil {
 		return err
 	}
-	if _, err := os.Stat(filepath.Join(local, datadir.LevelFile)); err != nil {
+	if world := datadir.Inspect(os.DirFS(local), "."); !world.Exists() || choice != "" && !world.HasLevel {
 		return w.readFolder(local, ".")
 	}
 	for _, folder := range datadir.WorldFolders(absolute) {
@@ -93,107 +114,107 @@ func (w *World) readFolder(local, as string) error {
 	}
 	w.closers = append(w.closers, dir.Close)
 	return dir.Walk(".", func(name string, info fs.FileInfo) error {
-		w.members = append(w.members, member{files.EntryOf(path.Join(as, name), info), func() (io.ReadCloser, error) { return dir.Root.Open(name) }})
+		w.members = append(w.members, member{Entry: files.EntryOf(path.Join(as, name), info), open: func() (io.ReadCloser, error) { return dir.Root.Open(name) }})
 		return nil
 	})
 }
 
-func (w *World) readZip(local string) error {
-	archive, err := zip.OpenReader(local)
-	if errors.Is(err, zip.ErrFormat) {
-		return errors.New("it is no complete zip file; download it again, or unpack it and import the folder")
-	} else if err != nil {
-		return err
-	}
-	w.closers = append(w.closers, func() { _ = archive.Close() })
-	for _, file := range archive.File {
-		entry, err := entryOf(file)
-		if err != nil {
-			return err
-		}
-		w.members = append(w.members, member{entry, file.Open})
-	}
-	return nil
-}
-
-// entryOf takes backslashes as separators, and code page 437 for a name that is not UTF-8.
-func entryOf(file *zip.File) (files.Entry, error) {
-	const encrypted = 0x1
-	name := strings.ReplaceAll(file.Name, `\`, "/")
-	if !utf8.ValidString(name) {
-		name, _ = charmap.CodePage437.NewDecoder().String(name)
-	}
-	entry := files.EntryOf(path.Join(".", name), file.FileInfo())
-	if strings.HasSuffix(name, "/") {
-		entry.Mode = fs.ModeDir
-	}
-	switch {
-	case !fs.ValidPath(entry.Name):
-		return entry, fmt.Errorf("its path %q leads out of the archive; do not trust this file", file.Name)
-	case file.UncompressedSize64 > maxFileBytes:
-		return entry, fmt.Errorf("its file %s claims to have more than 256 GiB; do not trust this file", entry.Name)
-	case file.Flags&encrypted != 0, file.Method != zip.Store && file.Method != zip.Deflate:
-		return entry, errors.New("it has a password or a rare compression; unpack it, and import the folder")
-	}
-	return entry, nil
-}
-
 // isClutter reports whether a file comes from the Finder or from a game that has the world open.
-func isClutter(m member) bool {
-	base := path.Base(m.Name)
-	return base == datadir.SessionLock || base == ".DS_Store" || strings.HasPrefix(base, "._") || slices.Contains(strings.Split(m.Name, "/"), "__MACOSX")
+func isClutter(name string) bool {
+	base := path.Base(name)
+	return base == datadir.SessionLock || base == ".DS_Store" || strings.HasPrefix(base, "._") || slices.Contains(strings.Split(name, "/"), "__MACOSX")
 }
+
+func (w *World) has(name string) bool { return isPartOf(w.folder, name) && !isClutter(name) }
 
 func (w *World) keepWorld(choice string) error {
-	w.members = slices.DeleteFunc(w.members, isClutter)
-	names := make([]string, len(w.members))
-	for i, m := range w.members {
-		names[i] = m.Name
+	var names []string
+	for _, m := range w.members {
+		if !m.Mode.IsDir() && !isClutter(m.Name) {
+			names = append(names, m.Name)
+		}
 	}
-	var err error
-	if w.folder, err = choose(names, choice); err != nil {
+	world, err := choose(names, choice)
+	if err != nil {
 		return err
 	}
-	w.members = slices.DeleteFunc(w.members, func(m member) bool { return partOf(w.folder, m.Name) < 0 })
+	if w.folder = world.Folder; w.folder != "." {
+		w.Total.Name = path.Base(w.folder)
+	}
+	w.Total.IsDimension, w.Total.Terrain = world.IsLoneDimension(), world.Terrain()
+	w.members = slices.DeleteFunc(w.members, func(m member) bool { return !w.has(m.Name) })
 	for _, m := range w.members {
-		switch {
-		case m.Mode.IsDir():
-		case !m.Mode.IsRegular():
-			return fmt.Errorf("%s is a link or a special file; put the real files in its place", m.Name)
-		case m.Size == 0 && m.Name == path.Join(w.folder, datadir.LevelFile):
-			return fmt.Errorf("%s is empty, so the world is damaged; use another copy of it", m.Name)
-		default:
-			w.Total.Size, w.Total.Files = w.Total.Size+m.Size, w.Total.Files+1
+		if err := w.count(m); err != nil {
+			return err
 		}
 	}
 	return nil
+}
+
+func (w *World) count(m member) error {
+	switch {
+	case m.Mode.IsDir():
+		return nil
+	case !m.Mode.IsRegular():
+		return fmt.Errorf("%s is a link or a special file; put the real files in its place", m.Name)
+	}
+	w.Total.Size, w.Total.Files = w.Total.Size+m.Size, w.Total.Files+1
+	switch {
+	case m.Name != path.Join(w.folder, datadir.LevelFile):
+		return nil
+	case m.Size == 0:
+		return fmt.Errorf("%s is empty, so the world is damaged; use another copy of it", m.Name)
+	case m.open == nil:
+		w.Version = m.version
+		return nil
+	}
+	return m.visit(func(_ files.Entry, content io.Reader) error {
+		w.Version = datadir.ReadVersion(content)
+		return nil
+	})
+}
+
+func (w *World) eachMember(visit files.Visitor) error {
+	for _, m := range w.members {
+		if err := m.visit(visit); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (m member) visit(visit files.Visitor) error {
+	if m.Mode.IsDir() {
+		return visit(m.Entry, nil)
+	}
+	content, err := m.open()
+	if err != nil {
+		return fmt.Errorf("reading %s: %w", m.Name, err)
+	}
+	defer content.Close()
+	return visit(m.Entry, content)
 }
 
 // Pack adds the world's files, with another name for its main folder.
 func (w *World) Pack(p files.Packer, as string) error {
-	for _, m := range w.members {
-		entry := m.Entry
-		if entry.Name = as + strings.TrimPrefix(m.Name, w.folder); w.folder == "." {
-			entry.Name = path.Join(as, m.Name)
+	return w.each(func(entry files.Entry, content io.Reader) error {
+		name := entry.Name
+		if !w.has(name) {
+			return nil
+		}
+		if entry.Name = as + strings.TrimPrefix(name, w.folder); w.folder == "." {
+			entry.Name = path.Join(as, name)
 		}
 		entry.Mode = entry.Mode.Type()
-		if err := m.pack(p, entry); err != nil {
-			return fmt.Errorf("sending %s: %w", m.Name, err)
+		if err := packWhole(p, entry, content); err != nil {
+			return fmt.Errorf("sending %s: %w", name, err)
 		}
-	}
-	return nil
+		return nil
+	})
 }
 
-func (m member) pack(p files.Packer, entry files.Entry) error {
-	if entry.Mode.IsDir() {
-		return p.Add(entry, nil)
-	}
-	content, err := m.open()
-	if err != nil {
-		return err
-	}
-	defer content.Close()
-	if err := p.Add(entry, content); err != nil {
+func packWhole(p files.Packer, entry files.Entry, content io.Reader) error {
+	if err := p.Add(entry, content); err != nil || entry.Mode.IsDir() {
 		return err
 	}
 	// A zip's checksum is compared only at the end of a file.

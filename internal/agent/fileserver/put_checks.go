@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package fileserver
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"path"
+	"slices"
+
+	"github.com/spawnery/spawnery-operator/internal/files"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+)
+
+// checkSources serves a plugin of 0.5.0, which sends no list.
+func (d *delivery) checkSources() (files.Reply, error) {
+	var reply files.Reply
+	for _, source := range d.Sources {
+		source.Name = d.targetOf(source)
+		reply.Paths = append(reply.Paths, source.Name)
+		if source.IsWorld {
+			if err := d.addWorld(source); err != nil {
+				return reply, err
+			}
+		}
+	}
+	return reply, nil
+}
+
+// checkList reads the plugin's list of paths. It does not keep it, because a dry run shares the memory
+// of the game's agent, and a web map has millions of files.
+func (d *delivery) checkList() (files.Reply, error) {
+	targets := files.Reply{Revision: files.Revision}
+	for _, source := range d.Sources {
+		targets.Paths = append(targets.Paths, files.Escape(d.targetOf(source)))
+	}
+	err := d.stream.Send(targets)
+	for err == nil {
+		var entry files.Entry
+		err = d.stream.Receive(&entry)
+		switch entry.Name = d.dir.Unescape(entry.Name); {
+		case err != nil:
+		case entry.Name == "":
+			return files.Reply{}, d.checkSpace("the copy needs %s", d.spaceNeeded())
+		case entry.IsWorld:
+			err = d.addWorld(entry)
+		case !d.isSkipped(entry.Name):
+			err = d.checkPath(entry)
+			d.count(entry)
+		}
+	}
+	return files.Reply{}, err
+}
+
+func wouldMix(world string) error {
+	return fmt.Errorf("%s holds a world already, and a copy would mix the two; use files import with --into %[1]q, or add --replace-worlds", world)
+}
+
+func (d *delivery) addWorld(world files.Entry) error {
+	switch name := world.Name; {
+	case slices.Contains(d.incoming, name) || slices.Contains(d.present, name):
+		return fmt.Errorf("two worlds would be copied to %s; copy them to different folders", name)
+	case d.isSkipped(name):
+		return nil
+	case d.isReplaced(name), !d.dir.IsWorld(name):
+	case d.holds(world):
+		d.present = append(d.present, name)
+		return nil
+	default:
+		if err := d.replace(name); err != nil {
+			return err
+		}
+	}
+	if d.isMain(world.Name) {
+		d.plan = append(d.plan, forgetSoftware)
+	}
+	d.incoming, d.stages = append(d.incoming, world.Name), true
+	return nil
+}
+
+func (d *delivery) replace(world string) error {
+	switch {
+	case world == ".":
+		return errors.New("the directory itself holds a world, and a copy would mix the two; remove its files first, or name another folder")
+	case !d.ReplaceWorlds:
+		return wouldMix(world)
+	}
+	// A Nether that was listed before its main world is set aside with it, so it must be sent after all.
+	d.present = slices.DeleteFunc(d.present, func(other string) bool { return withinAny(other, foldersOf(d.dir, world)) })
+	d.plan = append(d.plan, setAside(d.dir, world, path.Join(d.aside, path.Dir(world)))...)
+	return d.checkReplacement(world)
+}
+
+func (d *delivery) isReplaced(name string) bool {
+	return slices.ContainsFunc(d.plan, func(s step) bool { return s.Action == moveOnce && datadir.Within(name, s.From) })
+}
+
+// holds reports whether the claim has exactly this world. A copy whose last answer was lost can then be repeated.
+func (d *delivery) holds(world files.Entry) bool {
+	if found, _ := d.dir.Describe(world.Name); found.Size != world.Size || found.Files != world.Files {
+		return false
+	}
+	var digest files.Digest
+	err := d.dir.Each(world.Name, func(entry files.Entry, content io.Reader) error {
+		if !entry.Mode.IsRegular() {
+			return nil
+		}
+		return digest.Add(entry.Name, content)
+	})
+	return err == nil && digest == world.Digest
+}
+
+// checkPath finds out whether a file, a link or a folder can be written.
+func (d *delivery) checkPath(entry files.Entry) error {
+	name, stat := entry.Name, d.dir.Root.Stat
+	if entry.Mode.Type() == fs.ModeSymlink {
+		stat = d.dir.Root.Lstat
+	}
+	switch old, err := stat(name); {
+	case d.isReplaced(name):
+		return d.dir.MayChange(name)
+	case errors.Is(err, fs.ErrNotExist) && entry.Mode.IsDir():
+		return cmp.Or(d.dir.MayChange(name), d.checkWritable(name))
+	case errors.Is(err, fs.ErrNotExist):
+	case err != nil:
+		return err
+	case old.Mode().Type() != entry.Mode.Type():
+		return fmt.Errorf("%s exists as another type of file; remove it, or choose another name", name)
+	case old.IsDir():
+		return nil
+	case old.Mode().IsRegular():
+		name = d.dir.Resolve(name)
+	}
+	return cmp.Or(d.dir.MayChange(slices.Compact([]string{entry.Name, name})...), d.checkWritable(path.Dir(name)))
+}
+
+// count adds the space that an entry takes. An old file is freed only when the new one is in its place.
+func (d *delivery) count(entry files.Entry) {
+	blocks := func(size int64) int64 { return (max(size, 1) + blockSize - 1) / blockSize * blockSize }
+	d.growth += blocks(entry.Size)
+	d.peak = max(d.peak, d.growth)
+	if d.isStaged(entry.Name) {
+		d.stages = true
+	} else if old, err := d.dir.Root.Stat(entry.Name); err == nil && old.IsDir() {
+		d.growth -= blocks(entry.Size)
+	} else if err == nil {
+		d.growth -= blocks(old.Size())
+	}
+}
+
+// spaceNeeded leaves room for the game, but lets an owner correct a file on a disk that is almost full.
+func (d *delivery) spaceNeeded() int64 {
+	if d.growth <= 0 {
+		return d.peak
+	}
+	return max(d.peak, d.growth+spareBytes)
+}

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package fileserver
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+
+	"github.com/spawnery/spawnery-operator/internal/files"
+	"github.com/spawnery/spawnery-operator/internal/testing/filetree"
+)
+
+func TestCopyThatCannotFitIsRefusedBeforeItIsSent(t *testing.T) {
+	for _, dryRun := range []bool{false, true} {
+		var input, out, messages bytes.Buffer
+		stream := files.NewStream(nil, &input)
+		must(t, stream.Send(files.Request{Operation: files.Put, Place: files.Place{Mount: t.TempDir()}, Listed: true, DryRun: dryRun}),
+			stream.Send(files.Entry{Name: "a", Size: 1 << 59}), stream.Send(files.Entry{Name: "b", Size: 1 << 59}), stream.Send(files.Entry{}))
+		Serve(t.Context(), Config{In: &input, Out: &out, Err: &messages, Clock: newClock()})
+		if !strings.Contains(messages.String(), "the copy needs 1.0 EiB") || strings.Count(out.String(), "\n") != 1 {
+			t.Errorf("the answer is %q with the messages %s", &out, &messages)
+		}
+	}
+}
+
+func TestReplacedFilesFreeTheirSpaceUnlessTheyAreInAWorld(t *testing.T) {
+	dir := openTree(t, filetree.Tree{"a": "x", "b": "x", "world/a": "x", "world/b": "x"})
+	for names, want := range map[string]int64{"a b": blockSize, "a new": blockSize + spareBytes, "world/a world/b": 2*blockSize + spareBytes} {
+		d := &delivery{server: &server{dir: dir}, existing: []string{"world"}}
+		for name := range strings.FieldsSeq(names) {
+			d.count(files.Entry{Name: name, Size: 100})
+		}
+		if got := d.spaceNeeded(); got != want {
+			t.Errorf("%s needs %d bytes, want %d", names, got, want)
+		}
+	}
+}
+
+func TestPluginThatSendsNoListCopiesAWholeWorldOrNothing(t *testing.T) {
+	dir, world := openTree(t, nil), worldOf("new", "world")
+	var input, out, messages bytes.Buffer
+	packer := files.NewPacker(&input)
+	request := files.Request{Operation: files.Put, Place: files.Place{Mount: dir.Root.Name()}, Sources: []files.Entry{{Name: "world", IsWorld: true}}}
+	must(t, files.NewStream(nil, &input).Send(request), openTree(t, world).Pack(packer, "world", "world"), packer.Close())
+	Serve(t.Context(), Config{In: bytes.NewReader(input.Bytes()[:input.Len()/2]), Out: &out, Err: &messages, Clock: newClock()})
+	filetree.Tree{}.Expect(t, dir.Root.Name())
+	out.Reset()
+	Serve(t.Context(), Config{In: &input, Out: &out, Err: &messages, Clock: newClock()})
+	if world.Expect(t, dir.Root.Name()); out.String() != `{"paths":["world"]}`+"\n{}\n" {
+		t.Errorf("the answer is %q", &out)
+	}
+}

@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package fileserver
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spawnery/spawnery-operator/internal/files"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+)
+
+const (
+	// replacedDir has a folder for each world that was replaced.
+	replacedDir = "replaced-worlds"
+	// broughtFile, in such a folder, lists the custom dimensions that came with the new world. An undo
+	// takes them away again, and keeps the others.
+	broughtFile = serverspec.InternalFileMarker + "brought"
+)
+
+// replacement puts the world in the folder from in place of world, and keeps the old one in aside.
+type replacement struct {
+	*server
+
+	from, world, aside string
+	// keep are the plugin worlds that stay, unless the new world has them too.
+	keep    []string
+	cleanUp swap
+}
+
+func (s *server) newReplacement(from, world string) *replacement {
+	return &replacement{server: s, from: from, world: world, aside: s.nameForReplaced()}
+}
+
+func (s *server) nameForReplaced() string {
+	first := path.Join(replacedDir, s.clock.Now().UTC().Format("2006-01-02-150405"))
+	name := first
+	for n := 2; s.dir.Exists(name); n++ {
+		name = first + "-" + strconv.Itoa(n)
+	}
+	return name
+}
+
+func (r *replacement) run(ctx context.Context, receive func() error) error {
+	err := r.transact(ctx, func() (swap, error) {
+		if err := receive(); err != nil {
+			return nil, err
+		}
+		return r.plan()
+	})
+	if err != nil {
+		return err
+	}
+	if !r.dir.Exists(r.aside) {
+		r.aside = ""
+	}
+	return r.stream.Send(files.Reply{Paths: []string{files.Escape(r.world), r.aside}})
+}
+
+func (r *replacement) plan() (swap, error) {
+	plan, err := setAside(r.dir, r.world, r.aside), r.dir.MakeFolder(path.Dir(r.world))
+	brought := r.dir.Inspect(r.from).CustomDimensions()
+	if len(plan) > 0 && len(brought) > 0 {
+		draft := path.Join(datadir.ImportDir, broughtFile)
+		err = cmp.Or(err, r.dir.Root.WriteFile(draft, []byte(strings.Join(brought, "\n")), r.dir.MinMode))
+		plan = append(plan, step{merge, draft, path.Join(r.aside, broughtFile)})
+	}
+	plan = append(plan, place(r.dir, r.from, r.world)...)
+	for _, inside := range r.keep {
+		folder := path.Join(r.world, inside)
+		if r.dir.Exists(path.Join(r.from, inside)) {
+			r.note("The plugin world " + folder + " is replaced too, because the new world has one with that name.")
+			continue
+		}
+		r.note("The plugin world " + folder + " is kept.")
+		err = cmp.Or(err, r.checkWritable(folder), r.checkWritable(path.Dir(folder)), r.checkWritable(path.Join(r.from, inside)))
+		plan = append(plan, step{merge, path.Join(r.aside, path.Base(r.world), inside), folder})
+	}
+	if r.isMain(r.world) {
+		plan = append(plan, forgetSoftware)
+	}
+	return append(plan, r.cleanUp...), err
+}
+
+// undoImport swaps a world with the one that it has replaced. It only renames.
+func (s *server) undoImport(ctx context.Context, world string) error {
+	from, err := s.findReplaced(world)
+	if err != nil {
+		return err
+	}
+	old, current := s.dir.Inspect(from), s.dir.Inspect(world)
+	// This server has had the world before, so an unknown version needs no warning.
+	if err := cmp.Or(s.checkReplacement(from), s.CheckVersion(old.Version(), func(string) {})); err != nil {
+		return err
+	}
+	if s.DryRun {
+		return s.stream.Send(files.Reply{})
+	}
+	r, record := s.newReplacement(from, world), path.Join(s.Replaced, broughtFile)
+	if r.keep = s.pluginWorlds(current); s.nestsPluginWorlds(old) {
+		r.keep = current.CustomDimensions()
+	}
+	// The file is missing if nothing came with the world.
+	brought, _ := s.dir.Root.ReadFile(record)
+	r.keep = slices.DeleteFunc(r.keep, func(folder string) bool { return slices.Contains(strings.Split(string(brought), "\n"), folder) })
+	r.cleanUp = swap{{Action: discard, From: record}, {Action: discard, From: s.Replaced}}
+	return r.run(ctx, func() error { return nil })
+}
+
+// findReplaced returns the earlier version of a world. put keeps a world's whole path, and import only its name.
+func (s *server) findReplaced(world string) (string, error) {
+	if path.Dir(s.Replaced) != replacedDir || !s.dir.IsFolder(s.Replaced) {
+		return "", fmt.Errorf("%s is not a replaced world, or its import is undone already; set --undo to a folder that files ls shows in %s",
+			s.Replaced, replacedDir)
+	}
+	for _, from := range []string{path.Join(s.Replaced, world), path.Join(s.Replaced, path.Base(world))} {
+		if slices.ContainsFunc(datadir.WorldFolders(from), s.dir.IsFolder) {
+			return from, nil
+		}
+	}
+	return "", fmt.Errorf("%s has no earlier version of %s; set --into to the world that it came from", s.Replaced, world)
+}

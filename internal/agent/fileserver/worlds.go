@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package fileserver
+
+import (
+	"path"
+	"slices"
+
+	"github.com/spawnery/spawnery-operator/internal/files"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+)
+
+// worldDepth is how far below the data directory worlds are looked for. It reaches plugins/NAME/WORLD,
+// and spares the millions of tiles of a web map.
+const worldDepth = 3
+
+// lastWorld returns the folder of the main world according to the game's own files.
+func (s *server) lastWorld() string {
+	if !s.dir.Exists("server.properties") {
+		return s.nextWorld()
+	}
+	return path.Clean(datadir.MainWorld(s.dir.FS()))
+}
+
+// nextWorld returns the folder that the next start opens. The spec may have changed since the last one,
+// but an installed server pack keeps its world.
+func (s *server) nextWorld() string {
+	if s.Level != "" && datadir.GameDir(s.dir.FS()) == "." {
+		return path.Clean(s.Level)
+	}
+	return path.Clean(datadir.MainWorld(s.dir.FS()))
+}
+
+// mainWorld returns the world that is played, or that waits for the next start.
+func (s *server) mainWorld() string {
+	if next := s.nextWorld(); s.InUse == "" && s.dir.IsWorld(next) {
+		return next
+	}
+	return s.lastWorld()
+}
+
+func (s *server) isMain(world string) bool {
+	return slices.Contains([]string{s.dir.Resolve(s.lastWorld()), s.dir.Resolve(s.nextWorld())}, s.dir.Resolve(world))
+}
+
+// findWorlds returns the folders of the worlds that a game could open.
+func (s *server) findWorlds() []string {
+	var folders []string
+	for _, world := range datadir.Find(s.dir.FS(), ".", worldDepth) {
+		// Stray regions at the top do not make the whole directory a world.
+		if !isReserved(world.Folder) && (world.Folder != "." || world.HasLevel) {
+			folders = append(folders, world.Folder)
+		}
+	}
+	return folders
+}
+
+func isReserved(name string) bool {
+	return datadir.Within(name, replacedDir) || datadir.Within(name, datadir.ImportDir)
+}
+
+// isInsideWorld reports whether a path lies below the folder of a world, as a dimension does.
+func isInsideWorld(dir *files.Dir, name string) bool {
+	parent := path.Dir(name)
+	return parent != "." && parent != name && (dir.IsWorld(parent) || isInsideWorld(dir, parent))
+}
+
+// foldersOf returns the folders that are replaced and exported together. A dimension stands alone.
+func foldersOf(dir *files.Dir, world string) []string {
+	if isInsideWorld(dir, world) {
+		return []string{world}
+	}
+	return datadir.WorldFolders(world)
+}
+
+func (s *server) isBukkit() bool {
+	return s.dir.Exists(path.Join(datadir.GameDir(s.dir.FS()), "bukkit.yml"))
+}
+
+// nestsPluginWorlds reports whether plugins keep their worlds among a world's dimensions, as on Paper 26.
+func (s *server) nestsPluginWorlds(world datadir.World) bool {
+	return world.Layout == datadir.Paper26 || s.isBukkit() && world.NestsOverworld()
+}
+
+// pluginWorlds returns such worlds, relative to the one that holds them. In an imported map that Paper has
+// not converted yet, their own settings tell them from the dimensions of a data pack.
+func (s *server) pluginWorlds(world datadir.World) []string {
+	return slices.DeleteFunc(world.CustomDimensions(), func(folder string) bool {
+		return !s.nestsPluginWorlds(world) && !s.dir.Inspect(path.Join(world.Folder, folder)).IsLoneDimension()
+	})
+}
