@@ -175,6 +175,10 @@ test-java: test-tools ## Build the Java API and test it against an agent.
 test-jvms: test-tools ## Start Java 8, 17, 21 and 25 with the heap settings of a pod.
 	@hack/run-tests.sh jvms
 
+.PHONY: test-sftp
+test-sftp: test-tools ## Upload with lftp, FileZilla, sshfs and rclone. Needs FUSE.
+	@hack/run-tests.sh sftp
+
 .PHONY: test-peers
 test-peers: test-tools ## Test against third-party clients and servers.
 	@hack/run-tests.sh peers

@@ -155,6 +155,10 @@ java)
 	export JAVA_HOME PATH=$JAVA_HOME/bin:$PATH
 	flags+=(-count=1)
 	;;
+sftp)
+	need 'the tests with SFTP clients' hack/debian-packages.sh openssh-client=ssh lftp filezilla=fzsftp sshfs rclone || exit 0
+	flags+=(-count=1)
+	;;
 jvms)
 	need 'the tests of the heap' hack/programs.sh -into "$bin/jvms" -from conda-forge java-{8,17,21,25} || exit 0
 	export SPAWNERY_TEST_BIN=$bin

@@ -75,6 +75,9 @@ func (p *Pending) open(mode fs.FileMode) error {
 	return nil
 }
 
+// Temporary returns the path of the new content until Commit.
+func (p *Pending) Temporary() string { return p.temporary }
+
 // Explain makes an error name the file instead of its temporary name.
 func (p *Pending) Explain(err error) error {
 	if failed, ok := errors.AsType[*fs.PathError](err); ok {

@@ -10,19 +10,22 @@ import (
 	"io/fs"
 	"os"
 	"path"
-	"sync"
+	"slices"
+	"strings"
 
 	"github.com/pkg/sftp"
 
 	"github.com/spawnery/spawnery-operator/internal/files"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 )
 
 // sftpHandler serves the directory as "/". pkg/sftp v1.13.13 calls it with clean absolute paths. It makes
 // one call at a time, except for reads and writes (request-server.go, packet-manager.go).
 type sftpHandler struct {
 	dir *files.Dir
-	// uploads holds each *upload by its path, because a request for an open file carries only that.
-	uploads sync.Map
+	// uploads holds each upload by its path, because a request for an open file carries only that.
+	uploads map[string]*upload
 }
 
 type sftpConn struct{ files.Stream }
@@ -30,7 +33,7 @@ type sftpConn struct{ files.Stream }
 func (sftpConn) Close() error { return nil }
 
 func (s *server) serveSFTP(context.Context) error {
-	h := &sftpHandler{dir: s.dir}
+	h := &sftpHandler{dir: s.dir, uploads: map[string]*upload{}}
 	err := sftp.NewRequestServer(sftpConn{s.stream}, sftp.Handlers{FileGet: h, FilePut: h, FileCmd: h, FileList: h}).Serve()
 	if errors.Is(err, io.EOF) {
 		return nil
@@ -48,13 +51,10 @@ func (h *sftpHandler) report(err error) error {
 	return err
 }
 
-func (h *sftpHandler) uploadOf(name string) *upload {
-	found, _ := h.uploads.Load(name)
-	open, _ := found.(*upload)
-	return open
-}
-
 func (h *sftpHandler) Fileread(request *sftp.Request) (io.ReaderAt, error) {
+	if open := h.uploads[relative(request.Filepath)]; open != nil {
+		return open.reader()
+	}
 	file, _, err := h.dir.OpenFile(relative(request.Filepath))
 	return file, err
 }
@@ -78,15 +78,12 @@ func (h *sftpHandler) Filecmd(request *sftp.Request) error {
 	case "Mkdir":
 		return h.report(h.dir.MakeFolder(name))
 	case "Rename":
-		if h.dir.Exists(target) {
+		if h.dir.Exists(target) || h.uploads[target] != nil {
 			return fs.ErrExist
 		}
 		return h.PosixRename(request)
 	case "Remove", "Rmdir":
-		if err := h.dir.MayChange(name); err != nil {
-			return h.report(err)
-		}
-		return h.dir.Root.Remove(name)
+		return h.remove(name)
 	}
 	return sftp.ErrSSHFxOpUnsupported
 }
@@ -96,31 +93,80 @@ func (h *sftpHandler) PosixRename(request *sftp.Request) error {
 	if err := h.dir.MayChange(from, to); err != nil {
 		return h.report(err)
 	}
-	return h.dir.Root.Rename(from, to)
+	// sshfs may rename a file before its CLOSE has arrived.
+	var moved []*upload
+	for name, open := range h.uploads {
+		if datadir.Within(name, from) {
+			open.mu.Lock()
+			defer open.mu.Unlock()
+			if err := open.commit(); err != nil {
+				return h.report(err)
+			}
+			moved = append(moved, open)
+		}
+	}
+	if err := h.dir.Root.Rename(from, to); err != nil || from == to {
+		return err
+	}
+	h.forget(to)
+	for _, open := range moved {
+		delete(h.uploads, open.name)
+		open.name = to + strings.TrimPrefix(open.name, from)
+		h.uploads[open.name] = open
+	}
+	return nil
 }
 
-// setAttributes ignores a new owner, and leaves the game its access.
+func (h *sftpHandler) remove(name string) error {
+	if err := h.dir.MayChange(name); err != nil {
+		return h.report(err)
+	}
+	if h.uploads[name] == nil || h.dir.Exists(name) {
+		if err := h.dir.Root.Remove(name); err != nil {
+			return err
+		}
+	}
+	h.forget(name)
+	return nil
+}
+
+// forget ends the uploads of a file that the client has removed or replaced.
+func (h *sftpHandler) forget(name string) {
+	if open := h.uploads[name]; open != nil {
+		open.TransferError(fs.ErrNotExist)
+		delete(h.uploads, name)
+	}
+	markOf(h.dir, name).remove()
+}
+
 func (h *sftpHandler) setAttributes(name string, request *sftp.Request) error {
 	given, attributes := request.AttrFlags(), request.Attributes()
 	if attributes == nil {
 		return sftp.ErrSSHFxBadMessage
 	}
-	if open := h.uploadOf(name); open != nil {
+	if open := h.uploads[name]; open != nil {
 		return open.setAttributes(given, attributes)
 	}
 	if err := h.dir.MayChange(name, h.dir.Resolve(name)); err != nil {
 		return err
 	}
-	var errs [3]error
 	if given.Size {
-		errs[0] = h.truncate(name, int64(attributes.Size))
+		if err := h.truncate(name, int64(attributes.Size)); err != nil {
+			return err
+		}
 	}
+	return h.setMetadata(name, given, attributes)
+}
+
+// setMetadata ignores a new owner, and leaves the game its access.
+func (h *sftpHandler) setMetadata(name string, given sftp.FileAttrFlags, attributes *sftp.FileStat) error {
+	var errs [2]error
 	// A folder keeps its mode, whose setgid bit gives new files the volume's group.
 	if given.Permissions && !h.dir.IsFolder(name) {
-		errs[1] = h.dir.Root.Chmod(name, attributes.FileMode().Perm()|h.dir.MinMode)
+		errs[0] = h.dir.Root.Chmod(name, attributes.FileMode().Perm()|h.dir.MinMode)
 	}
 	if given.Acmodtime {
-		errs[2] = h.dir.Root.Chtimes(name, attributes.AccessTime(), attributes.ModTime())
+		errs[1] = h.dir.Root.Chtimes(name, attributes.AccessTime(), attributes.ModTime())
 	}
 	return cmp.Or(errs[:]...)
 }
@@ -135,19 +181,25 @@ func (h *sftpHandler) truncate(name string, size int64) error {
 
 func (h *sftpHandler) Filelist(request *sftp.Request) (sftp.ListerAt, error) {
 	name := relative(request.Filepath)
-	if open := h.uploadOf(name); open != nil {
-		return listOne(open.file.Stat())
+	if open := h.uploads[name]; open != nil {
+		return listOne(open.stat())
 	}
 	if request.Method != "List" {
 		return listOne(h.dir.Root.Stat(name))
 	}
 	// The dot makes this fail for anything but a folder.
 	folder, err := h.dir.Root.Open(name + "/.")
-	return folderList{folder}, err
+	return folderList{File: folder, isTop: name == "."}, err
 }
 
 func (h *sftpHandler) Lstat(request *sftp.Request) (sftp.ListerAt, error) {
-	return listOne(h.dir.Root.Lstat(relative(request.Filepath)))
+	name := relative(request.Filepath)
+	info, err := h.dir.Root.Lstat(name)
+	// sshfs asks right after each OPEN (sshfs 3.7.3, sshfs_open_common).
+	if open := h.uploads[name]; open != nil && (err != nil || info.Mode().IsRegular()) {
+		return listOne(open.stat())
+	}
+	return listOne(info, err)
 }
 
 func (h *sftpHandler) Readlink(name string) (string, error) {
@@ -166,9 +218,21 @@ func (o oneFile) ListAt(into []fs.FileInfo, offset int64) (int, error) {
 }
 
 // folderList ignores the offset, because SFTP reads a folder from its start to its end.
-type folderList struct{ *os.File }
+type folderList struct {
+	*os.File
 
+	isTop bool
+}
+
+// ListAt hides each overwriteMark, which a client that mirrors a folder would delete before it resumes.
 func (f folderList) ListAt(into []fs.FileInfo, _ int64) (int, error) {
-	infos, err := f.Readdir(len(into))
-	return copy(into, infos), err
+	for {
+		infos, err := f.Readdir(len(into))
+		infos = slices.DeleteFunc(infos, func(info fs.FileInfo) bool {
+			return f.isTop && strings.HasPrefix(info.Name(), serverspec.UploadMarkPrefix)
+		})
+		if len(infos) > 0 || err != nil {
+			return copy(into, infos), err
+		}
+	}
 }

@@ -93,7 +93,7 @@ func TestSFTPReplacesAFileOnlyWhenItIsClosed(t *testing.T) {
 	_, err = unfinished.Write([]byte("half"))
 	h.must(err)
 	o.end()
-	tree{"a": "old", "folder/b": "begin and end"}.Expect(t, h.claim)
+	tree{"a": "old", markOfA: "", "folder/b": "begin and end"}.Expect(t, h.claim)
 }
 
 func TestSFTPChangesAWorldOnlyAfterItsGameHasStopped(t *testing.T) {

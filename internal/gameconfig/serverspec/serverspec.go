@@ -61,6 +61,8 @@ const (
 	InternalFileMarker = ".spawnery-"
 	// SoftwareFile in the data directory of a world records what last ran it.
 	SoftwareFile = InternalFileMarker + "software"
+	// UploadMarkPrefix begins the name of a file that records an unfinished SFTP upload.
+	UploadMarkPrefix = InternalFileMarker + "upload-"
 	// ImageEnvFile is the itzg.EnvFile in the data directory.
 	ImageEnvFile = InternalFileMarker + "image.env"
 	// ChannelDir holds the manager's gRPC address and CA certificate for the agent.
