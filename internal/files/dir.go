@@ -19,6 +19,8 @@ type Dir struct {
 	Root *os.Root
 	// Guard may refuse the change of a path.
 	Guard func(name string) error
+	// Amend may change or refuse the new content of a file, before it is renamed to name. It may be nil.
+	Amend func(temporary, name string) error
 	// MinMode holds the permissions that each new file gets.
 	MinMode fs.FileMode
 	// KeepsAnyLink lets Unpack store links that lead outside. They are never followed.

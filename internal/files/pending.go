@@ -24,6 +24,7 @@ type Pending struct {
 	Modified time.Time
 
 	root            *os.Root
+	amend           func(temporary, name string) error
 	name, temporary string
 	created         fs.FileInfo
 	replaces, ended bool
@@ -49,7 +50,7 @@ func (d *Dir) Create(name string, mode fs.FileMode) (*Pending, error) {
 	// The name is always the same, so that a repeated copy removes what a killed one has left.
 	sum := sha256.Sum256([]byte(path.Base(target)))
 	temporary := path.Join(path.Dir(target), fmt.Sprintf("%spart-%x", serverspec.InternalFileMarker, sum[:8]))
-	p := &Pending{root: d.Root, name: target, temporary: temporary, replaces: old != nil}
+	p := &Pending{root: d.Root, amend: d.Amend, name: target, temporary: temporary, replaces: old != nil}
 	if !p.replaces {
 		mode |= d.MinMode
 	}
@@ -95,7 +96,10 @@ func (p *Pending) isOwn() bool {
 func (p *Pending) Commit() error {
 	defer p.Discard()
 	var err error
-	if p.replaces {
+	if p.amend != nil && p.isOwn() {
+		err = p.amend(p.temporary, p.name)
+	}
+	if err == nil && p.replaces {
 		// Otherwise a power cut could leave neither the old nor the new content.
 		err = p.Sync()
 	}

@@ -113,6 +113,8 @@ type Place struct {
 	Level string `json:"level,omitempty"`
 	// Agent pauses the autosave of a running game.
 	Agent *job.Agent `json:"agent,omitempty"`
+	// Prepared is nil unless the game has a pod.
+	Prepared *Prepared `json:"prepared,omitempty"`
 }
 
 // Entry describes a file, a link or a folder.

@@ -120,7 +120,7 @@ func (s *server) remove(context.Context) error {
 	}
 	for i, name := range found {
 		found[i] = files.Escape(name)
-		if err := s.dir.Root.RemoveAll(name); err != nil {
+		if err := s.takeAway(name, s.dir.Root.RemoveAll); err != nil {
 			return err
 		}
 	}

@@ -110,6 +110,7 @@ func (s *server) open() error {
 	if s.dir, err = files.Open(filepath.Join(s.Mount, subPath)); err != nil {
 		return err
 	}
+	s.dir.Amend = s.keepProperties
 	// Sidecars and the servers that use a template may run as other users.
 	s.dir.MinMode, s.dir.KeepsAnyLink, s.dir.Note, s.dir.Guard = 0o664, true, s.note, s.newGuard()
 	return nil

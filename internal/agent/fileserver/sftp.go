@@ -23,7 +23,8 @@ import (
 // sftpHandler serves the directory as "/". pkg/sftp v1.13.13 calls it with clean absolute paths. It makes
 // one call at a time, except for reads and writes (request-server.go, packet-manager.go).
 type sftpHandler struct {
-	dir *files.Dir
+	*server
+
 	// uploads holds each upload by its path, because a request for an open file carries only that.
 	uploads map[string]*upload
 }
@@ -33,7 +34,7 @@ type sftpConn struct{ files.Stream }
 func (sftpConn) Close() error { return nil }
 
 func (s *server) serveSFTP(context.Context) error {
-	h := &sftpHandler{dir: s.dir, uploads: map[string]*upload{}}
+	h := &sftpHandler{server: s, uploads: map[string]*upload{}}
 	err := sftp.NewRequestServer(sftpConn{s.stream}, sftp.Handlers{FileGet: h, FilePut: h, FileCmd: h, FileList: h}).Serve()
 	if errors.Is(err, io.EOF) {
 		return nil
@@ -78,7 +79,8 @@ func (h *sftpHandler) Filecmd(request *sftp.Request) error {
 	case "Mkdir":
 		return h.report(h.dir.MakeFolder(name))
 	case "Rename":
-		if h.dir.Exists(target) || h.uploads[target] != nil {
+		// A client cannot remove server.properties first. See takeAway.
+		if (h.dir.Exists(target) || h.uploads[target] != nil) && !h.isProperties(target) {
 			return fs.ErrExist
 		}
 		return h.PosixRename(request)
@@ -105,7 +107,10 @@ func (h *sftpHandler) PosixRename(request *sftp.Request) error {
 			moved = append(moved, open)
 		}
 	}
-	if err := h.dir.Root.Rename(from, to); err != nil || from == to {
+	if err := h.keepProperties(from, to); err != nil {
+		return h.report(err)
+	}
+	if err := h.takeAway(from, func(string) error { return h.dir.Root.Rename(from, to) }); err != nil || from == to {
 		return err
 	}
 	h.forget(to)
@@ -122,7 +127,7 @@ func (h *sftpHandler) remove(name string) error {
 		return h.report(err)
 	}
 	if h.uploads[name] == nil || h.dir.Exists(name) {
-		if err := h.dir.Root.Remove(name); err != nil {
+		if err := h.takeAway(name, h.dir.Root.Remove); err != nil {
 			return err
 		}
 	}
@@ -172,6 +177,10 @@ func (h *sftpHandler) setMetadata(name string, given sftp.FileAttrFlags, attribu
 }
 
 func (h *sftpHandler) truncate(name string, size int64) error {
+	if h.isProperties(name) {
+		open := h.newUpload(name)
+		return cmp.Or(open.resize(size), open.commit())
+	}
 	file, err := h.dir.Root.OpenFile(name, os.O_RDWR, 0)
 	if err != nil {
 		return err

@@ -42,6 +42,7 @@ func BuildFilesPod(f Files) *corev1.Pod {
 	pod.Spec.Volumes = []corev1.Volume{claimVolume(volumeWorld, claimSource{ClaimName: f.Claim, ReadOnly: !f.Writes})}
 	if f.Server != nil {
 		pod.Annotations[AnnotationServerPod] = string(f.Server.UID)
+		f.mountOverlays(pod)
 	}
 	if other := cmp.Or(f.Server, f.Neighbour); other != nil && other.Spec.NodeName != "" {
 		f.shareWith(pod, other.DeepCopy())
@@ -69,6 +70,7 @@ func (f Files) Place() files.Place {
 	_, place.OtherVolumes = f.dataLayout(in)
 	if f.Server != nil {
 		place.SubPath, place.Agent = dataMount(f.Server).SubPath, agentOf(f.Server)
+		place.Prepared = f.prepared()
 	}
 	return place
 }
