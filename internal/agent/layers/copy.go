@@ -38,6 +38,8 @@ type layerCopier struct {
 	log   logr.Logger
 	// world is the last folder of a world that was visited.
 	world string
+	// copiedBefore are the dimensions of the worlds that were copied completely. The owner may have reset them.
+	copiedBefore []string
 
 	copied, unchanged  int
 	bytes, loggedBytes int64
@@ -108,6 +110,9 @@ func (c *layerCopier) copyDirectory(name string) error {
 	}
 	if err := c.admitWorld(name); err != nil {
 		return err
+	}
+	if slices.Contains(c.copiedBefore, name) {
+		return fs.SkipDir
 	}
 	info, err := c.data.Stat(name)
 	switch {

@@ -50,6 +50,9 @@ func Run(ctx context.Context, cfg Config) error {
 		defer func() { _ = tree.Close() }()
 		j.trees = append(j.trees, tree)
 	}
+	if err := j.markUnfinished(); err != nil {
+		return j.data.volumeError(err)
+	}
 	// An interrupted run may have left incomplete files.
 	if err := j.data.RemoveAll(stagingDir); err != nil {
 		return j.data.volumeError(err)
@@ -62,7 +65,7 @@ func Run(ctx context.Context, cfg Config) error {
 		return err
 	}
 	j.reportLeftOut(cfg.TerminationLog)
-	return j.data.RemoveAll(stagingDir)
+	return errors.Join(j.markFinished(), j.data.RemoveAll(stagingDir))
 }
 
 // job holds the state of one Run.
@@ -73,6 +76,8 @@ type job struct {
 	log   logr.Logger
 	// leftOut describes the worlds that were not copied, because the data directory has others.
 	leftOut []string
+	// completing are the origin files of the worlds whose interrupted copy this run completes.
+	completing []string
 }
 
 // layerError adds the layer's number and origin to err.

@@ -18,45 +18,35 @@ import (
 )
 
 const (
-	// originPrefix and a hash name an empty file in a world. It says which layer's world this is.
+	// originPrefix and a hash name a file in a world. It says which layer's world this is, and is empty or unfinished.
 	originPrefix = serverspec.InternalFileMarker + "origin-"
 	// maxNamedWorlds limits the note about the worlds that were left out.
 	maxNamedWorlds = 3
 )
 
-// terrainPatterns match the region files of all dimensions.
-var terrainPatterns = []string{"region/*.mca", "DIM*/region/*.mca", "dimensions/*/*/region/*.mca"}
-
-// folder describes a directory that may hold a world.
-type folder struct {
-	hasLevel bool
-	terrain  []string
-}
+// chunkFolders hold an overworld that has no folder of its own, as before 26.1.
+var chunkFolders = []string{"region", "entities", "poi"}
 
 // inspect treats a directory that cannot be read as empty. The copy then reports the error.
-func inspect(tree *os.Root, name string) folder {
-	if info, err := tree.Stat(name); err != nil || !info.IsDir() {
-		return folder{}
-	}
-	dir, err := tree.OpenRoot(name)
-	if err != nil {
-		return folder{}
-	}
-	defer func() { _ = dir.Close() }()
-	level, err := dir.Stat(datadir.LevelFile)
-	found := folder{hasLevel: err == nil && level.Mode().IsRegular()}
-	for _, pattern := range terrainPatterns {
-		matches, _ := fs.Glob(dir.FS(), pattern)
-		found.terrain = append(found.terrain, matches...)
-	}
-	return found
+func inspect(tree *os.Root, name string) datadir.World { return datadir.Inspect(tree.FS(), name) }
+
+// replaces reports whether later is a world of its own, and not only some files for an earlier one.
+func replaces(later, earlier datadir.World) bool {
+	return earlier.Exists() && len(later.Regions) > 0 && (later.HasLevel || !earlier.HasLevel)
 }
 
-func (f folder) isWorld() bool { return f.hasLevel || len(f.terrain) > 0 }
-
-// replaces reports whether f is a world of its own, and not only some files for an earlier one.
-func (f folder) replaces(earlier folder) bool {
-	return earlier.isWorld() && len(f.terrain) > 0 && (f.hasLevel || !earlier.hasLevel)
+// dimensionFolders returns the folders that an owner deletes to reset the dimensions of a world.
+func dimensionFolders(world datadir.World) []string {
+	folders := datadir.WorldFolders(world.Folder)[1:]
+	for _, name := range chunkFolders {
+		folders = append(folders, path.Join(world.Folder, name))
+	}
+	for _, dimension := range world.Dimensions {
+		if dimension.Folder != world.Folder {
+			folders = append(folders, dimension.Folder)
+		}
+	}
+	return folders
 }
 
 // mainFolder returns the main folder of the world to which a folder belongs.
@@ -71,7 +61,7 @@ func mainFolder(name string) string {
 
 // admitWorld returns fs.SkipDir for a directory of the layer that would be mixed with another world.
 func (c *layerCopier) admitWorld(name string) error {
-	if strings.HasPrefix(name, c.world+"/") || !inspect(c.tree, name).isWorld() {
+	if strings.HasPrefix(name, c.world+"/") || !inspect(c.tree, name).Exists() {
 		return nil
 	}
 	c.world = name
@@ -83,29 +73,39 @@ func (c *layerCopier) admitWorld(name string) error {
 	if c.mode == serverspec.LayerAlways || c.spec.Ordinal == nil {
 		return nil
 	}
+	return c.admitIfMissing(name, main)
+}
+
+// admitIfMissing decides about a folder of a persistent world in an IfMissing layer.
+func (c *layerCopier) admitIfMissing(name, main string) error {
 	origin, err := c.originOf(main)
 	if err != nil {
 		return readError(path.Join(main, datadir.LevelFile), err)
 	}
-	if _, err := c.data.Lstat(origin); err == nil {
-		return nil
-	}
-	if kept := c.existingFolder(main); kept != "" {
+	kept := c.existingFolder(main)
+	switch mark, err := c.data.Lstat(origin); {
+	case kept == "":
+		return c.stageOrigin(origin)
+	case err != nil:
 		c.log.Info("left out a world, because the data directory has one", "path", name, "kept", kept)
 		c.leftOut = append(c.leftOut, fmt.Sprintf("%s was kept, and the map in layer %d was not copied", kept, c.index+1))
 		return fs.SkipDir
+	case mark.Size() > 0:
+		c.completing = append(c.completing, origin)
+	default:
+		c.copiedBefore = append(c.copiedBefore, dimensionFolders(inspect(c.tree, main))...)
 	}
-	return c.stageOrigin(origin)
+	return nil
 }
 
 func (c *layerCopier) replacedLater(name string) bool {
-	return slices.ContainsFunc(c.trees[c.index+1:], func(later *os.Root) bool { return inspect(later, name).replaces(inspect(c.tree, name)) })
+	return slices.ContainsFunc(c.trees[c.index+1:], func(later *os.Root) bool { return replaces(inspect(later, name), inspect(c.tree, name)) })
 }
 
 // existingFolder returns the first folder of a world that the data directory has, or "".
 func (c *layerCopier) existingFolder(main string) string {
 	for _, name := range datadir.WorldFolders(main) {
-		if inspect(c.data.Root, name).isWorld() {
+		if inspect(c.data.Root, name).Exists() {
 			return name
 		}
 	}
@@ -117,9 +117,9 @@ func (c *layerCopier) existingFolder(main string) string {
 func (c *layerCopier) originOf(main string) (string, error) {
 	hash := sha256.New()
 	for _, name := range datadir.WorldFolders(main) {
-		_, _ = fmt.Fprintln(hash, inspect(c.tree, name).terrain)
+		_, _ = fmt.Fprintln(hash, inspect(c.tree, name).Regions)
 	}
-	if inspect(c.tree, main).hasLevel {
+	if inspect(c.tree, main).HasLevel {
 		level, err := c.tree.Open(path.Join(main, datadir.LevelFile))
 		if err != nil {
 			return "", err

@@ -3,6 +3,7 @@
 package layers_test
 
 import (
+	"context"
 	"maps"
 	"os"
 	"path/filepath"
@@ -78,14 +79,63 @@ func TestWorldsAreNotMixed(t *testing.T) {
 	}
 }
 
+// reset deletes folders from the data directory, and returns the files that remain.
+func (files tree) reset(t *testing.T, cfg layers.Config, folders ...string) tree {
+	t.Helper()
+	rest := maps.Clone(files)
+	for _, folder := range folders {
+		if err := os.RemoveAll(filepath.Join(cfg.DataDir, folder)); err != nil {
+			t.Fatal(err)
+		}
+		maps.DeleteFunc(rest, func(name, _ string) bool { return strings.HasPrefix(name, folder+"/") })
+	}
+	return rest
+}
+
 func TestInterruptedWorldIsCompletedOnlyFromTheSameMap(t *testing.T) {
 	bukkit := mapOf("new", "world", "world_nether", "world_the_end")
 	cfg := newConfig(t, nil, layer{ifMissing, bukkit})
 	expectStart(t, cfg, bukkit, "")
-	if err := os.Rename(filepath.Join(cfg.DataDir, "world_the_end"), filepath.Join(cfg.DataDir, ".spawnery-template")); err != nil {
-		t.Fatal(err)
+	bukkit.reset(t, cfg, "world_the_end")
+	writeTree(t, cfg.DataDir, mapOf("new", ".spawnery-template/world_the_end"))
+	interrupted, cancel := context.WithCancel(t.Context())
+	cancel()
+	if layers.Run(interrupted, cfg) == nil {
+		t.Fatal("the second start was not interrupted")
 	}
 	expectStart(t, cfg, bukkit, "")
+	rest := bukkit.reset(t, cfg, "world_the_end")
+	expectStart(t, cfg, rest, "")
 	writeTree(t, cfg.Spec.Layers[0].Root, mapOf("third", "world"))
-	expectStart(t, cfg, bukkit, keptWorld)
+	expectStart(t, cfg, rest, keptWorld)
+}
+
+// everyLayout has the dimensions of Vanilla, of Bukkit and of 26.1.
+var everyLayout = mapOf("map", "world", "world_nether").with(tree{
+	"world/entities/r.0.0.mca": "", "world/DIM1/region/r.0.0.mca": "looted", "world/DIM1/data/raids.dat": "",
+	"world/dimensions/minecraft/the_end/region/r.0.0.mca": "looted", "world/dimensions/minecraft/overworld/data/a.dat": "",
+})
+
+func TestAResetDimensionIsNotCopiedAgain(t *testing.T) {
+	for _, folders := range []string{"world/DIM1", "world/DIM1/region", "world_nether", "world/dimensions/minecraft/the_end", "world/region world/entities"} {
+		t.Run(folders, func(t *testing.T) {
+			// Release 0.5.0 has written this origin file.
+			cfg := newConfig(t, everyLayout.with(tree{"world/.spawnery-origin-1e1b42893a828d80": ""}), layer{ifMissing, everyLayout})
+			rest, pack := everyLayout.reset(t, cfg, strings.Fields(folders)...), tree{"world/datapacks/a.zip": ""}
+			expectStart(t, cfg, rest, "")
+
+			// The layer gets a data pack, whose first copy is interrupted.
+			writeTree(t, cfg.Spec.Layers[0].Root, pack)
+			writeTree(t, filepath.Join(cfg.DataDir, ".spawnery-template"), pack)
+			expectStart(t, cfg, rest.with(pack), "")
+		})
+	}
+}
+
+func TestAnEmptiedWorldIsCopiedAgain(t *testing.T) {
+	world := mapOf("map", "world")
+	cfg := newConfig(t, nil, layer{ifMissing, world})
+	expectStart(t, cfg, world, "")
+	world.reset(t, cfg, "world/region", "world/level.dat")
+	expectStart(t, cfg, world, "")
 }
