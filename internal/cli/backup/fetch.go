@@ -22,6 +22,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
 	"github.com/spawnery/spawnery-operator/internal/cli/await"
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/podexec"
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
@@ -167,15 +168,38 @@ func (o *restoreOptions) store(header *tar.Header, content io.Reader) error {
 }
 
 func (o *restoreOptions) reportFiles(ctx context.Context, restore *v1alpha1.Restore) {
-	status, target := &restore.Status, "SERVER"
+	status, world := &restore.Status, putBack{name: "SERVER", from: o.directory}
 	// The files are here, so a group that cannot be read only makes the advice less exact.
 	group, _ := readGroup(ctx, o.Client, restore.Spec.GroupRef.Name)
 	if ordinal := o.targetOf(ctx, restore, group); ordinal != nil {
-		target = naming.PersistentServerName(restore.Spec.GroupRef.Name, *ordinal)
+		world.name = naming.PersistentServerName(restore.Spec.GroupRef.Name, *ordinal)
+		world.isStopped = group != nil && cluster.World{Group: group, Ordinal: *ordinal}.IsStopped()
 	}
 	o.Say("Copied %s from snapshot %s%s to %s.", describeFiles(status.Files, status.SizeBytes), shortID(status.SnapshotID), madeAt(status.SnapshotTime), o.directory)
-	o.Say("The world is unchanged. To put a file back, which restarts a running server:")
-	for _, name := range restore.Spec.Paths {
-		o.Say("  %s", o.command(fmt.Sprintf("spawnery files put %s %s %s --restart", target, quote(filepath.Join(o.directory, name)), quote(name))))
+	o.Say("The world is unchanged. To put the files back, which restarts a running server once:")
+	for _, command := range world.commands(restore.Spec.Paths) {
+		o.Say("  %s", o.command("spawnery "+command))
 	}
+}
+
+// putBack describes a world, and the local folder with its restored files.
+type putBack struct {
+	name, from string
+	isStopped  bool
+}
+
+// commands keeps the game from running between two files. It names each file, because the folder may
+// hold those of an earlier restore.
+func (p putBack) commands(paths []string) []string {
+	var puts []string
+	for _, name := range paths {
+		puts = append(puts, fmt.Sprintf("files put %s %s %s", p.name, quote(filepath.Join(p.from, name)), quote(name)))
+	}
+	switch {
+	case len(puts) == 1:
+		return []string{puts[0] + " --restart"}
+	case p.isStopped:
+		return puts
+	}
+	return slices.Concat([]string{"stop " + p.name}, puts, []string{"start " + p.name})
 }

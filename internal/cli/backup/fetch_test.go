@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
 	"github.com/spf13/cobra"
 )
 
@@ -47,5 +48,22 @@ func TestOnlyTheCompleteFileReplacesTheLocalOne(t *testing.T) {
 				t.Errorf("files were left: %v and %v", inside, outside)
 			}
 		})
+	}
+}
+
+func TestRestoredFilesGoBackWithOneRestart(t *testing.T) {
+	const putPOI, putRegion = "files put a-0 restored/w/poi/r.mca w/poi/r.mca", "files put a-0 restored/w/region/r.mca w/region/r.mca"
+	both := []string{"w/poi/r.mca", "w/region/r.mca"}
+	for name, test := range map[string]struct {
+		isStopped   bool
+		paths, want []string
+	}{
+		"one file":                      {false, both[:1], []string{putPOI + " --restart"}},
+		"several files":                 {false, both, []string{"stop a-0", putPOI, putRegion, "start a-0"}},
+		"a stopped world stays stopped": {true, both, []string{putPOI, putRegion}},
+	} {
+		if diff := cmp.Diff(test.want, putBack{"a-0", "restored", test.isStopped}.commands(test.paths)); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", name, diff)
+		}
 	}
 }

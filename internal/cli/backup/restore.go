@@ -51,7 +51,7 @@ func NewRestoreCommand(connection *cluster.Connection) *cobra.Command {
 			"With --secret and --size, the group does not have to exist. Ctrl-C stops only the waiting.",
 		Example: "  kubectl spawnery restore survival-0-manual-x7k2p\n" +
 			"  kubectl spawnery restore survival-0 --before 2d\n" +
-			"  kubectl spawnery restore survival --before 24h --file world/region/r.0.0.mca\n" +
+			"  kubectl spawnery restore survival --before 24h --file world/players/data/UUID.dat\n" +
 			"  kubectl spawnery restore survival --snapshot 4f1c9a2e\n" +
 			"  kubectl spawnery restore survival --ordinal 0 --secret backups --size 10Gi --source-namespace minecraft",
 		Args:              cluster.Arguments("BACKUP or GROUP"),
