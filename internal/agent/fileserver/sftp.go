@@ -27,6 +27,8 @@ type sftpHandler struct {
 
 	// uploads holds each upload by its path, because a request for an open file carries only that.
 	uploads map[string]*upload
+	// hidesMarked is true for a client that greetsLikeLftp, until it lists a folder or reads a file.
+	hidesMarked bool
 }
 
 type sftpConn struct{ files.Stream }
@@ -34,7 +36,7 @@ type sftpConn struct{ files.Stream }
 func (sftpConn) Close() error { return nil }
 
 func (s *server) serveSFTP(context.Context) error {
-	h := &sftpHandler{server: s, uploads: map[string]*upload{}}
+	h := &sftpHandler{server: s, uploads: map[string]*upload{}, hidesMarked: greetsLikeLftp(s.stream)}
 	err := sftp.NewRequestServer(sftpConn{s.stream}, sftp.Handlers{FileGet: h, FilePut: h, FileCmd: h, FileList: h}).Serve()
 	if errors.Is(err, io.EOF) {
 		return nil
@@ -53,6 +55,7 @@ func (h *sftpHandler) report(err error) error {
 }
 
 func (h *sftpHandler) Fileread(request *sftp.Request) (io.ReaderAt, error) {
+	h.hidesMarked = false
 	if open := h.uploads[relative(request.Filepath)]; open != nil {
 		return open.reader()
 	}
@@ -194,8 +197,12 @@ func (h *sftpHandler) Filelist(request *sftp.Request) (sftp.ListerAt, error) {
 		return listOne(open.stat())
 	}
 	if request.Method != "List" {
+		if h.hidesMarked && markOf(h.dir, name).exists() {
+			return nil, fs.ErrNotExist
+		}
 		return listOne(h.dir.Root.Stat(name))
 	}
+	h.hidesMarked = false
 	// The dot makes this fail for anything but a folder.
 	folder, err := h.dir.Root.Open(name + "/.")
 	return folderList{File: folder, isTop: name == "."}, err

@@ -52,19 +52,19 @@ func (m overwriteMark) remove() {
 	_ = m.dir.Root.Remove(m.beside)
 }
 
-// A resume on a marked file fails at its first write or at CLOSE. Two ways to resume get a better answer.
-var (
-	// FileZilla asks for the size of the open file, so the answer 0 makes it send everything
-	// (FileZilla 3.63.0, sftp_put_file in src/putty/psftp.c).
-	fileZillaResume = sftp.FileOpenFlags{Write: true}
-	// lftp asks before OPEN, like a client that downloads, and must get the true size. If that is not below its
-	// own, it loops without writing, unless OPEN fails (lftp 4.9.2, FileCopy.cc and SFtp::Write).
-	lftpResume = sftp.FileOpenFlags{Write: true, Creat: true}
-)
+// mayRestart recognises how FileZilla resumes. It asks for the size of the open file, so the answer 0 makes it send
+// everything (FileZilla 3.63.0, sftp_put_file in src/putty/psftp.c). sshfs differs, because it always sends permissions.
+func mayRestart(request *sftp.Request) bool {
+	return request.Pflags() == sftp.FileOpenFlags{Write: true} && len(request.Attrs) == 0
+}
 
-// opensAs never matches sshfs, which sends permissions with each OPEN.
-func opensAs(request *sftp.Request, flags sftp.FileOpenFlags) bool {
-	return request.Pflags() == flags && len(request.Attrs) == 0
+// greetsLikeLftp looks for an INIT with version 6. lftp reconnects and sends STAT. If the file is missing, it sends
+// everything. If the file is not shorter than its own, it loops forever (lftp 4.9.2, FileCopyPeerFA::OpenSession).
+// Other clients need the true answer to download the old file.
+func greetsLikeLftp(stream files.Stream) bool {
+	const greeting = "\x00\x00\x00\x05\x01\x00\x00\x00\x06"
+	first, _ := stream.Peek(len(greeting))
+	return string(first) == greeting
 }
 
 func resumeError(name string) error {

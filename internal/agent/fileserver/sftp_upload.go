@@ -55,10 +55,7 @@ func (h *sftpHandler) beginUpload(request *sftp.Request) (*uploadHandle, error) 
 		return nil, fs.ErrNotExist
 	case u == nil:
 		u = h.newUpload(name)
-		u.mode, u.mayRestart = cmp.Or(request.Attributes(), &sftp.FileStat{}).FileMode(), opensAs(request, fileZillaResume)
-	}
-	if opensAs(request, lftpResume) && u.handles == 0 && u.stale {
-		return nil, resumeError(name)
+		u.mode, u.mayRestart = cmp.Or(request.Attributes(), &sftp.FileStat{}).FileMode(), mayRestart(request)
 	}
 	return u.open(flags)
 }

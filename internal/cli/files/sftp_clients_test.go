@@ -80,26 +80,33 @@ func (h *harness) expectJar(want string) {
 }
 
 func (h *harness) lftp(o offer, command string) error {
-	return h.shell(o, `lftp --norc -c "set sftp:connect-program 'ssh -a -x $OPTIONS'; set net:reconnect-interval-base 0; set net:max-retries 5;
+	return h.shell(o, `exec timeout 300 lftp --norc -c "set sftp:connect-program 'ssh -a -x $OPTIONS'; set net:reconnect-interval-base 0; set net:max-retries 5;
 		open -u minecraft,$PASSWORD sftp://127.0.0.1:$PORT; `+command+`"`)
 }
 
-func TestLftpIsToldThatItCannotResumeAnOverwrite(t *testing.T) {
-	overEachOldJar(t, func(h *harness, old, update string) {
-		// A plain put reconnects and resumes by itself. Each offer has a new pod.
-		for _, command := range []string{"put a.jar", "put -c a.jar"} {
-			o := h.offer()
-			err := h.lftp(h.losingFirstConnection(o), command)
-			o.end()
-			h.expectJar(old)
-			if err == nil || !strings.Contains(err.Error(), "upload the whole file again") {
-				h.Errorf("%s returns %v", command, err)
-			}
+func TestLftpReconnectsAndResumes(t *testing.T) {
+	overEachOldJar(t, func(h *harness, _, update string) {
+		// The second round uploads a new file.
+		for range 2 {
+			h.must(h.lftp(h.losingFirstConnection(h.offer()), "put a.jar"))
+			h.expectJar(update)
+			h.must(os.Remove(h.claim + "/a.jar"))
 		}
-		h.must(h.lftp(h.offer(), "put a.jar"))
-		h.expectJar(update)
+	})
+}
 
-		h.must(os.Remove(h.claim+"/a.jar"), h.lftp(h.losingFirstConnection(h.offer()), "put a.jar"))
+func TestLftpResumesAnOverwriteInAnotherPod(t *testing.T) {
+	overEachOldJar(t, func(h *harness, old, update string) {
+		first := h.offer()
+		h.openAndWrite(h.connect(first), "a.jar", overwrite, update[:cutAt])
+		first.end()
+		second := h.offer()
+		h.must(h.lftp(second, "get a.jar -o old.jar"), h.shell(second, "cmp old.jar '"+h.claim+"/a.jar'"))
+		if err := h.lftp(second, "ls; put -c a.jar"); err == nil || !strings.Contains(err.Error(), "upload the whole file again") {
+			h.Errorf("after a listing, the resume returns %v", err)
+		}
+		h.expectJar(old)
+		h.must(h.lftp(second, "put -c a.jar"))
 		h.expectJar(update)
 	})
 }
@@ -116,6 +123,14 @@ const (
 	fzNextBuffer  = '0' + 28
 )
 
+// splitEvents knows that a request for quota has no line ending.
+func splitEvents(data []byte, atEOF bool) (int, []byte, error) {
+	if len(data) > 0 && (data[0] == fzQuotaIn || data[0] == fzQuotaOut) {
+		return 1, data[:1], nil
+	}
+	return bufio.ScanLines(data, atEOF)
+}
+
 // fzsftp uploads a.jar. It stands in for FileZilla's window, which answers the engine's questions, and
 // passes the data in a file that the engine maps (src/engine/sftp/filetransfer.cpp).
 func (h *harness) fzsftp(o offer, verb string) error {
@@ -129,7 +144,9 @@ func (h *harness) fzsftp(o offer, verb string) error {
 	commands := []string{"open minecraft@" + strings.Replace(o.address, ":", " ", 1), verb + " a.jar /a.jar"}
 	answers := map[byte]string{fzAskHostKey: "n", fzAskPassword: o.password, fzQuotaIn: "-0-", fzQuotaOut: "-1-"}
 	var said []string
-	for lines, offset := bufio.NewScanner(output), 0; lines.Scan(); {
+	lines := bufio.NewScanner(output)
+	lines.Split(splitEvents)
+	for offset := 0; lines.Scan(); {
 		line := lines.Text()
 		said = append(said[max(0, len(said)-10):], line)
 		answer := answers[line[0]]
