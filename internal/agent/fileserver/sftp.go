@@ -82,7 +82,7 @@ func (h *sftpHandler) Filecmd(request *sftp.Request) error {
 	case "Mkdir":
 		return h.report(h.dir.MakeFolder(name))
 	case "Rename":
-		// A client cannot remove server.properties first. See takeAway.
+		// A client cannot remove server.properties first.
 		if (h.dir.Exists(target) || h.uploads[target] != nil) && !h.isProperties(target) {
 			return fs.ErrExist
 		}
@@ -129,8 +129,13 @@ func (h *sftpHandler) remove(name string) error {
 	if err := h.dir.MayChange(name); err != nil {
 		return h.report(err)
 	}
+	if name == files.PropertiesFile && h.isProperties(name) {
+		// An error would stop a client that renames its upload next. rclone removes an upload whose size has changed.
+		h.note("The game runs, so " + name + " stays until you replace it. To reset it, use files rm.")
+		return nil
+	}
 	if h.uploads[name] == nil || h.dir.Exists(name) {
-		if err := h.takeAway(name, h.dir.Root.Remove); err != nil {
+		if err := h.dir.Root.Remove(name); err != nil {
 			return err
 		}
 	}

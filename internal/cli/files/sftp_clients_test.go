@@ -14,6 +14,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/spawnery/spawnery-operator/internal/testing/poll"
 )
@@ -197,4 +198,17 @@ func TestSshfsCreatesAndEditsFiles(t *testing.T) {
 		for i in 1 2 3; do echo $i >>lines; done; cat lines >copy; mv copy moved; echo x >gone; rm gone`))
 	poll.Until(t, "sshfs has closed its files", func() bool { return h.shell(o, "ls -A '"+h.claim+`' | grep '^\.'`) != nil })
 	tree{"old.yml": "a: 2\n", "new.yml": "b: 1\n", "empty": "", "lines": "1\n2\n3\n", "moved": "1\n2\n3\n"}.Expect(t, h.claim)
+}
+
+// rclone deletes an upload whose size differs afterwards.
+func TestRcloneCannotDeleteAmendedProperties(t *testing.T) {
+	const upload = `rclone --config rclone.conf --retries 1 copy new ":sftp,host=127.0.0.1,port=$PORT,user=minecraft,pass=$(rclone obscure "$PASSWORD"):"`
+	h := newWhitelistedWorld(t)
+	o := h.offer()
+	h.must(os.Chtimes("new/"+properties, time.Time{}, time.Unix(1e9, 0)))
+	if err := h.shell(o, upload); err == nil || !strings.Contains(err.Error(), "sizes differ") {
+		t.Errorf("rclone returns %v", err)
+	}
+	h.expectPreparedKeys("hard")
+	h.must(h.shell(o, upload+" --ignore-size"))
 }
