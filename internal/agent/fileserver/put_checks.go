@@ -56,7 +56,7 @@ func (d *delivery) checkList() (files.Reply, error) {
 }
 
 func wouldMix(world string) error {
-	return fmt.Errorf("%s holds a world already, and a copy would mix the two; use files import with --into %[1]q, or add --replace-worlds", world)
+	return fmt.Errorf("the claim has the world %s or its dimensions already, and a copy would mix the two; use files import with --into %[1]q, or add --replace-worlds", world)
 }
 
 func (d *delivery) addWorld(world files.Entry) error {
@@ -65,7 +65,7 @@ func (d *delivery) addWorld(world files.Entry) error {
 		return fmt.Errorf("two worlds would be copied to %s; copy them to different folders", name)
 	case d.isSkipped(name):
 		return nil
-	case d.isReplaced(name), !d.dir.IsWorld(name):
+	case d.isReplaced(name), !d.isOccupied(name):
 	case d.holds(world):
 		d.present = append(d.present, name)
 		return nil
@@ -79,6 +79,12 @@ func (d *delivery) addWorld(world files.Entry) error {
 	}
 	d.incoming, d.stages = append(d.incoming, world.Name), true
 	return nil
+}
+
+// isOccupied also counts a Nether or an End that is left of a removed Bukkit world.
+func (d *delivery) isOccupied(folder string) bool {
+	old := d.dir.Inspect(folder)
+	return old.Exists() || len(old.Terrain()) > 0
 }
 
 func (d *delivery) replace(world string) error {

@@ -22,8 +22,12 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/volume"
 )
 
-// receivedDir holds the files for a world until all of them have arrived.
-const receivedDir = datadir.ImportDir + "/received"
+const (
+	// receivedDir holds the files for a world until all of them have arrived.
+	receivedDir = datadir.ImportDir + "/received"
+	// draftPlan exists from the start. If it is gone, so are some of those files.
+	draftPlan = datadir.ImportPlan + ".draft"
+)
 
 var errBusy = errors.New("an import, an export or a copy of a world is running; wait until it has ended")
 
@@ -100,7 +104,14 @@ func (s *server) transact(ctx context.Context, receive func() (swap, error)) err
 	} else if err != nil {
 		return err
 	}
-	plan, err := receive()
+	var plan swap
+	err := s.dir.Root.WriteFile(draftPlan, nil, s.dir.MinMode)
+	if err == nil {
+		plan, err = receive()
+	}
+	if err == nil && !s.dir.Exists(draftPlan) {
+		err = fmt.Errorf("%s was removed during the copy, so no world was changed; try again", datadir.ImportDir)
+	}
 	if err == nil {
 		err = plan.commit(ctx, s.dir)
 	}
@@ -119,11 +130,10 @@ func (p swap) commit(ctx context.Context, dir *files.Dir) error {
 		stored = append(stored, step{s.Action, files.Escape(s.From), files.Escape(s.To)})
 	}
 	plan, err := json.Marshal(stored)
-	const draft = datadir.ImportPlan + ".draft"
-	if err := cmp.Or(err, dir.Root.WriteFile(draft, plan, dir.MinMode), volume.Sync(ctx, dir.Root.Name())); err != nil {
+	if err := cmp.Or(err, dir.Root.WriteFile(draftPlan, plan, dir.MinMode), volume.Sync(ctx, dir.Root.Name())); err != nil {
 		return err
 	}
-	return dir.Root.Rename(draft, datadir.ImportPlan)
+	return dir.Root.Rename(draftPlan, datadir.ImportPlan)
 }
 
 // run flushes around each step, so that a power cut cannot reorder them.

@@ -18,6 +18,7 @@ func TestPutMixesNoWorlds(t *testing.T) {
 	for name, onClaim := range map[string]tree{
 		"a generated world":        {"world/level.dat": "generated", "world/region/r.-1.0.mca": "generated"},
 		"a Minestom world":         {"world/" + region: "built", "world/region/r.1.0.mca": "built"},
+		"a Nether that is left":    {"world_nether/DIM-1/" + region: "old"},
 		"the same names and sizes": {"world/level.dat": "mine", "world/" + region: "ours"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -104,6 +104,13 @@ func ReadVersion(level io.Reader) string {
 // dimensionFolders returns paths relative to folder. Since 26.1, the game's own dimensions are in
 // dimensions/NAMESPACE/NAME too (PaperMC/Paper, pull request 13736).
 func dimensionFolders(data fs.FS, folder string) []string {
+	// Listing every folder would be slow, because plugins keep a file for each player.
+	if !slices.ContainsFunc([]string{LevelFile, regionDir, "DIM-1", "DIM1", dimensionsDir}, func(name string) bool {
+		_, err := fs.Stat(data, path.Join(folder, name))
+		return err == nil
+	}) {
+		return nil
+	}
 	var found []string
 	for _, name := range subfolders(data, folder) {
 		switch {
