@@ -47,10 +47,7 @@ func (d *Dir) Create(name string, mode fs.FileMode) (*Pending, error) {
 	if err != nil {
 		return nil, err
 	}
-	// The name is always the same, so that a repeated copy removes what a killed one has left.
-	sum := sha256.Sum256([]byte(path.Base(target)))
-	temporary := path.Join(path.Dir(target), fmt.Sprintf("%spart-%x", serverspec.InternalFileMarker, sum[:8]))
-	p := &Pending{root: d.Root, amend: d.Amend, name: target, temporary: temporary, replaces: old != nil}
+	p := &Pending{root: d.Root, amend: d.Amend, name: target, temporary: TemporaryOf(target), replaces: old != nil}
 	if !p.replaces {
 		mode |= d.MinMode
 	}
@@ -58,6 +55,13 @@ func (d *Dir) Create(name string, mode fs.FileMode) (*Pending, error) {
 		return nil, p.Explain(err)
 	}
 	return p, nil
+}
+
+// TemporaryOf returns where the new content of a file is written. The name is always the same, so that
+// a repeated copy removes what a killed one has left.
+func TemporaryOf(name string) string {
+	sum := sha256.Sum256([]byte(path.Base(name)))
+	return path.Join(path.Dir(name), fmt.Sprintf("%spart-%x", serverspec.InternalFileMarker, sum[:8]))
 }
 
 func (p *Pending) open(mode fs.FileMode) error {

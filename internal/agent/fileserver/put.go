@@ -73,9 +73,10 @@ func withinAny(name string, folders []string) bool {
 	return slices.ContainsFunc(folders, func(folder string) bool { return datadir.Within(name, folder) })
 }
 
-// isStaged includes the record of the software, which must not arrive without its world.
+// isStaged includes the record of the software, which must not arrive without its world. It excludes
+// server.properties, which Dir.Amend must see under its own name.
 func (d *delivery) isStaged(name string) bool {
-	return withinAny(name, d.incoming) || withinAny(name, d.existing) || name == serverspec.SoftwareFile
+	return name != files.PropertiesFile && (withinAny(name, d.incoming) || withinAny(name, d.existing) || name == serverspec.SoftwareFile)
 }
 
 // isSkipped includes the unfinished import in the copy of another claim, and the record of another world.

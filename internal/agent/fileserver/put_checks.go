@@ -143,18 +143,23 @@ func (d *delivery) checkPath(entry files.Entry) error {
 	return cmp.Or(d.dir.MayChange(slices.Compact([]string{entry.Name, name})...), d.checkWritable(path.Dir(name)))
 }
 
-// count adds the space that an entry takes. An old file is freed only when the new one is in its place.
+// count adds the space that an entry takes. What a killed copy has left is freed first, and the old file
+// only when the new one is in its place.
 func (d *delivery) count(entry files.Entry) {
 	blocks := func(size int64) int64 { return (max(size, 1) + blockSize - 1) / blockSize * blockSize }
-	d.growth += blocks(entry.Size)
-	d.peak = max(d.peak, d.growth)
-	if d.isStaged(entry.Name) {
-		d.stages = true
-	} else if old, err := d.dir.Root.Stat(entry.Name); err == nil && old.IsDir() {
-		d.growth -= blocks(entry.Size)
-	} else if err == nil {
-		d.growth -= blocks(old.Size())
+	freed := func(name string) int64 {
+		if old, err := d.dir.Root.Stat(name); err == nil && !d.isStaged(entry.Name) {
+			return blocks(old.Size())
+		}
+		return 0
 	}
+	d.stages = d.stages || d.isStaged(entry.Name)
+	if entry.Mode.IsDir() && freed(entry.Name) > 0 {
+		return
+	}
+	d.growth += blocks(entry.Size) - freed(files.TemporaryOf(entry.Name))
+	d.peak = max(d.peak, d.growth)
+	d.growth -= freed(entry.Name)
 }
 
 // spaceNeeded leaves room for the game, but lets an owner correct a file on a disk that is almost full.

@@ -27,8 +27,8 @@ func TestCopyThatCannotFitIsRefusedBeforeItIsSent(t *testing.T) {
 }
 
 func TestReplacedFilesFreeTheirSpaceUnlessTheyAreInAWorld(t *testing.T) {
-	dir := openTree(t, filetree.Tree{"a": "x", "b": "x", "world/a": "x", "world/b": "x"})
-	for names, want := range map[string]int64{"a b": blockSize, "a new": blockSize + spareBytes, "world/a world/b": 2*blockSize + spareBytes} {
+	dir := openTree(t, filetree.Tree{"a": "x", "b": "x", "world/a": "x", "world/b": "x", files.TemporaryOf("cut"): "x"})
+	for names, want := range map[string]int64{"a b": blockSize, "cut": 0, "a new": blockSize + spareBytes, "world/a world/b": 2*blockSize + spareBytes} {
 		d := &delivery{server: &server{dir: dir}, existing: []string{"world"}}
 		for name := range strings.FieldsSeq(names) {
 			d.count(files.Entry{Name: name, Size: 100})
