@@ -4,12 +4,14 @@ package steps
 
 import (
 	"fmt"
+	"path"
 	"path/filepath"
 	"slices"
 
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/translate"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
@@ -100,17 +102,29 @@ func (w writer) packFolders(world translate.World) []string {
 }
 
 func (w writer) copyFolders(world translate.World) []string {
-	var commands []string
+	// A mount has hidden whatever the archive has in its place.
+	var removals, copies []string
+	remove := func(target string) string { return w.files(world, "rm", "-r", "--ignore-not-found", target) }
 	for i, folder := range world.Old.Folders {
-		if folder.Target == setup.DataDir {
-			continue
+		if target := translate.PlaceOf(folder); folder.Target != setup.DataDir {
+			copies = append(copies, remove(target)+" && "+w.files(world, "put", onHost(world, i), target))
 		}
-		// The mount has hidden whatever the archive has in its place.
-		target := translate.PlaceOf(folder)
-		commands = append(commands, w.beforeHandOver(world,
-			w.files(world, "rm", "-r", "--ignore-not-found", target)+" && "+w.files(world, "put", onHost(world, i), target)))
 	}
-	return commands
+	mountOf := func(name string) int {
+		return slices.IndexFunc(world.Old.Folders, func(f setup.Folder) bool { return f.Target == path.Join(setup.DataDir, name) })
+	}
+	// files put refuses a world whose Nether or End is already there, so these follow a main world with its own mount.
+	for _, name := range datadir.WorldFolders(world.Level)[1:] {
+		switch {
+		case mountOf(world.Level) < 0:
+		case mountOf(name) >= 0:
+			removals = append(removals, remove(name))
+		default:
+			place := onHost(world, mountOf(".")) + "/" + name
+			removals, copies = append(removals, ifExists(place, remove(name))), append(copies, ifExists(place, w.files(world, "put", place, name)))
+		}
+	}
+	return each(append(removals, copies...), func(command string) []string { return []string{w.beforeHandOver(world, command)} })
 }
 
 func (w writer) finishCompose() List {

@@ -190,3 +190,18 @@ func TestTheWaitSaysWhyAfterEachAttempt(t *testing.T) {
 		t.Error("the wait passes for a server that never starts")
 	}
 }
+
+func TestAMountedWorldIsCopiedBeforeItsNether(t *testing.T) {
+	t.Chdir(t.TempDir())
+	in := steps.For(translated(t, "services: {mc: {image: itzg/minecraft-server, environment: {LEVEL: hub}, volumes: [./d:/data, ./w:/data/hub]}}"), "")
+	prepare := []string{"mkdir -p d/hub_nether", "touch mc-world.tar", `kubectl() { [ "$2" != files ] || echo "$3 $5 $6 $7"; }`}
+	const want = `put --tar mc-world.tar /
+rm -r --ignore-not-found hub_nether
+rm -r --ignore-not-found hub
+put ./w hub -n
+put ./d/hub_nether hub_nether -n
+`
+	if diff := cmp.Diff(want, shell(t, append(prepare, commandsOf(in.Move, "already handed over")...)...)); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
