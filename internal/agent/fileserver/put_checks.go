@@ -81,10 +81,11 @@ func (d *delivery) addWorld(world files.Entry) error {
 	return nil
 }
 
-// isOccupied also counts a Nether or an End that is left of a removed Bukkit world.
+// isOccupied also counts a Nether or an End that is left of a removed Bukkit world, and a world that the
+// running game has opened and will save when it stops.
 func (d *delivery) isOccupied(folder string) bool {
 	old := d.dir.Inspect(folder)
-	return old.Exists() || len(old.Terrain()) > 0
+	return old.Exists() || len(old.Terrain()) > 0 || d.InUse != "" && d.dir.Exists(path.Join(folder, datadir.SessionLock))
 }
 
 func (d *delivery) replace(world string) error {

@@ -48,6 +48,14 @@ func TestRefusedPutChangesNothing(t *testing.T) {
 	}
 }
 
+func TestDryRunCountsAWorldThatIsNotSavedYet(t *testing.T) {
+	h := newHarness(t, tree{"world/session.lock": ""}, tree{"world/level.dat": "mine"})
+	h.startWorld()
+	if h.fails("put survival world / --restart", "would mix"); len(h.pods) > 0 {
+		t.Error("the copy got past its dry run")
+	}
+}
+
 func TestInterruptedPutLeavesNoHalfWorldAndCanBeRepeated(t *testing.T) {
 	terrain := strings.Repeat("r", 1<<20)
 	world := tree{"level.dat": "l", region: terrain, "region/r.0.1.mca": terrain}
