@@ -157,6 +157,7 @@ java)
 	;;
 sftp)
 	need 'the tests with SFTP clients' hack/debian-packages.sh openssh-client=ssh lftp filezilla=fzsftp sshfs rclone || exit 0
+	packages+=(-seeds 200)
 	flags+=(-count=1)
 	;;
 jvms)
