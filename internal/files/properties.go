@@ -4,10 +4,7 @@ package files
 
 import "github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 
-// PropertiesFile is the file whose keys Prepared protects.
-const PropertiesFile = "server.properties"
-
-// Prepared describes how a server's pod has written its PropertiesFile. The kubelet restarts
+// Prepared describes how a server's pod has written its server.properties. The kubelet restarts
 // a game without running the prepare container again, so an upload must keep those keys.
 type Prepared struct {
 	Spec serverspec.Spec `json:"spec"`

@@ -14,13 +14,12 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 )
-
-const maxPropertiesBytes = 1 << 20
 
 // isProperties reports whether a path leads to the server.properties of a game that has a pod.
 func (s *server) isProperties(name string) bool {
-	return s.Prepared != nil && s.dir.Resolve(name) == s.dir.Resolve(files.PropertiesFile)
+	return s.Prepared != nil && s.dir.Resolve(name) == s.dir.Resolve(datadir.PropertiesFile)
 }
 
 // keepProperties sets the prepared keys in a file that is about to be renamed to target, if that is server.properties.
@@ -60,10 +59,10 @@ func (s *server) takeAway(name string, take func(name string) error) error {
 	if err := take(name); err != nil {
 		return err
 	}
-	if _, err := s.dir.Root.Stat(files.PropertiesFile); err == nil {
+	if _, err := s.dir.Root.Stat(datadir.PropertiesFile); err == nil {
 		return nil
 	}
-	s.note("The game runs, so " + files.PropertiesFile + " was created again with the keys that the group or the operator sets.")
+	s.note("The game runs, so " + datadir.PropertiesFile + " was created again with the keys that the group or the operator sets.")
 	// A second merge would not find the secret, because the current file is gone.
 	plain := *s.dir
 	plain.Amend = nil
@@ -80,11 +79,11 @@ func (s *server) withPreparedKeys(next []byte) ([]byte, error) {
 		overlays = append(overlays, overlay)
 	}
 	// The owner may be replacing a file that cannot be read.
-	current, _ := s.readProperties(files.PropertiesFile)
+	current, _ := s.readProperties(datadir.PropertiesFile)
 	merged, overridden, err := gameconfig.ReapplyProperties(s.Prepared.Spec, overlays, current, next)
 	if len(overridden) > 0 {
 		s.note(fmt.Sprintf("In %s, your values of these keys were replaced, because the ServerGroup %s or the operator sets them: %s.",
-			files.PropertiesFile, s.Prepared.Spec.Group, strings.Join(overridden, ", ")))
+			datadir.PropertiesFile, s.Prepared.Spec.Group, strings.Join(overridden, ", ")))
 	}
 	return merged, err
 }
@@ -95,8 +94,8 @@ func (s *server) readProperties(name string) ([]byte, error) {
 		return nil, err
 	}
 	defer func() { _ = file.Close() }()
-	if info.Size() > maxPropertiesBytes {
-		return nil, fmt.Errorf("the file is larger than %d MiB; check that it is the right one", maxPropertiesBytes>>20)
+	if info.Size() > datadir.MaxPropertiesBytes {
+		return nil, fmt.Errorf("the file is larger than %d MiB; check that it is the right one", datadir.MaxPropertiesBytes>>20)
 	}
 	return io.ReadAll(file)
 }

@@ -76,7 +76,7 @@ func withinAny(name string, folders []string) bool {
 // isStaged includes the record of the software, which must not arrive without its world. It excludes
 // server.properties, which Dir.Amend must see under its own name.
 func (d *delivery) isStaged(name string) bool {
-	return name != files.PropertiesFile && (withinAny(name, d.incoming) || withinAny(name, d.existing) || name == serverspec.SoftwareFile)
+	return name != datadir.PropertiesFile && (withinAny(name, d.incoming) || withinAny(name, d.existing) || name == serverspec.SoftwareFile)
 }
 
 // isSkipped includes the unfinished import in the copy of another claim, and the record of another world.

@@ -129,7 +129,7 @@ func (h *sftpHandler) remove(name string) error {
 	if err := h.dir.MayChange(name); err != nil {
 		return h.report(err)
 	}
-	if name == files.PropertiesFile && h.isProperties(name) {
+	if name == datadir.PropertiesFile && h.isProperties(name) {
 		// An error would stop a client that renames its upload next. rclone removes an upload whose size has changed.
 		h.note("The game runs, so " + name + " stays until you replace it. To reset it, use files rm.")
 		return nil

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 )
 
 // prepared reads the Server's pod, because the group may have changed since. It returns nil without such a pod.
@@ -25,7 +26,7 @@ func (f Files) prepared() *files.Prepared {
 		return nil
 	}
 	spec.StopToken = ""
-	spec.Overlay = slices.DeleteFunc(spec.Overlay, func(file serverspec.OverlayFile) bool { return file.Path != files.PropertiesFile })
+	spec.Overlay = slices.DeleteFunc(spec.Overlay, func(file serverspec.OverlayFile) bool { return file.Path != datadir.PropertiesFile })
 	prepared := &files.Prepared{Spec: spec}
 	for i, file := range spec.Overlay {
 		prepared.Overlays = append(prepared.Overlays, path.Join(serverspec.OverlayDir, strconv.Itoa(i), file.Key))

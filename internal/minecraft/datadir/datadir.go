@@ -14,8 +14,10 @@ import (
 )
 
 const (
-	propertiesFile     = "server.properties"
-	maxPropertiesBytes = 1 << 20
+	// PropertiesFile holds the settings of the game.
+	PropertiesFile = "server.properties"
+	// MaxPropertiesBytes is the size of the largest PropertiesFile that is read.
+	MaxPropertiesBytes = 1 << 20
 )
 
 // MainWorld returns the folder of the main world, such as "world" or "FeedTheBeast/world". It need not
@@ -35,7 +37,7 @@ func GameDir(data fs.FS) string {
 		dirs = append(dirs, path.Join(itzg.ServerPackDir, entry.Name()))
 	}
 	candidates := slices.DeleteFunc(dirs, func(dir string) bool {
-		_, err := fs.Stat(data, path.Join(dir, propertiesFile))
+		_, err := fs.Stat(data, path.Join(dir, PropertiesFile))
 		return err != nil
 	})
 	if len(candidates) == 0 {
@@ -52,9 +54,9 @@ func GameDir(data fs.FS) string {
 
 // worldOf returns the game's default if the folder has no readable server.properties.
 func worldOf(data fs.FS, dir string) string {
-	name := path.Join(dir, propertiesFile)
+	name := path.Join(dir, PropertiesFile)
 	var content []byte
-	if info, err := fs.Stat(data, name); err == nil && info.Mode().IsRegular() && info.Size() <= maxPropertiesBytes {
+	if info, err := fs.Stat(data, name); err == nil && info.Mode().IsRegular() && info.Size() <= MaxPropertiesBytes {
 		content, _ = fs.ReadFile(data, name)
 	}
 	level := gameconfig.LevelName(content)
