@@ -142,6 +142,8 @@ type Folder struct {
 	// IsDirectory is true if Path is a directory on this machine. Bytes is 0 if its size is unknown.
 	IsDirectory bool
 	Bytes       int64
+	// IsWorld is true if Path is a world on this machine.
+	IsWorld bool
 }
 
 // Kinds of a Ref, as kubectl takes them.

@@ -7,6 +7,7 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/translate"
@@ -101,6 +102,18 @@ func (w writer) packFolders(world translate.World) []string {
 	return commands
 }
 
+// dimensionsOfMounts returns the folders that Bukkit may keep beside the mounted worlds.
+func dimensionsOfMounts(world translate.World) []string {
+	var names []string
+	for _, folder := range world.Old.Folders {
+		name, isBelow := strings.CutPrefix(folder.Target, setup.DataDir+"/")
+		if isBelow && (folder.IsWorld || name == world.Level) && !slices.Contains(names, name) {
+			names = append(names, datadir.WorldFolders(name)[1:]...)
+		}
+	}
+	return names
+}
+
 func (w writer) copyFolders(world translate.World) []string {
 	// A mount has hidden whatever the archive has in its place.
 	var removals, copies []string
@@ -113,13 +126,11 @@ func (w writer) copyFolders(world translate.World) []string {
 	mountOf := func(name string) int {
 		return slices.IndexFunc(world.Old.Folders, func(f setup.Folder) bool { return f.Target == path.Join(setup.DataDir, name) })
 	}
-	// files put refuses a world whose Nether or End is already there, so these follow a main world with its own mount.
-	for _, name := range datadir.WorldFolders(world.Level)[1:] {
-		switch {
-		case mountOf(world.Level) < 0:
-		case mountOf(name) >= 0:
+	// files put refuses a world whose Nether or End is already there, so these follow a world with its own mount.
+	for _, name := range dimensionsOfMounts(world) {
+		if mountOf(name) >= 0 {
 			removals = append(removals, remove(name))
-		default:
+		} else {
 			place := onHost(world, mountOf(".")) + "/" + name
 			removals, copies = append(removals, ifExists(place, remove(name))), append(copies, ifExists(place, w.files(world, "put", place, name)))
 		}

@@ -193,7 +193,6 @@ func TestTheWaitSaysWhyAfterEachAttempt(t *testing.T) {
 
 func TestAMountedWorldIsCopiedBeforeItsNether(t *testing.T) {
 	t.Chdir(t.TempDir())
-	in := steps.For(translated(t, "services: {mc: {image: itzg/minecraft-server, environment: {LEVEL: hub}, volumes: [./d:/data, ./w:/data/hub]}}"), "")
 	prepare := []string{"mkdir -p d/hub_nether", "touch mc-world.tar", `kubectl() { [ "$2" != files ] || echo "$3 $5 $6 $7"; }`}
 	const want = `put --tar mc-world.tar /
 rm -r --ignore-not-found hub_nether
@@ -201,7 +200,12 @@ rm -r --ignore-not-found hub
 put ./w hub -n
 put ./d/hub_nether hub_nether -n
 `
-	if diff := cmp.Diff(want, shell(t, append(prepare, commandsOf(in.Move, "already handed over")...)...)); diff != "" {
-		t.Errorf("(-want +got):\n%s", diff)
+	// The mount is known as a world by its name, or by its files.
+	for level, fill := range map[string]string{"hub": "rm -f w/level.dat", "other": "touch w/level.dat"} {
+		shell(t, "mkdir -p w", fill)
+		in := steps.For(translated(t, "services: {mc: {image: itzg/minecraft-server, environment: {LEVEL: "+level+"}, volumes: [./d:/data, ./w:/data/hub]}}"), "")
+		if diff := cmp.Diff(want, shell(t, slices.Concat(prepare, commandsOf(in.Move, "already handed over"))...)); diff != "" {
+			t.Errorf("with LEVEL=%s (-want +got):\n%s", level, diff)
+		}
 	}
 }
