@@ -12,6 +12,10 @@ const (
 	// that no proxy admits. Its value is that version. The game converts the worlds for good.
 	AnnotationConfirmVersion = GroupName + "/confirm-version"
 
+	// AnnotationConfirmDowngrade on a ServerGroup lets an older Minecraft version open worlds that a newer
+	// one has written to, which can damage them. Its value names both, as in "26.1.2-to-1.21.4".
+	AnnotationConfirmDowngrade = GroupName + "/confirm-downgrade"
+
 	// AnnotationConfirmAuthentication on a ServerGroup confirms a change of server.authentication or
 	// server.forwarding that gives every player a different UUID. Its value is the new mode, "Game" or
 	// "Proxy". If the mode stays, it is the new forwarding, "Velocity" or "None".

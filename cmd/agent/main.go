@@ -7,6 +7,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"net"
@@ -107,7 +108,8 @@ func runInServerPod(command string, opts options) {
 	}
 	if err != nil {
 		log.Error(err, "command failed")
-		os.Exit(1)
+		code, _ := terminationOf(err)
+		os.Exit(code)
 	}
 }
 
@@ -172,10 +174,19 @@ func writeData(ctx context.Context, command string, opts options) error {
 // termination message in the Server's condition.
 func recordFailure(opts options, err error) error {
 	if err != nil {
+		_, message := terminationOf(err)
 		// A failed write is ignored, because the error is also logged.
-		_ = os.WriteFile(opts.terminationLog, []byte(err.Error()), 0o644)
+		_ = os.WriteFile(opts.terminationLog, []byte(message), 0o644)
 	}
 	return err
+}
+
+// terminationOf returns the exit code and the termination message for a failure.
+func terminationOf(err error) (int, string) {
+	if held, ok := errors.AsType[prepare.VersionHeldError](err); ok {
+		return serverspec.ExitVersionHeld, held.Change.String()
+	}
+	return 1, err.Error()
 }
 
 // saveMemory trades CPU time, of which the sidecar needs little, for memory. Without a CPU limit, Go

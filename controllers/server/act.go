@@ -19,6 +19,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/joinable"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
@@ -250,6 +251,7 @@ func (r *Reconciler) syncPodHash(ctx context.Context, rs *reconcileState) error 
 func (r *Reconciler) runtime(rs *reconcileState) podspec.Runtime {
 	return podspec.Runtime{
 		Server: rs.server, OperatorImage: r.Image, StopToken: r.NewStopToken(), Title: rs.observed.privateWorld.GetTitle(),
+		VersionGuard:  joinable.GuardOf(rs.observed.inEffect, r.Sessions.ProxiesOf(client.ObjectKeyFromObject(rs.observed.group))),
 		ExistingClaim: podspec.ExistingClaimOf(rs.observed.group, rs.server.Spec.Ordinal),
 	}
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
-	"github.com/spawnery/spawnery-operator/internal/manager/joinable"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
@@ -81,19 +80,6 @@ func (r *Reconciler) observeNewMount(ctx context.Context, server *v1alpha1.Serve
 	return err
 }
 
-// applyHolds returns the group from which pods are built, and why no world may start with it.
-func applyHolds(wanted *v1alpha1.ServerGroup) (*v1alpha1.ServerGroup, claims.Problem) {
-	group, mayStart := joinable.Recorded(wanted)
-	switch {
-	case mayStart:
-		return group.ServerGroup, claims.Problem{}
-	case group.Refusal != "":
-		return group.ServerGroup, claims.Problem{Reason: v1alpha1.ReasonAuthenticationUnsupported, Message: group.Refusal}
-	}
-	return group.ServerGroup, claims.Problem{Reason: v1alpha1.ReasonVersionHeld, Message: "ServerGroup " + group.Name +
-		" has not allowed its new VERSION yet; if this lasts, see its condition Progressing"}
-}
-
 // waitForClaim reports a problem with a claim. It polls, because the cache lacks unlabelled claims
 // and foreign pods.
 func waitForClaim(problem claims.Problem) result.Outcome {
@@ -122,7 +108,7 @@ func (r *Reconciler) reconcileClaim(ctx context.Context, rs *reconcileState) res
 	if pod := rs.observed.pod; pod != nil && claim.DeletionTimestamp != nil {
 		return result.Wait(kube.RejectedRetryDelay, v1alpha1.ReasonClaimTerminating, fmt.Sprintf(
 			"claim %s is being deleted. It and its world are removed as soon as pod %s stops, and this cannot be "+
-				"canceled; copy any data that you need now", claim.Name, pod.Name))
+				"canceled. %s", claim.Name, pod.Name, claims.Rescue(pod.Namespace, pod.Name)))
 	}
 	if problem := rs.observed.mount.Check(claim); problem.Found() {
 		return waitForClaim(problem)

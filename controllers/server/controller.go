@@ -25,6 +25,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/metrics"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 	"github.com/spawnery/spawnery-operator/internal/objects/crashes"
@@ -40,6 +41,8 @@ type Sessions interface {
 	agentCommands
 	// Proxy returns the state of the proxy in a pod.
 	Proxy(pod types.UID) sessions.ProxyState
+	// ProxiesOf returns the proxies that may send players to a group.
+	ProxiesOf(group types.NamespacedName) []sessions.ProxyAccess
 }
 
 // proxyReports provides the proxies' reports about a server.
@@ -139,6 +142,10 @@ func (r *Reconciler) Reconcile(ctx context.Context, server *v1alpha1.Server) (ct
 		return ctrl.Result{}, err
 	}
 	due = result.Soonest(due, rs.recheck)
+	if observed.prospect != (ordinals.Prospect{}) {
+		// The end of an obstacle may change only the group's status, which causes no reconcile.
+		due = result.Soonest(due, kube.RejectedRetryDelay)
+	}
 	return outcome.Result(result.Soonest(due, result.Until(decision.Recheck, observed.now))), nil
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
 )
 
 // reportDrain sets the DrainProgressing condition while players are being moved.
@@ -26,7 +27,7 @@ func (r *Reconciler) reportDrain(ctx context.Context, conditions *status.Conditi
 	switch {
 	case authenticationOf(rs) == v1alpha1.AuthenticationGame:
 		conditions.True(v1alpha1.ConditionDrainProgressing, v1alpha1.ReasonPlayersWarned,
-			"the game logs its players in, so they cannot be moved; they are warned, and disconnected after drain.timeoutSeconds")
+			"the server authenticates players itself, so they cannot be moved; they are "+authentication.DrainEffect(v1alpha1.AuthenticationGame)+" within drain.timeoutSeconds")
 	case reported && move.WithoutSeat > 0:
 		conditions.False(v1alpha1.ConditionDrainProgressing, v1alpha1.ReasonNoFallbackSeat, fmt.Sprintf(
 			"%d of %d players are waiting for a free seat in the fallback groups: %s",

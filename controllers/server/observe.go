@@ -16,12 +16,15 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
+	"github.com/spawnery/spawnery-operator/internal/manager/joinable"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
@@ -30,7 +33,8 @@ import (
 type observation struct {
 	now time.Time
 	// group has the settings that are in effect. It is nil if the ServerGroup does not exist.
-	group *v1alpha1.ServerGroup
+	group    *v1alpha1.ServerGroup
+	inEffect authentication.Group
 	// hold explains why no world may start with those settings.
 	hold claims.Problem
 	observe.GroupNetwork
@@ -62,6 +66,10 @@ type observation struct {
 	privateWorld *agentv1alpha1.PrivateWorld
 	// duplicate names another Server that has the same ordinal and takes precedence.
 	duplicate string
+	// prospect says whether a world could come back. It is zero while the game is healthy.
+	prospect ordinals.Prospect
+	// versionHold explains why the pod does not start its game on this world, or is empty.
+	versionHold string
 	// awaitsNode is true if the Server has AnnotationStandby and its pod is not scheduled yet. Such
 	// a Server waits for a node autoscaler to add a node.
 	awaitsNode bool
@@ -114,7 +122,8 @@ func (r *Reconciler) observeParents(ctx context.Context, server *v1alpha1.Server
 	err := r.Client.Get(ctx, client.ObjectKey{Namespace: server.Namespace, Name: server.Spec.GroupRef.Name}, &group, client.UnsafeDisableDeepCopy)
 	switch {
 	case err == nil && kube.OwnedBy(server, group.UID):
-		observed.group, observed.hold = applyHolds(&group)
+		observed.inEffect, observed.hold = joinable.ApplyHolds(&group)
+		observed.group = observed.inEffect.ServerGroup
 	case err != nil && !apierrors.IsNotFound(err):
 		return fmt.Errorf("read group %s: %w", server.Spec.GroupRef.Name, err)
 	}
@@ -161,10 +170,7 @@ func (r *Reconciler) observePod(ctx context.Context, server *v1alpha1.Server, ob
 	}
 	if r.ownsPod(server, cached) {
 		observed.pod = cached
-		round := roundInfoOf(server, observed)
-		observed.podState, observed.podDetail = podState(cached, round)
-		observed.game = gameContainerOf(cached, round)
-		return nil
+		return r.observeGame(ctx, server, observed)
 	}
 	created := server.Status.PodUID != ""
 	if !created && cached == nil && !observe.PodNameTaken(server) {
@@ -235,6 +241,8 @@ func (r *Reconciler) buildLifecycle(observed observation) *observe.Lifecycle {
 		PodHash:         observed.podHash,
 		Node:            observed.node,
 		AwaitsNode:      observed.awaitsNode,
+		VersionHeld:     observed.versionHold != "",
+		Prospect:        observed.prospect,
 		Pod:             observed.podState,
 		PodDetail:       observed.podDetail,
 		Game:            observed.game,

@@ -16,6 +16,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/status/causes"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
+	"github.com/spawnery/spawnery-operator/internal/objects/versionhold"
 )
 
 // podState returns the state of the Server's pod, with details for the status. It checks the
@@ -49,8 +50,12 @@ func podState(pod *corev1.Pod, round roundInfo) (phase.Pod, string) {
 	return phase.PodWaiting, waitingMessage(pod)
 }
 
-// failedInitContainer returns the exit of the init container that has failed for good.
+// failedInitContainer returns the exit of the init container that has failed for good. A held version
+// is a wait, because a new pod would be held too.
 func failedInitContainer(pod *corev1.Pod) (podstatus.Exit, bool) {
+	if _, held := versionhold.OfPod(pod); held {
+		return podstatus.Exit{}, false
+	}
 	for i := range pod.Status.InitContainerStatuses {
 		exit, ended := podstatus.FinalExit(pod, &pod.Status.InitContainerStatuses[i])
 		if ended && exit.Role != podstatus.RoleService && exit.ExitCode != 0 {
@@ -64,7 +69,7 @@ func failedInitContainer(pod *corev1.Pod) (podstatus.Exit, bool) {
 // details. A world that does start has not failed, however often the kubelet has restarted it.
 func stateAfterGame(exit podstatus.Exit, round roundInfo) (phase.Pod, string) {
 	switch outcome := gameContainerOf(exit.Pod, round).LastExit.Outcome; {
-	case outcome == v1alpha1.RunStop && !round.claimDeleted:
+	case outcome == v1alpha1.RunStop && !round.keepsPod:
 		return phase.PodFinished, ""
 	case outcome != v1alpha1.RunFailedStart && restartsInPlace(exit.Pod):
 		return phase.PodWaiting, waitingMessage(exit.Pod)

@@ -23,9 +23,11 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
 )
 
 // report writes the Server's status and records events for changed conditions. It returns the delay
@@ -116,10 +118,7 @@ func reportAccepted(conditions *status.Conditions, rs *reconcileState, outcome r
 // reportReady sets the Ready condition. Its message explains the phase and what the pod or the
 // agent is waiting for.
 func reportReady(conditions *status.Conditions, rs *reconcileState) {
-	reason, message := rs.decision.Reason, rs.decision.Note
-	if detail := waitDetail(rs); detail != "" && reason != v1alpha1.ReasonNodeNotReady {
-		message = strings.TrimSuffix(message, ".") + ": " + detail
-	}
+	reason, message := rs.decision.Reason, describePhase(rs)
 	previous, found := conditions.Previous(v1alpha1.ConditionReady)
 	switch {
 	case reason == "" && !found:
@@ -140,6 +139,20 @@ func reportReady(conditions *status.Conditions, rs *reconcileState) {
 	conditions.False(v1alpha1.ConditionReady, reason, message)
 }
 
+// describePhase completes the note of the decision.
+func describePhase(rs *reconcileState) string {
+	reason, note := rs.decision.Reason, rs.decision.Note
+	switch detail, kept := waitDetail(rs), rs.observed.prospect.Obstacle(ordinals.ForFreeze); {
+	case reason == v1alpha1.ReasonDraining:
+		return note + " Its players are " + authentication.DrainEffect(authenticationOf(rs)) + "."
+	case reason == v1alpha1.ReasonUnresponsive && kept != "":
+		return note + " Its pod is not replaced, because " + kept
+	case detail != "" && reason != v1alpha1.ReasonNodeNotReady:
+		return strings.TrimSuffix(note, ".") + ": " + detail
+	}
+	return note
+}
+
 // isSurplusOrdinal reports whether the server's ordinal is too high for the group's replicas.
 func isSurplusOrdinal(rs *reconcileState) bool {
 	ordinal, group := rs.server.Spec.Ordinal, rs.observed.group
@@ -153,6 +166,8 @@ func waitDetail(rs *reconcileState) string {
 		// The game runs and its log shows no error, so the failure must name the gate.
 	case rs.decision.Next != v1alpha1.ServerPending && rs.decision.Next != v1alpha1.ServerStarting:
 		return ""
+	case rs.observed.versionHold != "":
+		return rs.observed.versionHold
 	case rs.observed.podState == phase.PodWaiting && rs.observed.podDetail != "":
 		return rs.observed.podDetail
 	}

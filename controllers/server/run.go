@@ -4,6 +4,7 @@ package server
 
 import (
 	"cmp"
+	"context"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -11,8 +12,11 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
+	"github.com/spawnery/spawnery-operator/internal/manager/stopcheck"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
+	"github.com/spawnery/spawnery-operator/internal/objects/versionhold"
 )
 
 // roundInfo holds the facts that a pod's status lacks to judge an exit of its game.
@@ -25,18 +29,33 @@ type roundInfo struct {
 	ended bool
 	// crashReported is true if the run that exited last wrote a crash report.
 	crashReported bool
-	// claimDeleted is true if the world would be lost with its pod.
-	claimDeleted bool
+	// keepsPod is true if the world could not come back in a new pod.
+	keepsPod bool
 }
 
-// roundInfoOf needs observed.pod and observed.agent.
+// observeGame judges the Server's pod. It needs observed.pod and observed.agent.
+func (r *Reconciler) observeGame(ctx context.Context, server *v1alpha1.Server, observed *observation) error {
+	pod := observed.pod
+	var err error
+	if server.Status.Phase == v1alpha1.ServerFailed || server.Status.ReadySince != nil && (!podstatus.Ready(pod) || observed.agent.Report.GetSilentSeconds() > 0) {
+		observed.prospect, err = stopcheck.Observer{Client: r.Client, Live: r.Live, DrainTaints: r.DrainTaints}.Observe(ctx, server)
+	}
+	if change, held := versionhold.OfPod(pod); held {
+		observed.versionHold = versionhold.Describe(server, change)
+	}
+	round := roundInfoOf(server, observed)
+	observed.podState, observed.podDetail = podState(pod, round)
+	observed.game = gameContainerOf(pod, round)
+	return err
+}
+
 func roundInfoOf(server *v1alpha1.Server, observed *observation) roundInfo {
 	return roundInfo{
 		readySince:    model.FromAPITime(server.Status.ReadySince),
 		readyRestarts: server.Status.ReadyRestartCount,
 		ended:         server.Spec.Ordinal == nil && observe.RoundEnded(observed.agent, &server.Status),
 		crashReported: observed.crashEvidence().CrashReported(),
-		claimDeleted:  observe.ClaimStateOf(server) == model.ClaimTerminating,
+		keepsPod:      observed.prospect.Obstacle(ordinals.ForExit) != "",
 	}
 }
 

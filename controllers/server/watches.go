@@ -8,6 +8,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/utils/ptr"
@@ -49,6 +50,7 @@ func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager, wak
 	err := ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.Server{}).
 		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(serverForPod)).
+		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(serverForFilesPod)).
 		Watches(&corev1.Pod{}, r.proxies.watch()).
 		Watches(&corev1.PersistentVolumeClaim{}, handler.EnqueueRequestsFromMapFunc(serverForClaim)).
 		Watches(&corev1.PersistentVolumeClaim{}, handler.EnqueueRequestsFromMapFunc(r.serversForExistingClaim)).
@@ -80,6 +82,15 @@ func preferenceChanged() predicate.Predicate {
 // to become free.
 func serverForPod(_ context.Context, pod client.Object) []reconcile.Request {
 	return []reconcile.Request{{NamespacedName: client.ObjectKeyFromObject(pod)}}
+}
+
+// serverForFilesPod enqueues the Server that may wait for a files pod. One with an existing claim polls.
+func serverForFilesPod(ctx context.Context, object client.Object) []reconcile.Request {
+	pod, ok := object.(*corev1.Pod)
+	if !ok || !naming.IsFilesPod(pod) {
+		return nil
+	}
+	return serverForClaim(ctx, &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: podspec.FilesClaim(pod)}})
 }
 
 // serverForClaim enqueues the Server that mounts a claim. It finds the Server by the claim's name,

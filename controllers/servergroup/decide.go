@@ -3,8 +3,12 @@
 package servergroup
 
 import (
+	"slices"
+
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // inputOf returns the input of the plan that both modes have.
@@ -32,11 +36,17 @@ func decidePossible(in plan.Input, observed observation) plan.Plan {
 		}
 	case observed.holds.group.Refusal != "" && !in.Group.IsEphemeral():
 		// The conflicting field may be the one that would stop a world, such as replicas or privateWorlds.
-		decided.Create, decided.Remove, decided.Retire = nil, nil, nil
-		decided.Overrule("no servers are created or deleted: " + observed.invalidSpec.note)
+		decided.Create, decided.Retire = nil, nil
+		decided.Remove = slices.DeleteFunc(decided.Remove, func(removal model.Action) bool { return !isStopped(in.Group, removal.Name) })
+		decided.Overrule("no servers are created or replaced: " + observed.invalidSpec.note)
 	case observed.invalidSpec != nil && len(decided.Create) > 0:
 		decided.Create = nil
 		decided.Overrule("no servers are created: " + observed.invalidSpec.note)
 	}
 	return decided
+}
+
+// isStopped reports whether spec.stoppedOrdinals lists the world with a name.
+func isStopped(group *v1alpha1.ServerGroup, name string) bool {
+	return slices.ContainsFunc(group.Spec.StoppedOrdinals, func(ordinal int32) bool { return naming.PersistentServerName(group.Name, ordinal) == name })
 }

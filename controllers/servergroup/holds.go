@@ -12,10 +12,12 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/joinable"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
+	"github.com/spawnery/spawnery-operator/internal/objects/versionhold"
 )
 
 // holds is the result of the two guards of a world, for its players' UUIDs and for its version.
@@ -46,6 +48,28 @@ func (h holds) blocker() *invalidSpec {
 	return nil
 }
 
+// observeVersions reports the worlds that are held because of their own version, and returns those that
+// must keep running. A pod has a fixed guard, so one whose hold has ended counts as outdated.
+func (o *observation) observeVersions() map[string]string {
+	downgrades := map[string]string{}
+	for i := range o.objects {
+		object, server := &o.objects[i], &o.servers[i]
+		pod := o.pods[types.UID(object.Status.PodUID)]
+		hold := joinable.PredictDowngrade(o.holds.group.ServerGroup, object, pod)
+		switch change, held := versionhold.OfPod(pod); {
+		case hold != "":
+			downgrades[object.Name] = hold
+		case !held, !server.Current():
+		case joinable.GuardOf(o.holds.group, o.proxies).Holds(change):
+			hold, server.VersionHeld = versionhold.Describe(object, change), true
+		default:
+			server.Spec = model.SpecOld
+		}
+		o.holds.versionHold = cmp.Or(o.holds.versionHold, hold)
+	}
+	return downgrades
+}
+
 // exposed returns the group that spec.expose follows. An invalid spec replaces no game, so it closes no Service.
 func (o observation) exposed() authentication.Group {
 	if o.invalidSpec != nil && !o.holds.group.GameAuthenticates() {
@@ -61,6 +85,9 @@ func nextRecord(group *v1alpha1.ServerGroup, observed observation) authenticatio
 		return record
 	}
 	started, ready := observed.newestPods()
+	if group.Status.AllowedVersion.SpecHash == "" {
+		started = cmp.Or(started, observed.newestRestoredPod())
+	}
 	if started != nil {
 		record.LastStart = podspec.StartOf(started)
 	}
@@ -93,6 +120,17 @@ func (o observation) newestPods() (*corev1.Pod, *corev1.Pod) {
 		}
 	}
 	return started, ready
+}
+
+// newestRestoredPod ignores the Servers, which a restore of the namespace may leave out.
+func (o observation) newestRestoredPod() *corev1.Pod {
+	var newest *corev1.Pod
+	for _, pod := range o.pods {
+		if gameHasStarted(pod) {
+			newest = newer(newest, pod)
+		}
+	}
+	return newest
 }
 
 func newer(known, pod *corev1.Pod) *corev1.Pod {

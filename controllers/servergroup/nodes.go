@@ -19,6 +19,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/plan"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
@@ -105,18 +106,30 @@ func reportNodes(conditions *status.Conditions, observed observation, decided pl
 	if movable, nodes := observed.listLeaving(canMove); movable != "" {
 		messages = append(messages, fmt.Sprintf("%s: on leaving nodes (%s)", movable, nodes))
 		if decided.NodeWait != "" {
-			messages = append(messages, decided.NodeWait+". Deleting a Server moves its players immediately")
+			messages = append(messages, decided.NodeWait+observed.deletionAdvice())
 		}
 	}
 	cannotMove := func(nodeState model.NodeState) bool { return !canMove(nodeState) }
 	if stuck, nodes := observed.listLeaving(cannotMove); stuck != "" {
 		messages = append(messages, fmt.Sprintf("%s: on leaving nodes (%s), but no other node can run these servers, so they keep serving. Add or "+
-			"uncordon a suitable node; deleting a Server moves its players immediately", stuck, nodes))
+			"uncordon a suitable node%s", stuck, nodes, observed.deletionAdvice()))
 		if standby := observed.standbyServers(); len(standby) > 0 {
 			messages = append(messages, standby[0]+" is waiting for a node, so that a node autoscaler can add one")
 		}
 	}
 	conditions.True(v1alpha1.ConditionNodeDraining, v1alpha1.ReasonNodeDraining, strings.Join(messages, ". "))
+}
+
+// deletionAdvice says what the owner's shortcut does. It is empty if that could delete a world.
+func (o observation) deletionAdvice() string {
+	if slices.ContainsFunc(o.servers, func(s model.Server) bool { return s.Claim == model.ClaimTerminating }) {
+		return ""
+	}
+	mode := v1alpha1.AuthenticationProxy
+	if slices.ContainsFunc(o.objects, func(s v1alpha1.Server) bool { return s.GameAuthenticates() }) {
+		mode = v1alpha1.AuthenticationGame
+	}
+	return ". If you delete a Server, its players are " + authentication.DrainEffect(mode)
 }
 
 // listLeaving returns two lists for a message: the servers on leaving nodes for which matches

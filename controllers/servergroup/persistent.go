@@ -31,6 +31,7 @@ type persistent struct {
 
 func (p *persistent) observe(ctx context.Context) (plan.Input, error) {
 	r, observed := p.r, p.observed
+	downgrades := observed.observeVersions()
 	var err error
 	p.worlds, err = worlds.Observer{Client: r.Client, Live: r.Live, Sessions: r.Sessions, Assignments: r.Assignments}.Observe(ctx, worlds.Members{
 		Now: observed.now, Group: p.group, HasNetwork: observed.Network != nil, Objects: observed.objects, Servers: observed.servers, Pods: observed.pods,
@@ -44,6 +45,7 @@ func (p *persistent) observe(ctx context.Context) (plan.Input, error) {
 	r.spacer.SetInterval(client.ObjectKeyFromObject(p.group), runInterval(p.backups.Runs()))
 	in := r.inputOf(p.group, *observed)
 	p.worlds.Fill(&in)
+	in.Claims.Downgrades = downgrades
 	p.backups.Fill(&in.Schedules)
 	observed.awaited, observed.blocked, observed.poll = in.Sleep.Awaited, p.worlds.Blocked(), p.worlds.Poll()
 	return in, nil

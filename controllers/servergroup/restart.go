@@ -11,17 +11,12 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
-// nodeState returns whether a server can move off its leaving node. A persistent server must stop
-// before its next pod is scheduled, and that pod uses the group's current spec. If no other node
-// can run that pod, the result is NodeDepartingVolumeBound, so that the server keeps running.
+// nodeState returns whether a server can move off its leaving node. A world's next pod uses the current spec.
 func (o observation) nodeState(
 	view nodes.View, group *v1alpha1.ServerGroup, pod *corev1.Pod, volume *corev1.VolumeNodeAffinity,
 ) model.NodeState {
 	if !group.IsEphemeral() && o.Network != nil {
-		next := podspec.WithScheduling(pod, podspec.ResolveServer(o.Network, group))
-		if view.StateFor(next, volume) != model.NodeDeparting {
-			return model.NodeDepartingVolumeBound
-		}
+		return view.StateForWorld(pod, podspec.WithScheduling(pod, podspec.ResolveServer(o.Network, group)), volume)
 	}
 	return view.StateFor(pod, volume)
 }

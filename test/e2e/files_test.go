@@ -6,11 +6,13 @@ package e2e
 
 import (
 	"os"
+	"os/exec"
 	"syscall"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
+	"github.com/onsi/gomega/gbytes"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
@@ -61,6 +63,33 @@ var _ = Describe("An owner's files", Label("files"), orderContent, func() {
 		Expect(joinWorld(ctx, players, "Cleo", group)).To(Equal(2))
 		Eventually(ctx, filesPods).Should(BeEmpty())
 	})
+
+	It("are rescued from a claim that is being deleted", Label(slowLabel), func(ctx SpecContext) {
+		createPersistentGroups(ctx, persistentGroup{name: group, replicas: 1})
+		players := startScenario(ctx)
+		Expect(joinWorld(ctx, players, "Ada", group)).To(Equal(1))
+		kubectl(ctx, "delete", "pvc", claim, inNetwork, "--wait=false")
+		Expect(errorOf(spawnery(ctx, "stop", group, "--yes"))).To(MatchError(ContainSubstring("files export")))
+		Expect(onFiles(ctx, "export", group, local+"/rescue.zip")).To(HavePrefix("Exported world "))
+		runToEnd(ctx, "restart", server, "--force-stop", "--yes")
+		Expect(onFiles(ctx, "import", group, local+"/rescue.zip", "--restart", "--yes")).To(HaveSuffix(server + " is ready.\n"))
+		Expect(joinWorld(ctx, players, "Ben", group)).To(Equal(2))
+	})
+
+	DescribeTable("leave no world stopped if the command ends during --restart", Label(slowLabel), func(ctx SpecContext, signal syscall.Signal) {
+		createPersistentGroups(ctx, persistentGroup{name: group, replicas: 1})
+		old, printed := podUID(ctx, server), gbytes.NewBuffer()
+		command := exec.CommandContext(ctx, buildPlugin(ctx, local), "files", "rm", group, "eula.txt", "--restart", "--yes", asOwner, inNetwork, "--kubeconfig", *kubeconfig)
+		command.Stdout, command.Stderr = printed, GinkgoWriter
+		Expect(command.Start()).To(Succeed())
+		Eventually(ctx, printed).Should(gbytes.Say("Stopping"))
+		Expect(command.Process.Signal(signal)).To(Succeed())
+		Expect(command.Wait()).NotTo(Succeed())
+		waitForNewPod(ctx, server, old)
+		waitForSize(ctx, group, 1)
+		Expect(getGroup(ctx, group).Generation).To(BeEquivalentTo(1))
+		Eventually(ctx, filesPods).Should(BeEmpty())
+	}, Entry("with its terminal", syscall.SIGHUP), Entry("by SIGKILL", syscall.SIGKILL))
 
 	It("are reached while the game crashes", Label(slowLabel), func(ctx SpecContext) {
 		createPersistentGroups(ctx, persistentGroup{name: group, replicas: 1, imageTag: "shell"})

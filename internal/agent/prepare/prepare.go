@@ -69,6 +69,9 @@ func Run(ctx context.Context, cfg Config) error {
 	// An os.Root buffers no writes, so the error from Close can be ignored.
 	defer func() { _ = root.Close() }()
 	dir := dataDir{root: root, spec: cfg.Spec}
+	if err := dir.checkVersion(); err != nil {
+		return err
+	}
 	if err := dir.tryWrite("."); err != nil {
 		return dir.volumeError(err)
 	}

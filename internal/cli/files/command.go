@@ -17,6 +17,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/podexec"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 	"github.com/spawnery/spawnery-operator/internal/files"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
 )
 
 // NewCommand returns the files command.
@@ -135,7 +136,6 @@ func (in *invocation) read(ctx context.Context, request files.Request, talk func
 
 // change lets work carry out a request with the right to write. With --restart, the world is stopped meanwhile.
 func (in *invocation) change(ctx context.Context, request files.Request, work func(*remote.Session) error) error {
-	write := func() error { return in.with(ctx, remote.Write, work) }
 	world := in.target.World
 	switch {
 	case world == nil && in.restart.Wanted:
@@ -144,9 +144,9 @@ func (in *invocation) change(ctx context.Context, request files.Request, work fu
 		if err := in.dryRun(ctx, request); err != nil {
 			return err
 		}
-		return in.restart.Around(ctx, in.connector.Client, *world, write)
+		return in.whileStopped(ctx, request, work)
 	}
-	err := write()
+	err := in.with(ctx, remote.Write, work)
 	switch {
 	case err != nil, world == nil:
 	case world.IsStopped():
@@ -155,6 +155,25 @@ func (in *invocation) change(ctx context.Context, request files.Request, work fu
 		in.say("The game reads most files only at its start. To restart it: %s", in.hint("restart", world.Name()))
 	}
 	return err
+}
+
+func (in *invocation) whileStopped(ctx context.Context, request files.Request, work func(*remote.Session) error) error {
+	cause := ordinals.ForFilesCommand
+	if request.Operation == files.Import && len(request.Paths) == 0 {
+		cause = ordinals.ForImportCommand
+	}
+	if err := in.target.CheckDeletion(); err != nil {
+		// Not even --force-stop could make this change.
+		return fmt.Errorf("%w\nTo stop it and lose the world: %s", err, in.hint("stop", in.target.World.Name(), "--force-stop"))
+	}
+	return in.restart.Around(ctx, in.connector.Client, *in.target.World, lifecycle.Work{Cause: cause, Run: func(stop func() error) error {
+		session, err := in.connector.OpenAfter(ctx, in.target.Name, stop)
+		if err != nil {
+			return err
+		}
+		defer session.Close(ctx)
+		return work(session)
+	}})
 }
 
 // receiveEntry reads a Reply with one entry.

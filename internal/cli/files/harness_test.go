@@ -91,7 +91,7 @@ func (h *harness) create(ctx context.Context, c client.WithWatch, object client.
 func (h *harness) startServer(name string, ordinal *int32) *corev1.Pod {
 	h.Helper()
 	server := &v1alpha1.Server{ObjectMeta: named(name)}
-	server.Spec.GroupRef.Name, server.Spec.Ordinal = h.group.Name, ordinal
+	server.UID, server.Spec.GroupRef.Name, server.Spec.Ordinal = "server", h.group.Name, ordinal
 	pod, err := podspec.BuildServerPod(podspec.ResolveServer(h.network, h.group),
 		podspec.Runtime{Server: server, OperatorImage: "operator:old", StopToken: "a-token-that-is-long-enough-for-a-pod"})
 	h.must(err)

@@ -13,6 +13,8 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
+	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
 )
 
 // NewDrainCommand returns the drain command.
@@ -23,34 +25,41 @@ func NewDrainCommand(connection *cluster.Connection) *cobra.Command {
 		Short: "Move a server's players to the fallback groups, and stop it",
 		Long: "Deletes a Server, which cannot be undone. Its players are moved first, and its world is\n" +
 			"saved. The group starts another server if it needs one. The command asks first if the\n" +
-			"fallback groups have too few free seats. Ctrl-C stops only the waiting.",
+			"fallback groups have too few free seats, or if the players cannot be moved. Ctrl-C stops only the waiting.",
 		Example: "  kubectl spawnery drain hub-x7k2",
 		Args:    cluster.Arguments("SERVER"),
 	}
-	o.addYesFlag(cmd)
+	o.addStopFlags(cmd)
 	return o.bind(cmd, connection, (*operation).drain, cluster.Server)
 }
 
 func (o *operation) drain(ctx context.Context, object client.Object) error {
 	server, _ := object.(*v1alpha1.Server)
-	if err := o.startDrain(ctx, server); err != nil {
+	if err := o.startDrain(ctx, server, ordinals.ForDrainCommand); err != nil {
 		return err
 	}
 	return o.follow(ctx, "the drain of "+server.Name, func(ctx context.Context) (progress, error) { return o.checkDrain(ctx, server) })
 }
 
-func (o *operation) startDrain(ctx context.Context, server *v1alpha1.Server) error {
+func (o *operation) startDrain(ctx context.Context, server *v1alpha1.Server, why ordinals.Cause) error {
 	if server.DeletionTimestamp != nil {
 		o.Say("%s is already being drained.", server.Name)
 		return nil
 	}
-	if err := o.confirmDrains(ctx, *server); err != nil {
+	if err := o.approveStop(ctx, why, *server); err != nil {
 		return err
 	}
+	if err := o.deleteServer(ctx, server); err != nil {
+		return err
+	}
+	o.Say("Draining %s. Its players are %s, and then it stops.", server.Name, authentication.DrainEffect(server.Status.Authentication))
+	return nil
+}
+
+func (o *operation) deleteServer(ctx context.Context, server *v1alpha1.Server) error {
 	if err := o.Client.Delete(ctx, server, client.Preconditions{UID: &server.UID}); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("deleting server %s: %w", server.Name, cluster.NameRole(err, "spawnery-admin"))
 	}
-	o.Say("Draining %s. Its players are %s, and then it stops.", server.Name, fateOfPlayers(server))
 	return nil
 }
 
@@ -69,7 +78,7 @@ func (o *operation) checkDrain(ctx context.Context, drained *v1alpha1.Server) (p
 
 // restartServer drains a server, and waits until its group has replaced it.
 func (o *operation) restartServer(ctx context.Context, server *v1alpha1.Server) error {
-	if err := o.startDrain(ctx, server); err != nil {
+	if err := o.startDrain(ctx, server, ordinals.ForRestartCommand); err != nil {
 		return err
 	}
 	return o.follow(ctx, "the restart of "+server.Name, func(ctx context.Context) (progress, error) {

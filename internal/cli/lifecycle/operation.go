@@ -16,16 +16,19 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/await"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+	"github.com/spawnery/spawnery-operator/internal/cli/worlds"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
 )
 
 // operation is one run of a command.
 type operation struct {
 	await.Command
 
-	yes bool
+	yes, force bool
 }
 
 // action carries out a command for the object that its argument names.
@@ -48,8 +51,30 @@ func (o *operation) bind(cmd *cobra.Command, connection *cluster.Connection, act
 	return cmd
 }
 
-func (o *operation) addYesFlag(cmd *cobra.Command) {
+// addStopFlags adds the flags that override approveStop.
+func (o *operation) addStopFlags(cmd *cobra.Command) {
+	worlds.AddForceFlag(cmd, &o.force)
 	cmd.Flags().BoolVarP(&o.yes, "yes", "y", false, "do not ask if players may be disconnected")
+}
+
+// approveStop comes before every stop. It protects the worlds first, and then their players.
+func (o *operation) approveStop(ctx context.Context, why ordinals.Cause, servers ...v1alpha1.Server) error {
+	if err := o.checkStop(ctx, why, servers...); err != nil {
+		return err
+	}
+	return o.confirmDrains(ctx, servers...)
+}
+
+func (o *operation) checkStop(ctx context.Context, why ordinals.Cause, servers ...v1alpha1.Server) error {
+	if o.force {
+		return nil
+	}
+	for i := range servers {
+		if err := worlds.CheckStop(ctx, o.Client, &servers[i], why); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // RiskError ends a command that needs a confirmation, and has no terminal to ask for it.

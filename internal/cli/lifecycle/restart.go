@@ -20,6 +20,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
@@ -41,7 +42,7 @@ func NewRestartCommand(connection *cluster.Connection) *cobra.Command {
 		Example: "  kubectl spawnery restart survival-0\n  kubectl spawnery restart hub --timeout 30m\n  kubectl spawnery restart proxygroup/edge",
 		Args:    cluster.Arguments("SERVER or GROUP"),
 	}
-	o.addYesFlag(cmd)
+	o.addStopFlags(cmd)
 	return o.bind(cmd, connection, (*operation).restart, cluster.Server, cluster.ServerGroup, cluster.ProxyGroup)
 }
 
@@ -81,14 +82,17 @@ func (o *operation) restart(ctx context.Context, object client.Object) error {
 // confirmWorlds checks the drains of a Persistent group's rollout. An Ephemeral group starts its
 // new servers first. A deferred update without a latest time moves no player.
 func (o *operation) confirmWorlds(ctx context.Context, group *v1alpha1.ServerGroup) error {
-	if deferral := group.Spec.DeferUpdate; group.IsEphemeral() || (deferral.Until != "" && deferral.MaxDelaySeconds == 0) {
+	if group.IsEphemeral() {
 		return nil
 	}
 	servers, err := o.listServers(ctx, group.Name)
 	if err != nil {
 		return err
 	}
-	return o.confirmDrains(ctx, servers...)
+	if deferral := group.Spec.DeferUpdate; deferral.Until != "" && deferral.MaxDelaySeconds == 0 {
+		return o.checkStop(ctx, ordinals.ForRestartCommand, servers...)
+	}
+	return o.approveStop(ctx, ordinals.ForRestartCommand, servers...)
 }
 
 func (o *operation) restartGroup(ctx context.Context, group client.Object, read func(context.Context, string) (groupState, error)) error {

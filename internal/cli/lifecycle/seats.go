@@ -59,7 +59,7 @@ func drainRisk(server *v1alpha1.Server, outlooks []fallback.Outlook) string {
 	if status.Players == nil && (status.Phase == v1alpha1.ServerReady || status.Phase == v1alpha1.ServerRetiring) {
 		affected, subject = 1, "an unknown number of players"
 	}
-	if affected > 0 && !MovesPlayers(server) {
+	if affected > 0 && server.GameAuthenticates() {
 		return fmt.Sprintf("%s has %s, who cannot be moved (server.authentication: Game). They are warned, and disconnected after %d seconds.",
 			server.Name, subject, status.DrainTimeoutSeconds)
 	}
@@ -72,17 +72,13 @@ func drainRisk(server *v1alpha1.Server, outlooks []fallback.Outlook) string {
 	return ""
 }
 
-// MovesPlayers is false if the game logs its players in.
-func MovesPlayers(server *v1alpha1.Server) bool {
-	return !server.GameAuthenticates()
-}
-
-// fateOfPlayers says what a drain does to the players of a server.
+// fateOfPlayers returns a sentence about the players of a server that stops, after a space. It is empty without players.
 func fateOfPlayers(server *v1alpha1.Server) string {
-	if MovesPlayers(server) {
-		return "moved to the fallback groups"
+	online := int(ptr.Deref(server.Status.Players, 0))
+	if online == 0 {
+		return ""
 	}
-	return "warned and disconnected"
+	return " " + players(online) + " will be " + authentication.DrainEffect(server.Status.Authentication) + "."
 }
 
 // confirmProxyRestart asks for a confirmation if the proxies have players whom they cannot transfer.

@@ -3,15 +3,20 @@
 package lifecycle
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
 	"github.com/spf13/cobra"
-	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 	"github.com/spawnery/spawnery-operator/internal/cli/worlds"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
 	"github.com/spawnery/spawnery-operator/internal/objects/gitops"
 )
 
@@ -23,12 +28,12 @@ func NewStopCommand(connection *cluster.Connection) *cobra.Command {
 		Short: "Stop one world, and keep its claim",
 		Long: "Adds a world of a Persistent group to the group's spec.stoppedOrdinals. Its players are moved\n" +
 			"to the fallback groups, and it saves and stops. No player can wake it. The command asks first\n" +
-			"if the fallback groups have too few free seats. Ctrl-C stops only the waiting.",
+			"if the fallback groups have too few free seats, or if the players cannot be moved. Ctrl-C stops only the waiting.",
 		Example:           "  kubectl spawnery stop survival-1",
 		Args:              cluster.Arguments("WORLD"),
 		ValidArgsFunction: connection.CompleteNames(0, cluster.Worlds),
 	}
-	o.addYesFlag(cmd)
+	o.addStopFlags(cmd)
 	return o.bindWorlds(cmd, connection, o.stop)
 }
 
@@ -51,7 +56,11 @@ func (o *operation) stop(ctx context.Context, argument string) error {
 	if err != nil {
 		return err
 	}
-	players, err := o.confirmStop(ctx, world)
+	server, err := o.serverOf(ctx, world)
+	if err != nil {
+		return err
+	}
+	prospect, err := o.approveOwnStop(ctx, world, server)
 	if err != nil {
 		return err
 	}
@@ -59,31 +68,52 @@ func (o *operation) stop(ctx context.Context, argument string) error {
 	if err != nil {
 		return err
 	}
-	if changed {
-		o.Say("Stopping %s.%s Its claim is kept. To undo: %s", world.Name(), players, cluster.Hint(o.Cmd, "start", world.Name()))
-		o.warnOfGitOps(world.Group)
+	if prospect.Obstacle(ordinals.ForStopCommand) != "" && o.force {
+		// The manager would keep this world running.
+		if err := o.deleteServer(ctx, server); err != nil {
+			return err
+		}
+		o.Say("Stopping %s.%s Its claim is being deleted, so its world will be lost.", world.Name(), fateOfPlayers(server))
+	} else if changed {
+		o.announceStop(world, cmp.Or(server, &v1alpha1.Server{}), prospect)
 	}
 	return o.followStop(ctx, world, changed)
 }
 
-// confirmStop asks if the world's players have nowhere to go. It returns a note about them, or "".
-func (o *operation) confirmStop(ctx context.Context, world cluster.World) (string, error) {
-	view, err := o.readWorlds(ctx, world.Group.Name)
-	server := view.servers[world.Name()]
-	if err != nil || server == nil || world.IsStopped() {
-		return "", err
+// serverOf returns the Server of a world, or nil.
+func (o *operation) serverOf(ctx context.Context, world cluster.World) (*v1alpha1.Server, error) {
+	return observe.Get[v1alpha1.Server](ctx, o.Client, "server", client.ObjectKey{Namespace: world.Group.Namespace, Name: world.Name()})
+}
+
+// approveOwnStop is approveStop for the stop command. The server may be nil.
+func (o *operation) approveOwnStop(ctx context.Context, world cluster.World, server *v1alpha1.Server) (ordinals.Prospect, error) {
+	if server == nil {
+		return ordinals.Prospect{}, nil
 	}
-	var note string
-	if online := int(ptr.Deref(server.Status.Players, 0)); online > 0 {
-		note = " " + players(online) + " will be " + fateOfPlayers(server) + "."
+	approve := o.approveStop
+	if world.IsStopped() {
+		approve = o.checkStop
 	}
-	return note, o.confirmDrains(ctx, *server)
+	if err := approve(ctx, ordinals.ForStopCommand, *server); err != nil {
+		return ordinals.Prospect{}, err
+	}
+	return worlds.ProspectOf(ctx, o.Client, server)
+}
+
+func (o *operation) announceStop(world cluster.World, server *v1alpha1.Server, prospect ordinals.Prospect) {
+	o.Say("Stopping %s.%s Its claim is kept. To undo: %s", world.Name(), fateOfPlayers(server), cluster.Hint(o.Cmd, "start", world.Name()))
+	// The edit of the spec ends the back-off.
+	prospect.Gate = model.Gate{}
+	if obstacle := prospect.Obstacle(ordinals.ForRestartCommand); obstacle != "" {
+		o.Cmd.PrintErrf("Warning: %s cannot start again yet: %s\n", world.Name(), terminal.Clean(obstacle))
+	}
+	o.warnOfGitOps(world.Group)
 }
 
 // followStop waits for the manager even without --wait, because an old one would ignore the request.
 func (o *operation) followStop(ctx context.Context, world cluster.World, changed bool) error {
 	var ignored bool
-	err := o.FollowAccepted(ctx, o.task("the stop of "+world.Name(), o.checkWorlds(world.Group.Name, func(view worldsView) progress {
+	err := o.FollowAccepted(ctx, o.task("the stop of "+world.Name(), o.checkGroup(world.Group.Name, func(view worldsView) progress {
 		if ignored = worlds.HasOldManager(view.group); ignored {
 			return progress{stage: done}
 		}
@@ -111,6 +141,8 @@ func (v worldsView) stopProgress(ordinal int32) progress {
 	switch server := v.servers[world.Name()]; {
 	case !world.IsStopped():
 		return reverted(world)
+	case server != nil && server.DeletionTimestamp == nil && v.lacksNetwork():
+		return v.notAccepted()
 	case server != nil:
 		return progress{running, describeServer(server)}
 	case world.Exists() && world.Status().State != v1alpha1.WorldStopped && world.Status().State != v1alpha1.WorldUnassigned:
@@ -134,6 +166,10 @@ func (o *operation) start(ctx context.Context, argument string) error {
 	} else {
 		o.Say("%s is not stopped.", world.Name())
 	}
+	return o.followStart(ctx, world)
+}
+
+func (o *operation) followStart(ctx context.Context, world cluster.World) error {
 	wake := cluster.Hint(o.Cmd, "wake", world.Name())
 	return o.follow(ctx, "the start of "+world.Name(), o.checkWorlds(world.Group.Name, func(view worldsView) progress {
 		return view.startProgress(world.Ordinal, wake)

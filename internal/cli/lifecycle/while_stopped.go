@@ -4,20 +4,17 @@ package lifecycle
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/worlds"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
 )
 
-// undoTimeout limits the start of a world after a failure or Ctrl-C.
-const undoTimeout = 15 * time.Second
-
-// Restart lets another command stop a world for its work.
+// Restart lets another command stop a world for its work. It edits no spec: it deletes the Server, and the
+// command's files pod holds back the next one. That pod expires, so the world returns even if the command dies.
 type Restart struct {
 	// Wanted is the value of --restart.
 	Wanted bool
@@ -25,45 +22,73 @@ type Restart struct {
 	operation operation
 }
 
-// AddFlags adds --restart and --yes.
+// Work is what a command does while a world is stopped.
+type Work struct {
+	Cause ordinals.Cause
+	// Run creates the files pod, calls stop, does the work, and deletes the pod.
+	Run func(stop func() error) error
+}
+
+// AddFlags adds --restart, --yes and --force-stop.
 func (r *Restart) AddFlags(cmd *cobra.Command) {
 	r.operation.Cmd, r.operation.Wait = cmd, true
 	cmd.Flags().BoolVar(&r.Wanted, "restart", false, "stop the world first, and start it again afterwards")
-	r.operation.addYesFlag(cmd)
+	r.operation.addStopFlags(cmd)
 }
 
-// Around stops a world, runs work, and starts the world again, also after a failure. A world that the
-// owner has stopped stays stopped.
-func (r *Restart) Around(ctx context.Context, c *cluster.Client, world cluster.World, work func() error) error {
-	o, argument := &r.operation, "server/"+world.Name()
+// Around stops a world for some work, and waits until it has started again. A world that an owner has
+// stopped, before or meanwhile, stays stopped.
+func (r *Restart) Around(ctx context.Context, c *cluster.Client, world cluster.World, work Work) error {
+	o := &r.operation
 	o.Client = c
-	err := o.stop(ctx, argument)
-	if err == nil {
-		err = work()
-	}
-	switch {
-	case world.IsStopped():
-		o.Say("%s was stopped before, and stays stopped. To start it: %s", world.Name(), cluster.Hint(o.Cmd, "start", world.Name()))
-		return err
-	case err == nil && ctx.Err() == nil:
-		return o.start(ctx, argument)
-	}
-	return errors.Join(err, o.undoStop(ctx, argument))
-}
-
-func (o *operation) undoStop(ctx context.Context, argument string) error {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), undoTimeout)
-	defer cancel()
-	world, err := worlds.Find(ctx, o.Client, argument)
-	var changed bool
-	if err == nil {
-		changed, err = worlds.Start(ctx, o.Client, world)
+	server, err := o.serverOf(ctx, world)
+	if server != nil {
+		err = o.approveStop(ctx, work.Cause, *server)
 	}
 	if err != nil {
-		return fmt.Errorf("the world may still be stopped (%w); to start it: kubectl spawnery start %s", err, argument)
+		return err
 	}
-	if changed {
-		o.Say("%s is no longer stopped.", world.Name())
+	var stopped bool
+	err = work.Run(func() error {
+		var err error
+		stopped, err = o.interrupt(ctx, world, work.Cause)
+		return err
+	})
+	if err != nil {
+		if stopped && !world.IsStopped() {
+			o.Say("%s starts again by itself. To follow it: %s", world.Name(), cluster.Hint(o.Cmd, "status", "--watch"))
+		}
+		return err
+	}
+	if world.Group, err = o.readGroup(ctx, world.Group.Name); err != nil {
+		return err
+	}
+	if world.IsStopped() {
+		o.Say("%s stays stopped, because spec.stoppedOrdinals lists it. To start it: %s", world.Name(), cluster.Hint(o.Cmd, "start", world.Name()))
+		return nil
+	}
+	if err := o.followStart(ctx, world); err != nil {
+		return fmt.Errorf("the files were changed, but %s is not ready: %w", world.Name(), err)
 	}
 	return nil
+}
+
+// interrupt deletes the Server of a world, and reports whether it did. It checks again, because the
+// confirmation can take any time.
+func (o *operation) interrupt(ctx context.Context, world cluster.World, why ordinals.Cause) (bool, error) {
+	if err := worlds.Retry(ctx, o.Client, world); err != nil {
+		return false, err
+	}
+	server, err := o.serverOf(ctx, world)
+	if server == nil {
+		return false, err
+	}
+	if err := o.checkStop(ctx, why, *server); err != nil {
+		return false, err
+	}
+	if err := o.deleteServer(ctx, server); err != nil {
+		return false, err
+	}
+	o.Say("Stopping %s until the change is done.%s", world.Name(), fateOfPlayers(server))
+	return true, o.follow(ctx, "the stop of "+world.Name(), func(ctx context.Context) (progress, error) { return o.checkDrain(ctx, server) })
 }

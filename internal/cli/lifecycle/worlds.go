@@ -11,11 +11,15 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/worlds"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan"
+	"github.com/spawnery/spawnery-operator/internal/manager/stopcheck"
 )
 
 // bindWorlds completes a command whose argument may name a world without a Server.
@@ -49,8 +53,33 @@ func (o *operation) readWorlds(ctx context.Context, name string) (worldsView, er
 	return view, err
 }
 
-// checkWorlds returns a check that reads a group, and asks judge once the manager acts on its spec.
+// checkWorlds is checkGroup for a request that needs a new server.
 func (o *operation) checkWorlds(name string, judge func(worldsView) progress) func(context.Context) (progress, error) {
+	return o.checkGroup(name, func(view worldsView) progress {
+		if stopcheck.SpecProblem(view.group) != "" {
+			return view.notAccepted()
+		}
+		return judge(view)
+	})
+}
+
+func (v worldsView) notAccepted() progress {
+	return progress{undone, fmt.Sprintf("the request is stored, but has no effect until %s is accepted: %s", v.group.Name, stopcheck.SpecProblem(v.group))}
+}
+
+// lacksNetwork reports whether the manager may leave all servers of the group alone, because its Network
+// is missing, refused or unreadable.
+func (v worldsView) lacksNetwork() bool {
+	reason := v.condition(v1alpha1.ConditionAccepted).Reason
+	return reason == v1alpha1.ReasonNetworkNotFound || reason == v1alpha1.ReasonNetworkNotAccepted || reason == v1alpha1.ReasonPodRefused
+}
+
+func (v worldsView) condition(kind string) metav1.Condition {
+	return ptr.Deref(apimeta.FindStatusCondition(v.group.Status.Conditions, kind), metav1.Condition{})
+}
+
+// checkGroup returns a check that reads a group, and asks judge once the manager acts on its spec.
+func (o *operation) checkGroup(name string, judge func(worldsView) progress) func(context.Context) (progress, error) {
 	return func(ctx context.Context) (progress, error) {
 		view, err := o.readWorlds(ctx, name)
 		switch {
@@ -58,15 +87,17 @@ func (o *operation) checkWorlds(name string, judge func(worldsView) progress) fu
 			return progress{undone, "group " + name + " was deleted"}, nil
 		case err != nil:
 			return progress{}, err
-		case !worlds.IsObserved(view.group):
+		case !worlds.IsObserved(view.group), awaitsRetry(view.group):
 			return progress{stage: requested}, nil
-		}
-		accepted := apimeta.FindStatusCondition(view.group.Status.Conditions, v1alpha1.ConditionAccepted)
-		if accepted != nil && accepted.Status == metav1.ConditionFalse {
-			return progress{undone, fmt.Sprintf("the request is stored, but has no effect until %s is accepted: %s", name, accepted.Message)}, nil
 		}
 		return judge(view), nil
 	}
+}
+
+// awaitsRetry reports whether the status is older than the retry annotation, which changes no generation.
+func awaitsRetry(group *v1alpha1.ServerGroup) bool {
+	requested := plan.RequestedRetry(group)
+	return requested != "" && requested != group.Status.ObservedRetry
 }
 
 func (v worldsView) world(ordinal int32) cluster.World {
@@ -94,11 +125,13 @@ func (v worldsView) bootProgress(world cluster.World) progress {
 // cannotStart asks the group only about a world without a status. Where worlds sleep, the others still
 // start after the group has given up on one.
 func (v worldsView) cannotStart(world cluster.World) bool {
+	if server := v.servers[world.Name()]; server != nil && observe.StartIsHeld(server) {
+		return true
+	}
 	if status := world.Status(); status.State != "" {
 		return status.Delay == v1alpha1.WakeFailed
 	}
-	backingOff := apimeta.FindStatusCondition(v.group.Status.Conditions, v1alpha1.ConditionBackingOff)
-	return v.servers[world.Name()] == nil && backingOff != nil && backingOff.Reason == v1alpha1.ReasonGaveUp
+	return v.servers[world.Name()] == nil && v.condition(v1alpha1.ConditionBackingOff).Reason == v1alpha1.ReasonGaveUp
 }
 
 // restingWorlds counts the worlds that need no server, because they sleep or are stopped.

@@ -21,6 +21,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/playerlists"
 	"github.com/spawnery/spawnery-operator/internal/cli/players"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
 )
 
 // These kinds of targets are not arguments that cluster.Find takes.
@@ -62,6 +63,8 @@ type action struct {
 	needs  []permission
 	// effect says what happens to the target's players. It is empty if nothing does.
 	effect string
+	// drains is true if the effect is that of a drain, which depends on the server.
+	drains bool
 	// rule is the type of the JoinRule that the command creates, if any.
 	rule v1alpha1.JoinRuleType
 	// preview returns what the command would do. It is nil for a command without a dry run.
@@ -94,10 +97,7 @@ var (
 	mayAskPods    = []permission{mayExec, mayListPods}
 )
 
-const (
-	movedAway            = "They are moved to the fallback groups."
-	movedUnlessPermitted = "They are moved to a fallback group, unless they have that permission."
-)
+const movedUnlessPermitted = "They are moved to a fallback group, unless they have that permission."
 
 var actions = map[string]action{
 	"boost": {
@@ -123,7 +123,7 @@ var actions = map[string]action{
 	},
 	"restart-server": {
 		Label: "Restart", Help: "Drains the server and stops it. Its group replaces it.", Disrupts: true,
-		command: lifecycle.NewRestartCommand, words: "restart", needs: []permission{may("delete", "servers")}, effect: movedAway,
+		command: lifecycle.NewRestartCommand, words: "restart", needs: []permission{may("delete", "servers")}, drains: true,
 	},
 	"restart-group": {
 		Label: "Restart", Help: "Replaces all servers of the group with its normal rollout.", Disrupts: true,
@@ -139,7 +139,7 @@ var actions = map[string]action{
 	},
 	"stop": {
 		Label: "Stop", Help: "Saves the world and stops it. Its claim is kept, and no player can wake it.", Disrupts: true,
-		command: lifecycle.NewStopCommand, words: "stop", needs: mayEditGroups, effect: movedAway,
+		command: lifecycle.NewStopCommand, words: "stop", needs: mayEditGroups, drains: true,
 	},
 	"start": {Label: "Start", Help: "Lets the stopped world run again.", command: lifecycle.NewStartCommand, words: "start", needs: mayEditGroups},
 	"backup": {
@@ -156,7 +156,7 @@ var actions = map[string]action{
 		Steps: []string{
 			"The snapshot is copied to a new claim, and its files are verified. The world keeps running.",
 			"You give the new claim to the world, in the group's storage.existingClaims. The world's page then shows the exact change.",
-			"The world's players are moved away, and it restarts on the new claim. The old claim is kept, so you can go back.",
+			"The world is drained, and restarts on the new claim. The old claim is kept, so you can go back.",
 		},
 	},
 	"send": {
@@ -280,15 +280,19 @@ func (r request) arguments(s *snapshot) []string {
 	return slices.Concat(strings.Fields(r.words), values, flags)
 }
 
-// effectIn corrects the effect for players who cannot be moved.
+// effectIn returns the effect on the target's players, who may be impossible to move.
 func (r request) effectIn(s *snapshot) string {
-	for i := range s.objects.Servers.Items {
-		switch server := &s.objects.Servers.Items[i]; {
-		case r.effect == movedAway && server.Name == r.Target.Name && !lifecycle.MovesPlayers(server):
-			return "They are warned and disconnected."
-		case r.effect == movedUnlessPermitted && server.Spec.GroupRef.Name == r.Target.Name && server.GameAuthenticates():
-			return "Those who came through a proxy are disconnected, unless they have that permission."
-		}
+	mode := v1alpha1.AuthenticationProxy
+	if slices.ContainsFunc(s.objects.Servers.Items, func(server v1alpha1.Server) bool {
+		return server.GameAuthenticates() && (r.Target == target{cluster.Server, server.Name} || r.Target == target{cluster.ServerGroup, server.Spec.GroupRef.Name})
+	}) {
+		mode = v1alpha1.AuthenticationGame
+	}
+	switch {
+	case r.drains:
+		return "They are " + authentication.DrainEffect(mode) + "."
+	case r.rule == v1alpha1.JoinRuleMaintenance && mode == v1alpha1.AuthenticationGame:
+		return "Those who came through a proxy are disconnected, unless they have that permission."
 	}
 	return r.effect
 }

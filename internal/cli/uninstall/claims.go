@@ -11,6 +11,11 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/worlds"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
 )
 
 // collector predicts what the garbage collector deletes together with the plan's objects.
@@ -71,4 +76,18 @@ func (gc *collector) deletedOwner(ctx context.Context, dependent object) (object
 		}
 	}
 	return nil, nil
+}
+
+// checkWorlds fails if the plan stops a server whose claim is already being deleted.
+func checkWorlds(ctx context.Context, c client.Reader, p plan) error {
+	for _, o := range ofKind(p.networks, "Server") {
+		server, err := observe.Get[v1alpha1.Server](ctx, c, "server", client.ObjectKeyFromObject(o))
+		if server != nil {
+			err = worlds.CheckStop(ctx, c, server, ordinals.ForUninstallCommand)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -26,6 +26,8 @@ var notFinished = fields.ParseSelectorOrDie("status.phase!=Failed,status.phase!=
 
 // removal makes and carries out a plan. Its only state is the cluster, so it can be repeated.
 type removal struct {
+	// force is the value of --force-stop.
+	force  bool
 	client *cluster.Client
 	// namespace is the manager's namespace, if the user named it.
 	namespace string
@@ -38,6 +40,9 @@ func (r *removal) plan(ctx context.Context) (*survey, plan, error) {
 		return nil, plan{}, err
 	}
 	p, err := decide(s)
+	if err == nil && !r.force {
+		err = checkWorlds(ctx, r.client, p)
+	}
 	if err != nil {
 		return nil, plan{}, err
 	}

@@ -14,12 +14,13 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+	"github.com/spawnery/spawnery-operator/internal/cli/worlds"
 )
 
 type options struct {
-	dryRun, yes bool
-	timeout     time.Duration
-	format      terminal.Format
+	dryRun, yes, force bool
+	timeout            time.Duration
+	format             terminal.Format
 }
 
 // NewCommand returns the uninstall command.
@@ -42,6 +43,7 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 	flags.BoolVar(&o.dryRun, "dry-run", false, "show the plan and change nothing")
 	flags.BoolVarP(&o.yes, "yes", "y", false, "do not ask for confirmation")
 	flags.DurationVar(&o.timeout, "timeout", 15*time.Minute, "how long the removal may take, including the drain")
+	worlds.AddForceFlag(cmd, &o.force)
 	o.format.AddFlag(cmd)
 	return cmd
 }
@@ -54,7 +56,7 @@ func (o *options) run(cmd *cobra.Command, connection *cluster.Connection) error 
 	if err != nil {
 		return err
 	}
-	r := &removal{client: client, progress: cmd.ErrOrStderr()}
+	r := &removal{client: client, progress: cmd.ErrOrStderr(), force: o.force}
 	// The kubeconfig's namespace is usually that of a network, so only the flag selects a manager.
 	if cmd.Flags().Changed("namespace") {
 		r.namespace = client.Namespace

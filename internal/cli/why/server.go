@@ -16,6 +16,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
+	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
 )
 
 // overdueAfter is the time after a deadline by which a running manager has acted on it.
@@ -166,7 +167,23 @@ func (s serverExplainer) explainReady() {
 }
 
 func (s serverExplainer) suggestDrain() {
-	s.suggest("A drain moves its players to other servers now, and then stops it.", "spawnery drain "+s.Name)
+	s.suggestStop("A drain stops it now. Its players are "+s.drainEffect()+".", "spawnery drain "+s.Name)
+}
+
+func (s serverExplainer) drainEffect() string {
+	return authentication.DrainEffect(s.object.Status.Authentication)
+}
+
+// suggestStop suggests a command that ends the pod, unless that would delete the world.
+func (s serverExplainer) suggestStop(text, arguments string) {
+	if s.isClaimDeleted() {
+		text, arguments = "Its claim is being deleted, so its world is lost when its pod ends. Save the world now.", "spawnery files export "+s.Name
+	}
+	s.suggest(text, arguments)
+}
+
+func (s serverExplainer) isClaimDeleted() bool {
+	return observe.ClaimStateOf(s.object) == model.ClaimTerminating
 }
 
 func (s serverExplainer) explainRetiring() {
@@ -178,7 +195,7 @@ func (s serverExplainer) explainRetiring() {
 		s.change("It stops when its agent has confirmed that no player is on the way. Otherwise it stays awake.")
 		return
 	case deadline != "":
-		s.change("It stops when its last player leaves. At %s, its players are moved (the group's spec.update.maxStaleSeconds).", deadline)
+		s.change("It stops when its last player leaves. At %s, its players are %s (the group's spec.update.maxStaleSeconds).", deadline, s.drainEffect())
 	case s.in.Retire == v1alpha1.RetireNodeDraining:
 		s.change("It stops when its last player leaves. Its players are moved when servers on other nodes have room for them.")
 	default:
@@ -197,7 +214,7 @@ func (s serverExplainer) explainDraining() {
 	if moving := conditionOf(s.object.Status.Conditions, v1alpha1.ConditionDrainProgressing); moving.Status == metav1.ConditionTrue {
 		s.reason("Progress: %s", sentence(moving.Message))
 	}
-	s.change("It stops when its last player has been moved.")
+	s.change("It stops when its last player has left.")
 	if deadline := s.deadline(); deadline != "" {
 		s.change("At %s, it stops anyway, and the remaining players are disconnected.", deadline)
 	}
@@ -211,10 +228,12 @@ func (s serverExplainer) explainFailed() {
 		s.reason("It failed at %s.", s.at(s.in.FailedAt))
 	}
 	if s.in.Deletion == model.DeletionRequested {
-		s.change("It is being deleted. Any players are moved first.")
+		s.change("It is being deleted. Any players are %s first.", s.drainEffect())
 		return
 	}
-	if deadline := s.deadline(); deadline != "" {
+	if s.isClaimDeleted() {
+		s.change("It is kept for as long as its claim is being deleted.")
+	} else if deadline := s.deadline(); deadline != "" {
 		s.change("It is kept for diagnosis until %s (the group's spec.failedRetentionSeconds).", deadline)
 	}
 	if s.in.Kind == phase.World {
@@ -226,6 +245,6 @@ func (s serverExplainer) explainFailed() {
 	if s.object.Spec.Ordinal == nil {
 		s.change("It does not count towards its group's size. It is deleted earlier if another server of the group fails.")
 	} else {
-		s.suggest("Its ordinal gets no new server while it is kept. You can delete it now. Its claim is kept.", "delete server/"+s.Name)
+		s.suggestStop("Its ordinal gets no new server while it is kept. You can delete it now. Its claim is kept.", "delete server/"+s.Name)
 	}
 }

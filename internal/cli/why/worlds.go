@@ -211,7 +211,9 @@ func (s serverExplainer) explainOwnWorld() {
 	if s.group != nil && s.object.Spec.Ordinal != nil {
 		world := cluster.World{Group: s.group, Ordinal: *s.object.Spec.Ordinal}
 		s.explainWorld(world)
-		s.suggestForWorld(world)
+		if !s.isClaimDeleted() {
+			s.suggestForWorld(world)
+		}
 	}
 }
 

@@ -6,8 +6,11 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -58,4 +61,16 @@ func HasOldManager(group *v1alpha1.ServerGroup) bool {
 	described := group.Sleeps() || len(group.Spec.StoppedOrdinals) > 0
 	return described && len(cluster.WorldsOf(group)) > 0 && len(group.Status.Worlds) == 0 &&
 		IsObserved(group) && apimeta.IsStatusConditionTrue(group.Status.Conditions, v1alpha1.ConditionAccepted)
+}
+
+// Retry resets the count of failed starts, if a world would have to wait because of it.
+func Retry(ctx context.Context, c client.Client, world cluster.World) error {
+	group := world.Group
+	_, err := edit(ctx, c, group, func() error {
+		if ptr.Deref(group.Status.ConsecutiveFailures, 0) > 0 || world.Status().FailedAt != nil {
+			metav1.SetMetaDataAnnotation(&group.ObjectMeta, v1alpha1.AnnotationRetry, time.Now().UTC().Format(time.RFC3339Nano))
+		}
+		return nil
+	})
+	return err
 }

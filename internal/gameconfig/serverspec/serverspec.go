@@ -198,6 +198,8 @@ type Spec struct {
 	Itzg itzg.Setup `json:"itzg,omitzero"`
 	// Software is recorded in the data directory. It is zero in an Ephemeral group.
 	Software Software `json:"software,omitzero"`
+	// VersionGuard says which worlds Software must not open.
+	VersionGuard VersionGuard `json:"versionGuard,omitzero"`
 	// EnvFrom describes the game's envFrom, which the prepare container checks.
 	EnvFrom EnvFromCheck `json:"envFrom,omitzero"`
 	// MemoryBytes is the memory limit of the prepare container. Zero means DefaultMemoryBytes.

@@ -3,6 +3,7 @@
 package claims
 
 import (
+	"fmt"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -22,4 +23,9 @@ func (m Mount) IsHeldBy(pod *corev1.Pod) bool {
 // IsEdited reports whether one of the pods is a files pod that can write to a claim.
 func IsEdited(claim string, pods []corev1.Pod) bool {
 	return slices.ContainsFunc(pods, func(pod corev1.Pod) bool { return podspec.WritesFiles(&pod) && Mounts(&pod, claim) })
+}
+
+// Rescue says how to save a world whose claim is being deleted. No new pod can mount such a claim.
+func Rescue(namespace, world string) string {
+	return fmt.Sprintf("Keep it running, and save the world now: kubectl spawnery files export %s -n %s", world, namespace)
 }

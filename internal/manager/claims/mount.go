@@ -90,7 +90,8 @@ func (m Mount) Check(claim *corev1.PersistentVolumeClaim) Problem {
 	}
 	return Problem{v1alpha1.ReasonClaimTerminating, fmt.Sprintf(
 		"claim %s is being deleted, together with its world. No new pod mounts it, and an empty claim "+
-			"replaces it when it is gone. Its finalizers (%s) delay the deletion; check for other pods that mount it",
+			"replaces it when it is gone. Its finalizers (%s) delay the deletion. If its server still runs, export the world now; "+
+			"otherwise check for other pods that mount it",
 		claim.Name, strings.Join(claim.Finalizers, ", "))}
 }
 

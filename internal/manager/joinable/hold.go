@@ -8,21 +8,21 @@ import (
 	"slices"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
 )
 
 // Allow returns the next status.allowedVersion of a group. It holds a change of VERSION to a version that
-// no proxy admits. The first value of a group is always allowed, so an upgrade stops no world.
+// no proxy admits. The first value of a group without pods is allowed, and GuardOf protects its claims.
 func Allow(group authentication.Group, proxies Proxies) v1alpha1.AllowedVersion {
 	if group.IsEphemeral() {
 		return v1alpha1.AllowedVersion{}
 	}
 	record, wanted := afterLastStart(group), podspec.VersionOf(group.ServerGroup)
-	safe := []string{record.Value, record.Previous, startedVersion(group), group.Annotations[v1alpha1.AnnotationConfirmVersion]}
 	switch {
-	case record.SpecHash == "", !IsLiteral(wanted), slices.Contains(safe, wanted), proxies.allow(wanted, record):
+	case record.SpecHash == "", !IsLiteral(wanted), wanted == record.Value, isVouchedFor(group, record, wanted), proxies.allow(wanted, record):
 		if wanted != record.Value && group.Record.LastStart == (v1alpha1.GameStart{}) {
 			// No start is known, so the worlds may have any value that was allowed.
 			record.Previous = record.Value
@@ -35,6 +35,11 @@ func Allow(group authentication.Group, proxies Proxies) v1alpha1.AllowedVersion 
 		record.Held = wanted
 	}
 	return record
+}
+
+// isVouchedFor reports whether a version has run in the group, or is confirmed.
+func isVouchedFor(group authentication.Group, record v1alpha1.AllowedVersion, version string) bool {
+	return slices.Contains([]string{record.Previous, startedVersion(group), group.Annotations[v1alpha1.AnnotationConfirmVersion]}, version)
 }
 
 // startedVersion returns the version of the last game that started. With LATEST, only that game can tell.
@@ -63,6 +68,10 @@ func afterLastStart(group authentication.Group) v1alpha1.AllowedVersion {
 		// A hold must not start an older version on the world that this game has converted.
 		record.Value = last.Version
 	}
+	if record.SpecHash == "" && IsLiteral(last.Version) && IsLiteral(podspec.VersionOf(group.ServerGroup)) {
+		// The group was recreated without its status, and has adopted its pods.
+		record.Value, record.SpecHash = last.Version, specHash(podspec.WithVersion(group.ServerGroup, last.Version))
+	}
 	return record
 }
 
@@ -90,6 +99,19 @@ func InEffect(group authentication.Group, record v1alpha1.AllowedVersion) authen
 func Recorded(wanted *v1alpha1.ServerGroup) (authentication.Group, bool) {
 	group := InEffect(authentication.InEffect(wanted), wanted.Status.AllowedVersion)
 	return group, MayStart(group, wanted.Status.AllowedVersion)
+}
+
+// ApplyHolds is Recorded with the reason why no world may start.
+func ApplyHolds(wanted *v1alpha1.ServerGroup) (authentication.Group, claims.Problem) {
+	group, mayStart := Recorded(wanted)
+	switch {
+	case mayStart:
+		return group, claims.Problem{}
+	case group.Refusal != "":
+		return group, claims.Problem{Reason: v1alpha1.ReasonAuthenticationUnsupported, Message: group.Refusal}
+	}
+	return group, claims.Problem{Reason: v1alpha1.ReasonVersionHeld, Message: "ServerGroup " + group.Name +
+		" has not allowed its new VERSION yet; if this lasts, see its condition Progressing"}
 }
 
 // MayStart reports whether a world may start with the authentication and the VERSION of a group.

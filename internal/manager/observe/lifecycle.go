@@ -14,6 +14,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 )
 
@@ -32,6 +33,9 @@ type Lifecycle struct {
 	// AwaitsNode is true for a standby server (see naming.AnnotationStandby) whose pod is not
 	// scheduled yet. Its startup deadline does not run.
 	AwaitsNode bool
+	// VersionHeld is true if the pod does not start its game on this world. That stops the deadline too.
+	VersionHeld bool
+	Prospect    ordinals.Prospect
 
 	Pod          phase.Pod
 	PodDetail    string
@@ -65,7 +69,7 @@ func (l *Lifecycle) Input(server *v1alpha1.Server) phase.Input {
 		NotAnsweringSince: notAnsweringSince(l.Agent),
 		Silence:           l.silence(),
 		Run:               l.runOf(&server.Status),
-		Claim:             ClaimStateOf(server),
+		Kept:              phase.Kept{IfFrozen: l.Prospect.Obstacle(ordinals.ForFreeze) != "", AfterRetention: l.Prospect.Obstacle(ordinals.ForRetention) != ""},
 		LeaderSince:       l.LeaderSince,
 		Presence:          l.Presence,
 		Clocks:            ClocksOf(&server.Status),
@@ -81,7 +85,7 @@ func (l *Lifecycle) Input(server *v1alpha1.Server) phase.Input {
 			in.Spec = model.SpecOld
 		}
 	}
-	if l.AwaitsNode && in.Phase == v1alpha1.ServerPending {
+	if (l.AwaitsNode || l.VersionHeld) && in.Phase == v1alpha1.ServerPending {
 		in.Acceptance, in.StartedAt = phase.NotAccepted, time.Time{}
 	}
 	if server.DeletionTimestamp != nil {

@@ -192,6 +192,11 @@ func ClaimUnavailable(server *v1alpha1.Server) bool {
 		v1alpha1.ReasonClaimBeingBackedUp, v1alpha1.ReasonClaimNotRestored, v1alpha1.ReasonVersionHeld, v1alpha1.ReasonAuthenticationUnsupported)
 }
 
+// StartIsHeld reports whether the Server's pod does not start its game, because of the version of its world.
+func StartIsHeld(server *v1alpha1.Server) bool {
+	return server.Status.PodUID != "" && server.DeletionTimestamp == nil && hasAcceptedReason(server, v1alpha1.ReasonVersionHeld)
+}
+
 // AwaitsBackup reports whether the last reconcile of the Server found that its pod must wait for a
 // backup of its world.
 func AwaitsBackup(server *v1alpha1.Server) bool {

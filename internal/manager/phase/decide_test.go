@@ -286,7 +286,7 @@ func TestNotesIncludeDetails(t *testing.T) {
 		"retire reason":       {server(retire(v1alpha1.RetirePin, 0)), "(Pin)"},
 		"canceled retirement": {server(inPhase(retiring), agent(phase.AgentNotReady)), "retirement canceled"},
 		"drain deadline":      {server(inPhase(draining), drainingFor(time.Hour)), "drain.timeoutSeconds"},
-		"late player":         {server(inPhase(terminating)), "moved before the pod"},
+		"late player":         {server(inPhase(terminating)), "drained before the pod"},
 		"dead node":           {server(inPhase(terminating), func(in *phase.Input) { in.Pod, in.PodGraceEnds = phase.PodTerminating, ago(time.Hour) }), "node may be dead"},
 		"no pod detail":       {server(pod(phase.PodPrepareFailed)), "Preparing the game failed."},
 		"pod name in use":     {server(neverReady(pending, phase.PodNameTaken)), "uses the same name"},

@@ -134,8 +134,7 @@ func frozen(f *facts) bool {
 	return runWasReady(f) && podStarted(f) && f.Silence > 0 && f.Silence >= f.Limits.Startup && !inOutage(f)
 }
 
-// frozenWorld leaves out a world whose claim is being deleted, because it would be lost with its pod.
-func frozenWorld(f *facts) bool { return isWorld(f) && frozen(f) && f.Claim == model.ClaimRetained }
+func frozenWorld(f *facts) bool { return isWorld(f) && frozen(f) && !f.Kept.IfFrozen }
 
 // flapping never applies to a world, which has no replacement that could do better.
 func flapping(f *facts) bool {
@@ -181,7 +180,7 @@ func drainExpired(f *facts) bool { return elapsed(f.DrainStartedAt, f.Limits.Dra
 // retentionExpired is false while a fresh count shows players in a running game.
 func retentionExpired(f *facts) bool {
 	played := podStarted(f) && f.Counts.State() == model.CountsFresh && f.Counts.Players() > 0
-	return elapsed(f.FailedAt, f.Limits.Retention, f.Now) && !played
+	return elapsed(f.FailedAt, f.Limits.Retention, f.Now) && !played && !f.Kept.AfterRetention
 }
 
 // retireRequested reports whether the server has a retire reason that still applies.

@@ -116,6 +116,9 @@ const (
 	StopAfterClosing
 )
 
+// Kept says when a world keeps a pod that would otherwise be deleted. ordinals.Prospect decides it.
+type Kept struct{ IfFrozen, AfterRetention bool }
+
 // Limits holds the timeouts from the current spec of the server's group.
 type Limits struct {
 	Startup time.Duration
@@ -156,7 +159,7 @@ type Input struct {
 	Spec       model.SpecState
 	Node       model.NodeState
 	Kind       Kind
-	Claim      model.ClaimState
+	Kept       Kept
 	// Failure applies only in the phase Failed.
 	Failure Failure
 	// Stop applies only in the phase Retiring.

@@ -60,18 +60,18 @@ var rules = []Rule{
 	},
 	{
 		"its deletion is requested and it has been registered", serving, draining, 0, v1alpha1.ReasonDraining,
-		all(deletionRequested, everRegistered), staticNote("Deletion was requested. The players are moved first."),
+		all(deletionRequested, everRegistered), staticNote("Deletion was requested."),
 	},
 	{
 		"its deletion is requested and it was never registered", serving, terminating, 0, v1alpha1.ReasonGameNotReady,
 		deletionRequested, staticNote("Deletion was requested, and the server has no players."),
 	},
 	{
-		"it is a world, and its game has been frozen for startupDeadlineSeconds", afterReady, terminating, 0, v1alpha1.ReasonUnresponsive,
+		"it is a world that can come back, and its game has been frozen for startupDeadlineSeconds", afterReady, terminating, 0, v1alpha1.ReasonUnresponsive,
 		frozenWorld, limitNote("The game has given no answer for %s (startupDeadlineSeconds). Its pod is replaced, and its claim is kept.", startupLimit),
 	},
 	{
-		"it is a world whose game was stopped, and the kubelet delays a fourth or later restart", serving, terminating, 0, v1alpha1.ReasonGameNotReady,
+		"it is a world that can come back, its game was stopped, and the kubelet delays a fourth or later restart", serving, terminating, 0, v1alpha1.ReasonGameNotReady,
 		all(isWorld, podIs(PodFinished)), staticNote("The game was stopped. Its pod is replaced, because the kubelet would restart it late."),
 	},
 	{
@@ -180,11 +180,11 @@ var rules = []Rule{
 	},
 	{
 		"its deletion is requested", from(retiring), draining, 0, v1alpha1.ReasonDraining,
-		deletionRequested, staticNote("Deletion was requested. The players are being moved."),
+		deletionRequested, staticNote("Deletion was requested."),
 	},
 	{
 		"its retirement took longer than maxStaleSeconds", from(retiring), draining, 0, v1alpha1.ReasonDraining,
-		retirementExpired, limitNote("The server has been retiring for %s (maxStaleSeconds). Its players are being moved.", staleLimit),
+		retirementExpired, limitNote("The server has been retiring for %s (maxStaleSeconds).", staleLimit),
 	},
 	{
 		"it was unretired, and its pod and its agent are ready", from(retiring), ready, 0, v1alpha1.ReasonGameReady,
@@ -205,7 +205,7 @@ var rules = []Rule{
 	},
 	{
 		"it has no players", from(draining), terminating, 0, keepReason,
-		not(occupied), staticNote("Every player has been moved."),
+		not(occupied), staticNote("The last player has left."),
 	},
 	{
 		"its drain deadline has passed", from(draining), terminating, 0, keepReason,
@@ -213,7 +213,7 @@ var rules = []Rule{
 	},
 	{
 		"it may still have players", from(draining), draining, 0, v1alpha1.ReasonDraining,
-		always, staticNote("The players are being moved."),
+		always, staticNote("The server is being drained."),
 	},
 
 	{
@@ -233,7 +233,7 @@ var rules = []Rule{
 		all(either(isWorld, missedDeadline), podRemoved), staticNote("The pod was deleted or evicted, so the failed server is no longer kept."),
 	},
 	{
-		"its deletion is requested, or its retention has ended and no fresh count shows players; and it has no players or its drain deadline has passed", from(failed), terminating, 0, keepReason,
+		"its deletion is requested, or its retention has ended, its claim is not being deleted and no fresh count shows players; and it has no players or its drain deadline has passed", from(failed), terminating, 0, keepReason,
 		all(either(retentionExpired, deletionRequested), either(not(playersAtRisk), drainExpired)), staticNote("The failed server is no longer kept for diagnosis."),
 	},
 	{
@@ -255,7 +255,7 @@ var rules = []Rule{
 	},
 	{
 		"a player joined after termination began", from(terminating), terminating, 0, keepReason,
-		hasLatePlayers, staticNote("A player joined after termination began. Players are moved before the pod is deleted."),
+		hasLatePlayers, staticNote("A player joined after termination began. The server is drained before the pod is deleted."),
 	},
 	{
 		"its pod still exists", from(terminating), terminating, DeletePod, keepReason,

@@ -26,14 +26,14 @@ func silentFor(d time.Duration) func(*phase.Input) {
 func TestFrozenWorld(t *testing.T) {
 	frozen, waits := silentFor(limits.Startup), outcome{starting, 0, "GameNotReady", now.Add(3 * time.Minute)}
 	check(t, map[string]testCase{
-		"is restarted at the deadline":        {server(frozen), outcome{terminating, 0, "Unresponsive", now}},
-		"is restarted if it has failed":       {server(frozen, inPhase(failed), failedFor(time.Second)), outcome{terminating, 0, "Unresponsive", now}},
-		"waits for no drain":                  {server(frozen, inPhase(terminating), drainingFor(0)), outcome{terminating, phase.DeletePod, "", time.Time{}}},
-		"is kept before the deadline":         {server(silentFor(limits.Startup - time.Second)), waits},
-		"is not a new run that loads":         {server(frozen, restarting), waits},
-		"is not a first start":                {server(frozen, func(in *phase.Input) { in.ReadySince = time.Time{} }), waits},
-		"keeps a claim that is being deleted": {server(frozen, func(in *phase.Input) { in.Claim = model.ClaimTerminating }), waits},
-		"is not a lost node":                  {server(frozen, func(in *phase.Input) { in.Outage = "The node is down." }), outcome{starting, 0, "NodeNotReady", time.Time{}}},
+		"is restarted at the deadline":      {server(frozen), outcome{terminating, 0, "Unresponsive", now}},
+		"is restarted if it has failed":     {server(frozen, inPhase(failed), failedFor(time.Second)), outcome{terminating, 0, "Unresponsive", now}},
+		"waits for no drain":                {server(frozen, inPhase(terminating), drainingFor(0)), outcome{terminating, phase.DeletePod, "", time.Time{}}},
+		"is kept before the deadline":       {server(silentFor(limits.Startup - time.Second)), waits},
+		"is not a new run that loads":       {server(frozen, restarting), waits},
+		"is not a first start":              {server(frozen, func(in *phase.Input) { in.ReadySince = time.Time{} }), waits},
+		"is kept if it could not come back": {server(frozen, func(in *phase.Input) { in.Kept.IfFrozen = true }), waits},
+		"is not a lost node":                {server(frozen, func(in *phase.Input) { in.Outage = "The node is down." }), outcome{starting, 0, "NodeNotReady", time.Time{}}},
 		"only fails with an older agent": {
 			server(silentFor(0), func(in *phase.Input) { in.NotAnsweringSince = ago(limits.Startup) }), outcome{failed, phase.MovePlayers, "Unresponsive", now},
 		},
@@ -50,9 +50,15 @@ func TestWorldAfterAnExitOrAFailure(t *testing.T) {
 		in.Pod, in.FailedAt, in.DrainStartedAt = phase.PodRunning, ago(time.Hour), ago(time.Hour)
 	}
 	check(t, map[string]testCase{
-		"returns after three stops":            {server(world, inPhase(starting), losses(3, time.Minute)), back},
-		"returns after a crash loop":           {server(world, inPhase(failed), failedFor(time.Minute), losses(3, time.Minute)), back},
-		"outlasts its retention with players":  {server(world, inPhase(failed), overdue), outcome{failed, phase.MovePlayers, "", time.Time{}}},
+		"returns after three stops":           {server(world, inPhase(starting), losses(3, time.Minute)), back},
+		"returns after a crash loop":          {server(world, inPhase(failed), failedFor(time.Minute), losses(3, time.Minute)), back},
+		"outlasts its retention with players": {server(world, inPhase(failed), overdue), outcome{failed, phase.MovePlayers, "", time.Time{}}},
+		"outlasts it on a deleted claim": {
+			server(world, inPhase(failed), overdue, unreachable, func(in *phase.Input) { in.Kept.AfterRetention = true }), outcome{failed, phase.MovePlayers, "", time.Time{}},
+		},
+		"is drained if players are counted": {
+			server(world, inPhase(draining), drainingFor(0), restarting, pod(phase.PodRunning), agent(phase.AgentNotReady)), outcome{draining, phase.MovePlayers, "Draining", now.Add(time.Minute)},
+		},
 		"does not with an unknown count":       {server(world, inPhase(failed), overdue, unreachable), outcome{terminating, 0, "", now}},
 		"continues under a raised deadline":    {server(world, neverReady(failed, phase.PodRunning), slow), outcome{starting, 0, "GameNotReady", now}},
 		"stays Failed under the same deadline": {server(world, neverReady(failed, phase.PodRunning), slow, started(6*time.Minute)), outcome{failed, 0, "", now.Add(59 * time.Minute)}},

@@ -26,6 +26,8 @@ type Files struct {
 	WithoutSELinux bool
 	// Neighbour is a pod that has the claim on its node, or nil. It counts only without a Server.
 	Neighbour *corev1.Pod
+	// After is a server pod that is about to stop, or nil. It excludes a Server.
+	After *corev1.Pod
 }
 
 // BuildFilesPod builds a pod that has the game's user and claim, and no port, token or Secret.
@@ -44,10 +46,27 @@ func BuildFilesPod(f Files) *corev1.Pod {
 		pod.Annotations[AnnotationServerPod] = string(f.Server.UID)
 		f.mountOverlays(pod)
 	}
-	if other := cmp.Or(f.Server, f.Neighbour); other != nil && other.Spec.NodeName != "" {
+	if f.After != nil && f.After.Spec.NodeName != "" {
+		startAfter(pod, f.After)
+	} else if other := cmp.Or(f.Server, f.Neighbour); other != nil && other.Spec.NodeName != "" {
 		f.shareWith(pod, other.DeepCopy())
 	}
 	return pod
+}
+
+// startAfter keeps the pod unscheduled until a server has ended, so that it neither relabels the volume nor
+// competes for it. A terminating pod counts for anti-affinity (kubernetes/kubernetes v1.37.2, newPodInformer
+// in pkg/scheduler/scheduler.go, and the interpodaffinity plugin).
+func startAfter(pod, server *corev1.Pod) {
+	placeOnNodeOf(pod, server)
+	pod.Spec.Affinity.PodAntiAffinity = &corev1.PodAntiAffinity{RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{{
+		TopologyKey:   corev1.LabelHostname,
+		LabelSelector: &metav1.LabelSelector{MatchLabels: map[string]string{naming.LabelRole: string(naming.RoleServer), naming.LabelServer: server.Name}},
+	}}}
+	if server.Spec.Priority != nil && *server.Spec.Priority < 0 {
+		// The pod would otherwise preempt the game during its drain.
+		pod.Spec.PriorityClassName = server.Spec.PriorityClassName
+	}
 }
 
 // shareWith lets the pod mount a claim that another pod has. The kubelet relabels a writable volume for the

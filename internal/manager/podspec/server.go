@@ -31,6 +31,8 @@ type Runtime struct {
 	ExistingClaim v1alpha1.ExistingClaim
 	// Title is the title of a private world, or empty.
 	Title string
+	// VersionGuard is not in the digest, because it only matters before the game starts.
+	VersionGuard serverspec.VersionGuard
 	// OperatorImage is the image that contains the agent.
 	OperatorImage string
 	// StopToken authorizes requests to the agent to stop the game. It is random and unique to the
@@ -60,7 +62,7 @@ func BuildServerPod(in Inputs, runtime Runtime) (*corev1.Pod, error) {
 	pod.spec.EnvFrom = in.envFromCheck(pod.spec)
 	pod.spec.Itzg = in.gameConfigInput().Setup()
 	if runtime.Server.Spec.Ordinal != nil {
-		pod.spec.Software = softwareOf(in.image, in.env)
+		pod.spec.Software, pod.spec.VersionGuard = softwareOf(in.image, in.env), runtime.VersionGuard
 	}
 	pod.configMaps = pod.followedConfigMaps()
 	pod.spec.ConfigMaps = agentConfigMaps(pod.configMaps)

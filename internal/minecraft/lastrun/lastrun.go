@@ -6,13 +6,11 @@ package lastrun
 
 import (
 	"cmp"
-	"compress/gzip"
 	"encoding/json"
 	"errors"
 	"io"
 	"io/fs"
 	"os"
-	"path"
 	"time"
 
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
@@ -20,10 +18,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 )
 
-const (
-	maxRecordBytes = 4 * serverspec.MaxSoftwareBytes
-	maxLevelBytes  = 16 << 20
-)
+const maxRecordBytes = 4 * serverspec.MaxSoftwareBytes
 
 // record is the content of serverspec.SoftwareFile. The file's time is that of the start.
 type record struct {
@@ -57,17 +52,23 @@ func Read(data fs.FS) serverspec.Software {
 	return found.Started.Checked()
 }
 
+// ChangeTo returns the change of version that a start of software means for the main world. It is zero if
+// there is no such world, or if Read does not know what ran it.
+func ChangeTo(data fs.FS, software serverspec.Software) serverspec.VersionChange {
+	last := Read(data)
+	if entries, _ := fs.ReadDir(data, datadir.MainWorld(data)); len(entries) == 0 || last.Image == "" {
+		return serverspec.VersionChange{}
+	}
+	if last.Version == "" {
+		last = WithSavedVersion(data, last)
+	}
+	return serverspec.VersionChange{From: protocol.FindVersion(last.Version), To: software.Version}
+}
+
 // WithSavedVersion returns software with the version that last saved the world, if level.dat names one.
 // Only that file knows what LATEST or a modpack stood for.
 func WithSavedVersion(data fs.FS, software serverspec.Software) serverspec.Software {
-	if file, _ := openRegular(data, path.Join(datadir.MainWorld(data), datadir.LevelFile)); file != nil {
-		defer func() { _ = file.Close() }()
-		if unpacked, err := gzip.NewReader(file); err == nil {
-			// The version may be in the part that could be read.
-			level, _ := io.ReadAll(io.LimitReader(unpacked, maxLevelBytes))
-			software.Version = cmp.Or(protocol.LevelVersion(level), software.Version)
-		}
-	}
+	software.Version = cmp.Or(datadir.Inspect(data, datadir.MainWorld(data)).Version(), software.Version)
 	return software.Checked()
 }
 

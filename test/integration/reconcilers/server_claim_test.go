@@ -98,7 +98,7 @@ var _ = Describe("The claim of a Server", coreRules, Label("server", "storage"),
 		f.reconcileUntilStable(serverKind, "survival-0")
 		Expect(f.get.serverStatus("survival-0").Phase).To(Equal(v1alpha1.ServerReady), "the server keeps running")
 		Expect(f.get.serverCondition("survival-0", "Accepted")).To(And(
-			HavePrefix("False ClaimTerminating"), ContainSubstring("as soon as pod survival-0 stops"), ContainSubstring("copy any data that you need now")))
+			HavePrefix("False ClaimTerminating"), ContainSubstring("as soon as pod survival-0 stops"), ContainSubstring("files export survival-0")))
 		Expect(f.get.claim().Spec.Resources.Requests.Storage().String()).To(Equal("1Gi"), "a terminating claim is not resized")
 	})
 

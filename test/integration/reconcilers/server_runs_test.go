@@ -74,6 +74,56 @@ var _ = Describe("A world whose game exits or freezes", Label("server", "crashes
 		}
 	})
 
+	Describe("and that could not come back", func() {
+		hold := func(spec *v1alpha1.ServerGroupSpec) {
+			spec.Image, spec.Env = "example.com/game:next", []v1alpha1.EnvVar{{Name: "VERSION", Value: new("99.1")}}
+		}
+		refuse := func(spec *v1alpha1.ServerGroupSpec) {
+			spec.Replicas, spec.Server.Authentication = new(int32(2)), v1alpha1.AuthenticationGame
+		}
+		stop := func(spec *v1alpha1.ServerGroupSpec) { spec.StoppedOrdinals = []int32{0} }
+		BeforeEach(func() { f.reportAndReconcile(world, 0) })
+
+		It("leaves a fourth stop to the kubelet", func() {
+			f.editSurvival(hold)
+			for range 4 {
+				exit(0)
+				Expect(status().Phase).To(Equal(v1alpha1.ServerStarting))
+				restart()
+				f.reportAndReconcile(world, 0)
+			}
+		})
+
+		It("keeps a frozen pod until the hold ends", func() {
+			f.editSurvival(hold)
+			reportSilence(300)
+			f.markPodNotReady(world)
+			Expect(f.isDeleted(&corev1.Pod{}, world)).To(BeFalse())
+			f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.Env = nil })
+			f.reconcileUntilStable(serverKind, world)
+			Expect(f.isDeleted(&corev1.Pod{}, world)).To(BeTrue())
+		})
+
+		DescribeTable("still stops for its owner", func(obstacle func(*v1alpha1.ServerGroupSpec)) {
+			f.editSurvival(obstacle)
+			Expect(f.get.groupCondition("survival", "Accepted")).To(HavePrefix("False"))
+			f.editSurvival(stop)
+			Expect(f.get.terminatingServers()).To(ConsistOf(world))
+		}, Entry("during a version hold", hold), Entry("with a refused authentication", refuse))
+
+		It("keeps the pod on a deleted claim, despite a stop and the end of its retention", func() {
+			f.delete(f.get.claim())
+			exit(1)
+			f.editSurvival(stop)
+			for range 3 {
+				f.reconcileAfter(2*time.Hour, serverKind, world)
+			}
+			Expect(status().Phase).To(Equal(v1alpha1.ServerFailed))
+			Expect(f.get.terminatingServers()).To(BeEmpty())
+			Expect(f.get.serverCondition(world, "Accepted")).To(ContainSubstring("files export " + world))
+		})
+	})
+
 	It("returns when a download works again", func() {
 		for range 4 {
 			exit(1)

@@ -52,8 +52,8 @@ func (t *Target) checkClaim() error {
 	switch problem := claims.CheckVolume(t.claim); {
 	case problem.Found():
 		return errors.New(problem.Message)
-	case t.claim.DeletionTimestamp != nil:
-		return fmt.Errorf("claim %s is being deleted, and Kubernetes starts no new pod on it; while its server runs, files get still reads it", t.claim.Name)
+	case t.isBeingDeleted():
+		return t.CheckDeletion()
 	case t.inputs.Server != nil && slices.Contains(t.claim.Spec.AccessModes, corev1.ReadWriteOncePod):
 		return fmt.Errorf("claim %s has the access mode ReadWriteOncePod, so no second pod can mount it while %s runs; "+
 			"stop it first: kubectl spawnery stop %[2]s", t.claim.Name, t.Server())

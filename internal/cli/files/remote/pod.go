@@ -39,6 +39,18 @@ var errServerStarted = errors.New("the world has just started; try again")
 
 // startPod creates a files pod, and returns it when it may be used.
 func (c Connector) startPod(ctx context.Context, t *Target, access Access) (*corev1.Pod, error) {
+	pod, err := c.createPod(ctx, t, access)
+	if err != nil {
+		return nil, err
+	}
+	if err := c.awaitPod(ctx, t, pod.Name, access); err != nil {
+		c.deletePod(ctx, pod)
+		return nil, err
+	}
+	return pod, nil
+}
+
+func (c Connector) createPod(ctx context.Context, t *Target, access Access) (*corev1.Pod, error) {
 	inputs := t.inputs
 	inputs.Writes = access == Write
 	inputs.WithoutSELinux = inputs.Writes && c.agentSeesNoSELinux(ctx, t)
@@ -57,10 +69,6 @@ func (c Connector) startPod(ctx context.Context, t *Target, access Access) (*cor
 	}
 	if err != nil {
 		return nil, fmt.Errorf("creating a pod on claim %s: %w", inputs.Claim, err)
-	}
-	if err := c.awaitPod(ctx, t, pod.Name, access); err != nil {
-		c.deletePod(ctx, pod)
-		return nil, err
 	}
 	return pod, nil
 }
@@ -153,6 +161,8 @@ func (c Connector) whyNotAdmitted(ctx context.Context, t *Target, pod *corev1.Po
 	switch {
 	case err != nil:
 		return "", err
+	case cmp.Or(t.mount.FindServer(pods), &corev1.Pod{}).DeletionTimestamp != nil && t.inputs.After != nil:
+		return t.mount.InUseBy(t.mount.FindServer(pods)).Message, nil
 	case t.mount.FindServer(pods) != nil:
 		return "", errServerStarted
 	case t.mount.CheckBackups(pods).Found():

@@ -14,6 +14,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/podexec"
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
 const (
@@ -58,7 +59,7 @@ func (c Connector) open(ctx context.Context, argument string, access Access) (*S
 	if err != nil {
 		return nil, err
 	}
-	if access == Read && agentRuns(t.inputs.Server) {
+	if agentRuns(t.inputs.Server) && (access == Read || access == ReadStill && t.isBeingDeleted() && podstatus.Ready(t.inputs.Server)) {
 		s := &Session{Connector: c, Target: t, Place: t.placeInAgent(), pod: t.Server(), container: naming.ContainerAgent}
 		// The agent of an earlier release fails, and a world then gets a pod.
 		if revision, err := s.Revision(ctx); err == nil && revision >= c.MinRevision || t.IsEphemeral() {
@@ -72,7 +73,11 @@ func (c Connector) open(ctx context.Context, argument string, access Access) (*S
 	if err != nil {
 		return nil, cluster.NameRole(err, role)
 	}
-	return &Session{Connector: c, Target: t, Place: t.place(access), pod: pod.Name, container: naming.ContainerFiles, created: pod}, nil
+	return c.sessionIn(pod, t, access), nil
+}
+
+func (c Connector) sessionIn(pod *corev1.Pod, t *Target, access Access) *Session {
+	return &Session{Connector: c, Target: t, Place: t.place(access), pod: pod.Name, container: naming.ContainerFiles, created: pod}
 }
 
 // Close ends the Session's pod.
@@ -97,7 +102,11 @@ func (s *Session) Call(ctx context.Context, request files.Request, talk func(fil
 	if s.created != nil {
 		go s.renew(ctx)
 	}
-	return s.exchange(ctx, request, talk)
+	err := s.exchange(ctx, request, talk)
+	if err != nil && request.Operation == files.Export && s.Target.isBeingDeleted() {
+		return s.Target.withoutAdviceToStop(err)
+	}
+	return err
 }
 
 func (s *Session) renew(ctx context.Context) {

@@ -79,6 +79,15 @@ func (v View) StateFor(pod *corev1.Pod, volumes ...*corev1.VolumeNodeAffinity) m
 	return state
 }
 
+// StateForWorld is StateFor for a persistent server, which must stop before its next pod is scheduled. If no
+// other node can run that pod, the result is NodeDepartingVolumeBound, so that the server keeps running.
+func (v View) StateForWorld(pod, next *corev1.Pod, volume *corev1.VolumeNodeAffinity) model.NodeState {
+	if v.leaving[pod.Spec.NodeName] && v.StateFor(next, volume) != model.NodeDeparting {
+		return model.NodeDepartingVolumeBound
+	}
+	return v.StateFor(pod, volume)
+}
+
 // MayReturn reports whether a pod's successor could be scheduled to the pod's own node. A cordon counts
 // even before Kubernetes has added its taint.
 func (v View) MayReturn(pod *corev1.Pod) bool {

@@ -52,7 +52,7 @@ func needsCorrection(in *Input, s *model.Server) bool {
 }
 
 // correctionCause is more careful with a game that the kubelet will probably bring back.
-func correctionCause(s *model.Server) cause {
+func correctionCause(s *model.Server) Cause {
 	if s.Game == model.GameCrashed && s.Phase != v1alpha1.ServerFailed {
 		return forCrash
 	}

@@ -24,24 +24,30 @@ type Backups struct {
 
 // checks lists the obstacles in the order in which they are reported. find returns the reason, or "" if
 // the server does not have the obstacle.
-var checks = []struct {
+var checks = [...]struct {
 	obstacle obstacles
 	find     func(*Input, *model.Server) string
 }{
 	{claimDeleted, func(_ *Input, s *model.Server) string {
-		return when(s.Claim == model.ClaimTerminating, "its claim is being deleted; its world will be lost when its pod is deleted")
+		return when(s.Claim == model.ClaimTerminating && s.Pod != model.PodClaimUnavailable,
+			"its claim is being deleted; its world will be lost when its pod is deleted")
 	}},
 	{claimUnusable, func(in *Input, s *model.Server) string { return in.Claims.Problems[s.Name] }},
 	{volumeBound, func(_ *Input, s *model.Server) string {
 		return when(s.Node == model.NodeDepartingVolumeBound, "its node accepts no new pods and no other node can run it with its volume. "+
 			"Uncordon the node, or delete the Server to take its world offline until then")
 	}},
+	{downgrade, func(in *Input, s *model.Server) string { return in.Claims.Downgrades[s.Name] }},
 	{otherLeaving, func(in *Input, _ *model.Server) string {
 		name := leavingServer(in)
 		return when(name != "", name+" is being removed")
 	}},
 	{otherUnready, findOtherUnready},
 	{backOff, findBackOff},
+	{gaveUp, func(in *Input, _ *model.Server) string {
+		return when(in.Gate.State() == model.GateGivenUp,
+			"too many starts have failed, and no server is created until you edit the group or change its annotation "+v1alpha1.AnnotationRetry)
+	}},
 	{specInvalid, func(in *Input, _ *model.Server) string { return in.InvalidSpec }},
 	{otherStarting, findOtherStarting},
 	{specUnproven, findSpecUnproven},
@@ -73,14 +79,10 @@ func when(applies bool, reason string) string {
 func describeBackup(name string) string { return when(name != "", "Backup "+name+" has not ended") }
 
 func findBackOff(in *Input, _ *model.Server) string {
-	switch in.Gate.State() {
-	case model.GateWaiting:
-		return "servers failed to start, and no server is created before " + model.FormatTime(in.Gate.OpensAt())
-	case model.GateGivenUp:
-		return "too many starts have failed, and no server is created until you edit the group or change its annotation " + v1alpha1.AnnotationRetry
-	case model.GateOpen:
+	if in.Gate.State() != model.GateWaiting {
+		return ""
 	}
-	return ""
+	return "servers failed to start, and no server is created before " + model.FormatTime(in.Gate.OpensAt())
 }
 
 // findOtherStarting names an ordinal that is missing or starting, unless the given server is empty.
@@ -184,6 +186,7 @@ func blockReason(s *model.Server) string {
 	return s.Name + " must become Ready first"
 }
 
+// claimUnavailable reports whether a server cannot mount its claim, or must not open the world on it.
 func claimUnavailable(s *model.Server) bool {
-	return s.Phase == v1alpha1.ServerPending && s.Pod == model.PodClaimUnavailable
+	return s.Phase == v1alpha1.ServerPending && (s.Pod == model.PodClaimUnavailable || s.VersionHeld)
 }

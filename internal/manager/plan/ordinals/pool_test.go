@@ -17,16 +17,18 @@ func TestWorldThatWaitsWithoutDeadlineLeavesItsPlaceToAnother(t *testing.T) {
 		phase  v1alpha1.ServerPhase
 		pod    model.PodState
 		outage model.Outage
+		held   bool
 		want   []int
 	}{
 		"it starts":              {phase: v1alpha1.ServerStarting, pod: model.PodObserved},
 		"it waits for a backup":  {phase: v1alpha1.ServerPending, pod: model.PodAwaitsBackup},
 		"it waits for its claim": {phase: v1alpha1.ServerPending, pod: model.PodClaimUnavailable, want: []int{1}},
+		"its version is held":    {phase: v1alpha1.ServerPending, pod: model.PodObserved, held: true, want: []int{1}},
 		"its node is down":       {phase: v1alpha1.ServerStarting, pod: model.PodObserved, outage: model.OutageWaiting, want: []int{1}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			in, first := sleepingGroup(3), server(0, test.phase)
-			first.Pod, first.Outage = test.pod, test.outage
+			first.Pod, first.Outage, first.VersionHeld = test.pod, test.outage, test.held
 			in.Servers, in.Worlds.Awaited = []model.Server{first}, map[int]bool{1: true, 2: true}
 			in.Worlds.Pool = ordinals.Pool{MaxAwake: 1, Titles: map[int]string{0: "ada", 1: "ben", 2: "cat"}}
 			if test.pod == model.PodObserved {

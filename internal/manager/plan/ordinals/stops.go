@@ -6,12 +6,15 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 )
 
-// cause is the reason for which a world's server is to stop.
-type cause uint8
+// Cause is the reason for which a world's server is to stop.
+type Cause uint8
 
+// The plan of the group asks with the unexported causes. The others ask through Prospect.
 const (
-	// forOwner applies to a world that is in spec.stoppedOrdinals, or has lost its assignment.
-	forOwner cause = iota
+	// forOwner applies to a world that is in spec.stoppedOrdinals.
+	forOwner Cause = iota
+	// forUnassigned applies to a private world that has lost its assignment.
+	forUnassigned
 	forScaleDown
 	// forRetry replaces the failed server of a group with spec.sleep.
 	forRetry
@@ -25,18 +28,39 @@ const (
 	forUpdate
 	forResize
 	forSchedule
+
+	// ForExit replaces the pod of a game that was stopped, if the kubelet would restart it late.
+	ForExit
+	// ForFreeze replaces the pod of a frozen game.
+	ForFreeze
+	// ForRetention removes a failed server after spec.failedRetentionSeconds.
+	ForRetention
+
+	// ForStopCommand and the following causes are the commands of the kubectl plugin.
+	ForStopCommand
+	ForUninstallCommand
+	ForDrainCommand
+	ForRestartCommand
+	// ForFilesCommand is the --restart flag of a change to the files.
+	ForFilesCommand
+	// ForImportCommand is that flag if the main world is replaced.
+	ForImportCommand
+
+	causeCount
 )
 
 // obstacles is a set of things that can keep a server from stopping. The table checks says how each is
 // found.
-type obstacles uint16
+type obstacles uint32
 
 const (
 	claimDeleted obstacles = 1 << iota
 	claimUnusable
 	volumeBound
+	downgrade
 	otherLeaving
 	backOff
+	gaveUp
 	specInvalid
 	otherStarting
 	specUnproven
@@ -49,18 +73,23 @@ const (
 	backupDue
 
 	// stranded has the obstacles that last until the owner acts. Other servers go first meanwhile.
-	stranded = claimDeleted | claimUnusable | volumeBound
+	stranded = claimDeleted | claimUnusable | volumeBound | downgrade
 	// ofServer has the obstacles that do not depend on the rest of the group.
 	ofServer = stranded | notEmpty | imageNeedsBackup | backupStarted | backupQueued | backupDue
+	// noReturn has the obstacles that would keep a stopped world down until the owner acts.
+	noReturn = stranded | gaveUp | specInvalid
 	// ofRestart has what every server waits for if it is recreated at once.
-	ofRestart = stranded | otherLeaving | backOff | specInvalid
+	ofRestart = noReturn | otherLeaving | backOff
 )
 
-// waitsFor says which obstacles each cause waits for. No server stops without asking it.
-var waitsFor = [...]obstacles{
-	forOwner:     0,
-	forScaleDown: otherLeaving,
-	forRetry:     claimDeleted,
+// waitsFor says which obstacles each cause waits for, or which make a command refuse. No server stops
+// without asking it, unless a user deletes the Server, its group or its pod.
+var waitsFor = map[Cause]obstacles{
+	forOwner: claimDeleted,
+	// Deleting both the assignment and the claim is how an owner deletes a private world.
+	forUnassigned: 0,
+	forScaleDown:  otherLeaving,
+	forRetry:      claimDeleted,
 	// A Backup that has not started can copy the sleeping world.
 	forSleep: stranded | specInvalid | backupStarted,
 	// The world is down already, so it does not wait for others to become Ready.
@@ -75,6 +104,20 @@ var waitsFor = [...]obstacles{
 	forResize: ofRestart | specUnproven | imageNeedsBackup | backupStarted | backupQueued,
 	// A scheduled restart repairs nothing, so it waits longest.
 	forSchedule: ofRestart | otherUnready | notEmpty | imageNeedsBackup | backupStarted | backupQueued | backupDue,
+
+	ForExit:   noReturn,
+	ForFreeze: noReturn,
+	// The failure clock runs on after the group has given up.
+	ForRetention: claimDeleted,
+
+	ForStopCommand:      claimDeleted,
+	ForUninstallCommand: claimDeleted,
+	// A drain is the way to take a world off a node that needs maintenance.
+	ForDrainCommand:   noReturn &^ volumeBound,
+	ForRestartCommand: noReturn,
+	// A changed file may be the repair, so these two request a retry.
+	ForFilesCommand:  noReturn &^ gaveUp,
+	ForImportCommand: noReturn &^ (gaveUp | downgrade),
 }
 
 // wait is the obstacle that keeps a server running. The zero value means that the server may stop.
@@ -86,12 +129,12 @@ type wait struct {
 func (w wait) found() bool { return w.obstacle != 0 }
 
 // checkStop returns the first obstacle that keeps a server from stopping for a cause.
-func (in *Input) checkStop(s *model.Server, why cause) wait {
+func (in *Input) checkStop(s *model.Server, why Cause) wait {
 	return in.checkAmong(s, why, waitsFor[why])
 }
 
 // checkAmong is checkStop for some of the obstacles. It serves to choose among servers.
-func (in *Input) checkAmong(s *model.Server, why cause, among obstacles) wait {
+func (in *Input) checkAmong(s *model.Server, why Cause, among obstacles) wait {
 	for _, check := range checks {
 		if check.obstacle&among&waitsFor[why] == 0 {
 			continue
@@ -104,7 +147,7 @@ func (in *Input) checkAmong(s *model.Server, why cause, among obstacles) wait {
 }
 
 // tryStop makes a server the plan's removal, or returns what it waits for.
-func (p *Plan) tryStop(in *Input, s *model.Server, why cause, note string) wait {
+func (p *Plan) tryStop(in *Input, s *model.Server, why Cause, note string) wait {
 	w := p.prepareStop(in, s, why)
 	if !w.found() {
 		p.Removal = &model.Action{Name: s.Name, Note: note}
@@ -114,7 +157,7 @@ func (p *Plan) tryStop(in *Input, s *model.Server, why cause, note string) wait 
 
 // prepareStop is checkStop for the server that stops next. It requests the backup that a new image
 // needs. A failing repository then stops a rollout, and no world.
-func (p *Plan) prepareStop(in *Input, s *model.Server, why cause) wait {
+func (p *Plan) prepareStop(in *Input, s *model.Server, why Cause) wait {
 	w := in.checkStop(s, why)
 	if w.obstacle == imageNeedsBackup {
 		p.AwaitsBackup, p.Update.Note = s.Name, w.note()
@@ -133,7 +176,7 @@ func (w wait) note() string {
 	switch {
 	case !w.found():
 		return ""
-	case w.obstacle == claimUnusable:
+	case w.obstacle&(claimUnusable|downgrade) != 0:
 		return w.server + " is not recreated yet: " + w.reason
 	case w.obstacle&stranded != 0:
 		return w.server + " is not recreated because " + w.reason
@@ -152,7 +195,7 @@ func (w wait) moveNote(in *Input, subject string) string {
 		return subject + " is waiting for " + leavingServer(in) + ", which is being removed"
 	case w.obstacle == otherStarting:
 		return subject + " is waiting for " + w.reason
-	case w.obstacle&(backOff|specInvalid) != 0:
+	case w.obstacle&(backOff|gaveUp|specInvalid) != 0:
 		return subject + " is waiting until it can be recreated: " + w.reason
 	}
 	return w.note()

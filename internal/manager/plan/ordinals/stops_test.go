@@ -42,21 +42,43 @@ func onServer(index int, edit func(*model.Server)) change {
 	return func(in *ordinals.Input) { edit(&in.Servers[index]) }
 }
 
-// stopCauses are the columns of stopObstacles. Each makes survival-0 stop.
+func crash(s *model.Server) {
+	s.Phase, s.Spec, s.Game, s.Counts = v1alpha1.ServerStarting, model.SpecOld, model.GameCrashed, model.Counts{}
+}
+
+func downgraded(in *ordinals.Input) {
+	in.Claims.Downgrades = map[string]string{"survival-0": "26.1 has written"}
+}
+
+// stopCauses are the columns of stopObstacles, in the order of ordinals.Cause. The changes make the plan
+// stop survival-0. The causes without changes ask through a Prospect.
 var stopCauses = []struct {
 	name    string
 	changes []change
 }{
 	{"owner", []change{idleWorld(0, withPlayer), stopWorld}},
+	{"unassigned", []change{idleWorld(0, withPlayer), func(in *ordinals.Input) {
+		in.Worlds.Pool = ordinals.Pool{MaxAwake: 2, Titles: map[int]string{1: "ben"}}
+	}}},
 	{"scale-down", []change{idleWorld(0, withPlayer, func(s *model.Server) { s.Ordinal = 2 }), stopWorld}},
 	{"retry", []change{idleWorld(0, failedMinuteAgo), countedFailure, awaitWorld}},
 	{"sleep", []change{idleWorld(0)}},
 	{"correction", []change{idleWorld(0, neverStarted, old)}},
+	{"crash", []change{idleWorld(0, crash)}},
 	{"claim change", []change{idleWorld(0, withPlayer, old), func(in *ordinals.Input) { in.Claims.Changed = []string{"survival-0"} }}},
 	{"node move", []change{idleWorld(0, withPlayer, onLeavingNode)}},
 	{"update", []change{idleWorld(0, withPlayer, old)}},
 	{"resize", []change{idleWorld(0, withPlayer, resized)}},
 	{"schedule", []change{idleWorld(0, withPlayer), restartDue}},
+	{name: "fourth exit"},
+	{name: "freeze"},
+	{name: "retention"},
+	{name: "stop"},
+	{name: "uninstall"},
+	{name: "drain"},
+	{name: "restart"},
+	{name: "files --restart"},
+	{name: "import --restart"},
 }
 
 // In a cell, "." means that the server stops, and "W" that it waits and the plan says why. With "w" it
@@ -66,38 +88,63 @@ var stopObstacles = []struct {
 	change      change
 	wantReason  string
 }{
-	{". . . . . . . . . .", "nothing", func(*ordinals.Input) {}, ""},
-	{". . w W W W W W W W", "its claim is being deleted", onServer(0, claimTerminating), "its world will be lost"},
-	{". . . W W W W W W W", "its next claim is unusable", claimMistyped, "claim typo does not exist"},
-	{". . . W W W w W W W", "its volume is on a cordoned node", onServer(0, func(s *model.Server) { s.Node = model.NodeDepartingVolumeBound }), "Uncordon"},
-	{". w . . W W W W W W", "another server leaves", func(in *ordinals.Input) { deleted(&in.Servers[1]); recorded(1, recordedPlayers)(in) }, "is being removed"},
-	{". . w . W W W W W W", "the group backs off", gate(model.WaitUntil(now.Add(time.Second))), "no server is created before"},
-	{". . . W W W W W W W", "the spec is invalid", invalidSpec, "a mount is invalid"},
-	{". . . W W W W W W W", "the pool is partly public", func(in *ordinals.Input) { in.Worlds.PartlyPublic = true }, "no spec.privateWorlds"},
-	{". . . . . W W W W W", "another server starts", onServer(1, neverStarted), "survival-1"},
-	{". . . . . . . W W W", "another server has failed", onServer(1, failedMinuteAgo), "failed at"},
-	{". . . . . . . . . W", "another server waits for its claim", onServer(1, withoutClaim), "is waiting for its claim"},
-	{". . . . . . . . . W", "onlyWhenEmpty", onlyWhenEmpty, "it is not empty"},
-	{". . . . . . W W W W", "a new image needs a backup", func(in *ordinals.Input) { in.Backups.Holds = map[string]string{"survival-0": "held"} }, "held"},
-	{". . . W . . . W W W", "its Backup has started", backupStarted, "Backup nightly has not ended"},
-	{". . . . . . . W W W", "its Backup is queued", backupQueued, "Backup nightly has not ended"},
-	{". . . . . . . . . W", "its Backup is about to be created", backupDue, "Backup nightly has not ended"},
-	{"W W W W W W W W W W", "the channel is degraded", func(in *ordinals.Input) { in.Channel = model.ChannelDegraded }, "agents are unreachable"},
+	{". . . . . . . . . . . .  . . .  . . . . . .", "nothing", func(*ordinals.Input) {}, ""},
+	{"W . . w W W W W W W W W  W W W  W W W W W W", "its claim is being deleted", onServer(0, claimTerminating), "its world will be lost"},
+	{". . . . W W W W W W W W  W W .  . . W W W W", "its next claim is unusable", claimMistyped, "claim typo does not exist"},
+	{". . . . W W W W w W W W  W W .  . . . W W W", "its volume is on a cordoned node", onServer(0, func(s *model.Server) { s.Node = model.NodeDepartingVolumeBound }), "Uncordon"},
+	{". . w . . W W W W W W W  . . .  . . . . . .", "another server leaves", func(in *ordinals.Input) { deleted(&in.Servers[1]); recorded(1, recordedPlayers)(in) }, "is being removed"},
+	{". . . w . W W W W W W W  . . .  . . . . . .", "the group backs off", gate(model.WaitUntil(now.Add(time.Second))), "no server is created before"},
+	{". . . w . W W W W W W W  W W .  . . W W . .", "the group has given up", gate(model.GivenUp()), "too many starts"},
+	{". . . . W W W W W W W W  W W .  . . W W W .", "its next version is older", downgraded, "26.1 has written"},
+	{". . . . W W W W W W W W  W W .  . . W W W W", "the spec is invalid", invalidSpec, "a mount is invalid"},
+	{". . . . W W W W W W W W  W W .  . . W W W W", "the pool is partly public", func(in *ordinals.Input) { in.Worlds.PartlyPublic = true }, "no spec.privateWorlds"},
+	{". . . . . . W W W W W W  . . .  . . . . . .", "another server starts", onServer(1, neverStarted), "survival-1"},
+	{". . . . . . W . . W W W  . . .  . . . . . .", "another server has failed", onServer(1, failedMinuteAgo), "failed at"},
+	{". . . . . . . . . . . W  . . .  . . . . . .", "another server waits for its claim", onServer(1, withoutClaim), "is waiting for its claim"},
+	{". . . . . . . . . . . W  . . .  . . . . . .", "onlyWhenEmpty", onlyWhenEmpty, "it is not empty"},
+	{". . . . . . w . W W W W  . . .  . . . . . .", "a new image needs a backup", func(in *ordinals.Input) { in.Backups.Holds = map[string]string{"survival-0": "held"} }, "held"},
+	{". . . . W . . . . W W W  . . .  . . . . . .", "its Backup has started", backupStarted, "Backup nightly has not ended"},
+	{". . . . . . . . . W W W  . . .  . . . . . .", "its Backup is queued", backupQueued, "Backup nightly has not ended"},
+	{". . . . . . . . . . . W  . . .  . . . . . .", "its Backup is about to be created", backupDue, "Backup nightly has not ended"},
+	{"W W W W W W W W W W W W  . . .  . . . . . .", "the channel is degraded", func(in *ordinals.Input) { in.Channel = model.ChannelDegraded }, "agents are unreachable"},
+}
+
+func stopInput(cause []change, obstacle change) ordinals.Input {
+	if cause == nil {
+		cause = []change{idleWorld(0, withPlayer)}
+	}
+	neighbour := idleWorld(1, withPlayer, func(s *model.Server) { s.ReadySince = now })
+	return sleepingGroup(2, slices.Concat(cause, []change{neighbour, obstacle})...)
+}
+
+// tryStop reports whether survival-0 stops, and returns the explanations.
+func tryStop(why ordinals.Cause, obstacle change) (bool, string) {
+	in := stopInput(stopCauses[why].changes, obstacle)
+	if s := in.Servers[0]; stopCauses[why].changes == nil {
+		reason := ordinals.Prospect{
+			Claim: s.Claim, Node: s.Node, Gate: in.Gate, InvalidSpec: in.InvalidSpec, PartlyPublic: in.Worlds.PartlyPublic,
+			ClaimProblem: in.Claims.Problems[s.Name], Downgrade: in.Claims.Downgrades[s.Name],
+		}.Obstacle(why)
+		return reason == "", reason
+	}
+	plan := ordinals.DecidePersistentSize(in)
+	actions := slices.Concat(plan.Worlds.Retire, plan.Worlds.Remove)
+	if plan.Removal != nil {
+		actions = append(actions, *plan.Removal)
+	}
+	return model.HasAction(actions, "survival-0"), strings.Join([]string{plan.Note, plan.Update.Note, plan.NodeWait, plan.Restarts.Note}, "\n")
 }
 
 func TestEachCauseAgainstEachObstacle(t *testing.T) {
-	neighbour := idleWorld(1, withPlayer, func(s *model.Server) { s.ReadySince = now })
-	for _, obstacle := range stopObstacles {
-		for column, cause := range stopCauses {
-			t.Run(cause.name+"/"+obstacle.name, func(t *testing.T) {
-				plan := ordinals.DecidePersistentSize(sleepingGroup(2, slices.Concat(cause.changes, []change{neighbour, obstacle.change})...))
-				actions := slices.Concat(plan.Worlds.Retire, plan.Worlds.Remove)
-				if plan.Removal != nil {
-					actions = append(actions, *plan.Removal)
-				}
-				notes := strings.Join([]string{plan.Note, plan.Update.Note, plan.NodeWait, plan.Restarts.Note}, "\n")
-				cell := strings.Fields(obstacle.cells)[column]
-				if stops := model.HasAction(actions, "survival-0"); stops != (cell == ".") {
+	for why := range ordinals.CauseCount {
+		if !ordinals.HasRow(why) || int(why) >= len(stopCauses) {
+			t.Fatalf("cause %d needs a row in waitsFor, and a column in this test", why)
+		}
+		for _, obstacle := range stopObstacles {
+			t.Run(stopCauses[why].name+"/"+obstacle.name, func(t *testing.T) {
+				stops, notes := tryStop(why, obstacle.change)
+				cell := strings.Fields(obstacle.cells)[why]
+				if stops != (cell == ".") {
 					t.Errorf("stops = %t, but the cell is %q:\n%s", stops, cell, notes)
 				}
 				if cell == "W" && !strings.Contains(notes, obstacle.wantReason) {
@@ -105,6 +152,18 @@ func TestEachCauseAgainstEachObstacle(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+func TestEachObstacleIsInTheTable(t *testing.T) {
+	var tested [ordinals.ObstacleCount]bool
+	for _, obstacle := range stopObstacles {
+		for _, at := range ordinals.ObstaclesOf(stopInput(nil, obstacle.change)) {
+			tested[at] = true
+		}
+	}
+	if at := slices.Index(tested[:], false); at >= 0 {
+		t.Errorf("no row of stopObstacles triggers check %d", at)
 	}
 }
 
@@ -129,9 +188,6 @@ func TestCorrectedSpecReplacesAServerThatHasNotStarted(t *testing.T) {
 }
 
 func TestCorrectedSpecReplacesACrashedServer(t *testing.T) {
-	crash := func(s *model.Server) {
-		s.Phase, s.Spec, s.Game, s.Counts = v1alpha1.ServerStarting, model.SpecOld, model.GameCrashed, model.Counts{}
-	}
 	crashed := func(changes ...change) []change {
 		return append([]change{withoutSleep, idleWorld(0, crash), idleWorld(1, withPlayer)}, changes...)
 	}

@@ -80,7 +80,7 @@ type WorldPlan struct {
 	Records []World
 	// Resting is the number of ordinals below Replicas that need no server.
 	Resting int
-	// Note explains why a world does not fall asleep although its time has come, or is empty.
+	// Note explains why a world does not fall asleep or stop although its time has come, or is empty.
 	Note string
 }
 
@@ -149,17 +149,26 @@ func (p *Plan) keepAwake(in *Input) {
 // stepWorld plans the next step of a world that has exactly one Server.
 func (p *Plan) stepWorld(in *Input, w *world) {
 	switch s := w.server; {
-	case s.Deletion == model.DeletionRequested, w.stopped && in.checkStop(s, forOwner).found():
+	case s.Deletion == model.DeletionRequested:
 	case in.Worlds.Pool.isUnassigned(s.Ordinal):
-		p.removeWorld(s, s.Name+" is stopped, because it has no valid WorldAssignment; its claim is kept")
+		p.stopWorld(in, s, forUnassigned, "it has no valid WorldAssignment")
 	case w.stopped:
-		p.removeWorld(s, s.Name+" is stopped, because spec.stoppedOrdinals lists it; its claim is kept")
+		p.stopWorld(in, s, forOwner, "spec.stoppedOrdinals lists it")
 	case !in.Worlds.sleep():
 	case s.Phase == v1alpha1.ServerFailed:
 		p.replaceFailed(in, w)
 	case !w.wanted && serves(s):
 		p.fallAsleep(in, w)
 	}
+}
+
+// stopWorld deletes the server of a world that must not run.
+func (p *Plan) stopWorld(in *Input, s *model.Server, why Cause, reason string) {
+	if blocked := in.checkStop(s, why); blocked.found() {
+		p.Worlds.Note = s.Name + " keeps running, although " + reason + ": " + blocked.reason
+		return
+	}
+	p.removeWorld(s, s.Name+" is stopped, because "+reason+"; its claim is kept")
 }
 
 // removeWorld deletes a server. The later steps see it as leaving, so none of them selects it again.

@@ -26,6 +26,7 @@ func serverStartBlocked(kind string) []Entry {
 		isTrue(v1alpha1.ReasonClaimNotUsable, "A world that runs, sleeps or is stopped could not start on its next claim. The message gives the cause and the remedy."),
 		isTrue(v1alpha1.ReasonNodeNotReady, "A persistent server's pod or volume is on a node that is not ready. The message repeats the Server's Ready condition."),
 		isTrue(v1alpha1.ReasonPrepareFailed, "The game's files could not be prepared. The message names the layer, the file and key, the variable of envFrom, or the init container."),
+		isTrue(v1alpha1.ReasonVersionHeld, "The game would downgrade its world, or convert it to a version that no proxy admits. The message gives the remedies."),
 		isTrue(v1alpha1.ReasonGameExited, "The game crashed, or exited before it was ready. The message gives the exit code."),
 		isTrue(v1alpha1.ReasonNotForwarding, "A server does not use forwarding. The message names the setting to change."),
 		isTrue(v1alpha1.ReasonServerNotAccepted, "A Server gets no pod for another reason. The message repeats its Accepted condition."),

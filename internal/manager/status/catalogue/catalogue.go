@@ -208,7 +208,7 @@ func serverGroupConditions() []Entry {
 	rows = append(rows, entries(kind, v1alpha1.ConditionProgressing,
 		isTrue(v1alpha1.ReasonRollingOut, "Outdated servers are being replaced. The message gives the progress and the next step."),
 		isTrue(v1alpha1.ReasonUpdateDeferred, "`deferUpdate` lets the remaining old servers keep running. The message names them, and gives the latest time."),
-		isTrue(v1alpha1.ReasonVersionHeld, "`VERSION` was changed to a version that no proxy admits, so no world gets it. The message names the annotation that confirms the change."),
+		isTrue(v1alpha1.ReasonVersionHeld, "`VERSION` was changed to a version that no proxy admits, or that is older than a world. The message names the annotation that confirms the change."),
 		isTrue(v1alpha1.ReasonRolloutQueued, "The rollout waits for its turn under the Network's `maxConcurrentRollouts`. The message names the groups ahead of it."),
 	)...)
 	rows = append(rows, progressing(kind)...)
@@ -317,7 +317,7 @@ func serverReadiness(kind string) []Entry {
 		isFalse(v1alpha1.ReasonRoundEnded, "The game exited after its round ended. This is not a failure."),
 		isFalse(v1alpha1.ReasonOutOfMemory, "The game was killed because it ran out of memory."),
 		isFalse(v1alpha1.ReasonRetiring, "The server is retired and accepts no new players."),
-		isFalse(v1alpha1.ReasonDraining, "The server's players are being moved to other servers."),
+		isFalse(v1alpha1.ReasonDraining, "The server is being drained. The message says what happens to its players."),
 		isFalse(v1alpha1.ReasonSurplusOrdinal, "The group was scaled down and no longer needs this ordinal."),
 	)
 }

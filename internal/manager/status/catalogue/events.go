@@ -25,7 +25,7 @@ func Events() []Event {
 		{servers, v1alpha1.EventServerCreated, v1alpha1.EventActionCreate, "Servers were created. The note names up to ten of them and gives the reason."},
 		{servers, v1alpha1.EventServerRetired, v1alpha1.EventActionRetire, "A Server was retired. It accepts no new players, and its current players stay."},
 		{servers, v1alpha1.EventServerTakenBack, v1alpha1.EventActionTakeBack, "A Server was unretired and may accept players again, because the reason to retire it no longer applies."},
-		{servers, v1alpha1.EventServerDeleted, v1alpha1.EventActionDelete, "A Server was deleted. Its players are moved before its pod stops."},
+		{servers, v1alpha1.EventServerDeleted, v1alpha1.EventActionDelete, "A Server was deleted. It is drained before its pod stops."},
 		{servers, v1alpha1.EventServerCrashed, v1alpha1.EventActionRecord, "A crash, a freeze or a failed start was added to `status.recentCrashes`. This warning names the server, the exit code and the cause."},
 		{servers, v1alpha1.EventWorldWaking, v1alpha1.EventActionCreate, "Worlds that were asleep or stopped must run again. The note names up to ten of them and gives the reason."},
 		{servers, v1alpha1.EventWorldAsleep, v1alpha1.EventActionDelete, "Worlds have fallen asleep. They have no Server and no pod, and keep their claims."},

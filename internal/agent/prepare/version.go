@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package prepare
+
+import (
+	"fmt"
+
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/lastrun"
+)
+
+// VersionHeldError means that the game must not open the world.
+type VersionHeldError struct{ Change serverspec.VersionChange }
+
+func (e VersionHeldError) Error() string {
+	return fmt.Sprintf("Minecraft %s is not started on a world of %s; the status of the ServerGroup gives the remedy", e.Change.To, e.Change.From)
+}
+
+// checkVersion runs before anything is written, so that the record of the last run stays as it is.
+func (d dataDir) checkVersion() error {
+	if d.spec.Software.Version == "" {
+		return nil
+	}
+	if change := lastrun.ChangeTo(d.root.FS(), d.spec.Software); d.spec.VersionGuard.Holds(change) {
+		return VersionHeldError{change}
+	}
+	return nil
+}

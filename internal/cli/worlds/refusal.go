@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package worlds
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
+	"github.com/spawnery/spawnery-operator/internal/manager/stopcheck"
+)
+
+// AddForceFlag adds the flag that overrides CheckStop.
+func AddForceFlag(cmd *cobra.Command, force *bool) {
+	cmd.Flags().BoolVar(force, "force-stop", false, "stop a world even if that deletes its data, or if it cannot start again")
+}
+
+// ProspectOf reads whether the world of a Server could come back after a stop.
+func ProspectOf(ctx context.Context, c client.Reader, server *v1alpha1.Server) (ordinals.Prospect, error) {
+	return stopcheck.Observer{Client: c, Live: c}.Observe(ctx, server)
+}
+
+// CheckStop refuses a command that would lose or strand the world of a Server.
+func CheckStop(ctx context.Context, c client.Reader, server *v1alpha1.Server, why ordinals.Cause) error {
+	if server.DeletionTimestamp != nil {
+		return nil
+	}
+	prospect, err := ProspectOf(ctx, c, server)
+	switch obstacle := prospect.Obstacle(why); {
+	case obstacle == "":
+		return err
+	case prospect.Claim == model.ClaimTerminating:
+		return fmt.Errorf("%s was not stopped, because %s. %s\nTo stop it and lose the world, add --force-stop",
+			server.Name, obstacle, claims.Rescue(server.Namespace, server.Name))
+	default:
+		return fmt.Errorf("%s was not stopped, because it could not start again: %s\nTo go on anyway, add --force-stop", server.Name, obstacle)
+	}
+}

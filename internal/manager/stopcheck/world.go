@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package stopcheck
+
+import (
+	"cmp"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims"
+	"github.com/spawnery/spawnery-operator/internal/manager/joinable"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/backoff"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
+)
+
+// harmlessRefusals are the reasons of a group that is not Accepted, and still replaces a Server that is gone.
+var harmlessRefusals = []string{
+	v1alpha1.ReasonBudgetRefused, v1alpha1.ReasonServiceRefused, v1alpha1.ReasonPolicyRefused, v1alpha1.ReasonServerNameTaken, v1alpha1.ReasonQuotaExceeded,
+}
+
+// world is a persistent Server with the objects that it depends on. Each of those may be nil.
+type world struct {
+	server *v1alpha1.Server
+	group  *v1alpha1.ServerGroup
+	pod    *corev1.Pod
+	claim  *corev1.PersistentVolumeClaim
+	// problem and node apply to the next pod.
+	problem claims.Problem
+	node    model.NodeState
+}
+
+// isWanted reports whether the owner expects the world back.
+func (w *world) isWanted() bool {
+	ordinal := *w.server.Spec.Ordinal
+	return w.group != nil && ordinal < ptr.Deref(w.group.Spec.Replicas, 0) && !slices.Contains(w.group.Spec.StoppedOrdinals, ordinal)
+}
+
+func (w *world) prospect() ordinals.Prospect {
+	prospect := ordinals.Prospect{Claim: observe.ClaimStateOf(w.server), ClaimProblem: w.problem.Message, Node: w.node}
+	if w.claim != nil && w.claim.DeletionTimestamp != nil {
+		prospect.Claim = model.ClaimTerminating
+	}
+	if !w.isWanted() {
+		return prospect
+	}
+	group, hold := joinable.ApplyHolds(w.group)
+	prospect.InvalidSpec = cmp.Or(SpecProblem(w.group), hold.Message)
+	prospect.Downgrade = joinable.PredictDowngrade(group.ServerGroup, w.server, w.pod)
+	prospect.PartlyPublic = !w.group.HasPrivateWorlds() &&
+		slices.ContainsFunc(w.group.Status.Worlds, func(world v1alpha1.WorldStatus) bool { return world.Title != "" })
+	if w.hasNoAttemptLeft() {
+		prospect.Gate = model.GivenUp()
+	}
+	return prospect
+}
+
+// SpecProblem returns why a group's status says that it creates no server, or "".
+func SpecProblem(group *v1alpha1.ServerGroup) string {
+	accepted := apimeta.FindStatusCondition(group.Status.Conditions, v1alpha1.ConditionAccepted)
+	if accepted == nil || accepted.Status != metav1.ConditionFalse || slices.Contains(harmlessRefusals, accepted.Reason) {
+		return ""
+	}
+	return accepted.Message
+}
+
+// hasNoAttemptLeft reads the back-off from the group's status. Where worlds sleep, it stops only those that have failed.
+func (w *world) hasNoAttemptLeft() bool {
+	failures, own := ptr.Deref(w.group.Status.ConsecutiveFailures, 0), claims.WorldStatus(w.group, *w.server.Spec.Ordinal)
+	if w.group.HasPrivateWorlds() {
+		failures = own.Failures
+	}
+	return failures >= backoff.GiveUpAfter && (!w.group.Sleeps() || own.FailedAt != nil)
+}
