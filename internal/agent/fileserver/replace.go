@@ -95,8 +95,7 @@ func (s *server) undoImport(ctx context.Context, world string) error {
 		return err
 	}
 	old, current := s.dir.Inspect(from), s.dir.Inspect(world)
-	// This server has had the world before, so an unknown version needs no warning.
-	if err := cmp.Or(s.checkReplacement(from), s.CheckVersion(old.Version(), func(string) {})); err != nil {
+	if err := cmp.Or(s.checkReplacement(from), s.CheckVersion(old.Version(), s.note)); err != nil {
 		return err
 	}
 	if s.DryRun {
