@@ -129,6 +129,7 @@ const (
 	ReasonInvalidMount         = "InvalidMount"
 	ReasonTemplateUnsupported  = "TemplateUnsupported"
 	ReasonPodRefused           = "PodRefused"
+	ReasonPodEvicted           = "PodEvicted"
 	ReasonQuotaExceeded        = "QuotaExceeded"
 	ReasonPermissionDenied     = "PermissionDenied"
 	ReasonNamespaceNotPrepared = "NamespaceNotPrepared"

@@ -19,6 +19,13 @@ import (
 // act applies the plan. A policy that cannot be created is reported and does not block the pod.
 func (r *Reconciler) act(ctx context.Context, observed observation, decided plan) result.Outcome {
 	policy := kube.OutcomeOfWrite(r.actOnPolicy(ctx, observed, decided.policy), v1alpha1.ReasonPodRefused)
+	if observed.external != nil {
+		key := client.ObjectKeyFromObject(observed.external)
+		r.evictions.Record(key, observed.pod, observed.now)
+		if wait := r.evictions.Check(key, observed.now); wait.Stops() && decided.pod == create {
+			return result.Join(wait, policy)
+		}
+	}
 	err := r.actOnPod(ctx, observed, decided.pod)
 	if kube.RejectionReason(err) == v1alpha1.ReasonNamespaceNotPrepared {
 		return result.Join(kube.OutcomeOfCreate(err), policy)

@@ -19,6 +19,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/evictions"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/pdb"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/syncmap"
@@ -57,8 +58,9 @@ type Reconciler struct {
 	// DrainTaints are additional taint keys that mark a node as about to be removed.
 	DrainTaints []string
 
-	pacer   throttle.Pacer
-	budgets pdb.Reconciler
+	pacer     throttle.Pacer
+	budgets   pdb.Reconciler
+	evictions evictions.Backoff
 	// pods holds the last pod of each ExternalServer, so that its reports can be removed when it is gone.
 	pods syncmap.Map[types.NamespacedName, types.UID]
 }

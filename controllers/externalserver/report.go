@@ -74,6 +74,8 @@ func reportAccepted(conditions *status.Conditions, observed observation, outcome
 		conditions.False(condition, v1alpha1.ReasonNetworkNotFound, "Network "+network+" does not exist in this namespace; create it")
 	case observed.Network == nil:
 		conditions.False(condition, v1alpha1.ReasonNetworkNotAccepted, "Network "+network+" is not accepted; see its condition Accepted")
+	case outcome.Reason == v1alpha1.ReasonPodEvicted:
+		conditions.False(condition, outcome.Reason, outcome.Message)
 	case outcome.HasReason() && outcome.Reason != v1alpha1.ReasonNamespaceNotPrepared:
 		conditions.False(condition, v1alpha1.ReasonPodRefused, outcome.Message)
 	case observed.rival.Description != "":

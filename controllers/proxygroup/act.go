@@ -36,6 +36,7 @@ func (r *Reconciler) act(ctx context.Context, group *v1alpha1.ProxyGroup, observ
 	}
 	for _, pod := range observed.pods {
 		r.Sessions.SetAllowedGroups(pod.UID, group.Spec.Routing.AllowedGroups)
+		r.evictions.Record(client.ObjectKeyFromObject(group), pod.Pod, observed.now)
 	}
 	if observed.Network == nil {
 		return result.Block("", "")
@@ -52,7 +53,7 @@ func (r *Reconciler) act(ctx context.Context, group *v1alpha1.ProxyGroup, observ
 	}
 	return result.Join(
 		result.FromError(errors.Join(errs...)),
-		kube.OutcomeOfCreate(r.createAll(ctx, group, observed, decided)),
+		r.createAll(ctx, group, observed, decided),
 		kube.OutcomeOfWrite(r.ensureService(ctx, group, observed), v1alpha1.ReasonServiceRefused),
 	)
 }
@@ -149,13 +150,16 @@ func (r *Reconciler) updateService(ctx context.Context, service, desired *corev1
 	return kube.ApplyChild(ctx, r.Client, fieldOwner, service, desired)
 }
 
-func (r *Reconciler) createAll(ctx context.Context, group *v1alpha1.ProxyGroup, observed observation, decided plan) error {
+func (r *Reconciler) createAll(ctx context.Context, group *v1alpha1.ProxyGroup, observed observation, decided plan) result.Outcome {
+	if wait := r.evictions.Check(client.ObjectKeyFromObject(group), observed.now); wait.Stops() {
+		return wait
+	}
 	for range decided.create {
 		if err := r.create(ctx, group, observed, decided.createNote); err != nil {
-			return err
+			return kube.OutcomeOfCreate(err)
 		}
 	}
-	return nil
+	return result.Continue()
 }
 
 // create creates one proxy pod with an unused random name.

@@ -16,6 +16,7 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/evictions"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/expectations"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/pdb"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
@@ -70,6 +71,7 @@ type Reconciler struct {
 	pacer     throttle.Pacer
 	knownPods podTracker
 	lock      rolloutLock
+	evictions evictions.Backoff
 	sizes     syncmap.Map[types.UID, sizeMemory]
 	// budgets maintains the PodDisruptionBudget of each group.
 	budgets pdb.Reconciler

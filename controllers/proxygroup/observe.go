@@ -240,7 +240,7 @@ func playersOn(pod observedPod) int {
 // started reports whether the kubelet has ever started the pod's container.
 func started(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Status.ContainerStatuses, func(status corev1.ContainerStatus) bool {
-		return status.State.Running != nil || status.LastTerminationState.Terminated != nil
+		return !podstatus.NeverRan(&status)
 	})
 }
 

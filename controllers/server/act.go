@@ -136,7 +136,7 @@ func (r *Reconciler) deletePod(ctx context.Context, rs *reconcileState) result.O
 		return result.Continue()
 	}
 	saved, err := r.Sessions.RequestSave(rs.podUID)
-	if saved == sessions.SavePending && rs.server.Status.LastRun.Outcome != v1alpha1.RunFreeze {
+	if saved == sessions.SavePending && rs.server.Status.LastRun.Outcome != v1alpha1.RunFreeze && rs.observed.podState != phase.PodEvicted {
 		return result.Wait(savePollInterval, "", "")
 	}
 	if saved == sessions.SaveFailed && !errors.Is(err, sessions.ErrNotConnected) {
@@ -169,14 +169,35 @@ func (r *Reconciler) accept(_ context.Context, rs *reconcileState) result.Outcom
 	return result.Continue()
 }
 
+// needsPod reports whether the Server may still get its claim and its pod. A world that has failed without a
+// pod has nothing to keep for diagnosis, so it keeps trying during its retention.
+func (rs *reconcileState) needsPod() bool {
+	next := rs.decision.Next
+	return next == v1alpha1.ServerPending || next == v1alpha1.ServerFailed && rs.server.Spec.Ordinal != nil && rs.podUID == ""
+}
+
+// evictionKey names what outlives an evicted Server: its world, or else its group.
+func evictionKey(server *v1alpha1.Server) client.ObjectKey {
+	if server.Spec.Ordinal != nil {
+		return client.ObjectKeyFromObject(server)
+	}
+	return client.ObjectKey{Namespace: server.Namespace, Name: server.Spec.GroupRef.Name}
+}
+
 func (r *Reconciler) createPod(ctx context.Context, rs *reconcileState) result.Outcome {
-	if rs.decision.Next != v1alpha1.ServerPending {
+	if hold := rs.observed.versionHold; hold != "" {
+		return result.Block(v1alpha1.ReasonVersionHeld, hold)
+	}
+	if !rs.needsPod() {
 		return result.Continue()
 	}
 	switch rs.observed.podState {
 	case phase.PodNameTerminating, phase.PodNameTaken:
 		return waitForName(rs.observed)
 	case phase.PodNotCreated:
+		if rs.observed.evicted.Stops() {
+			return rs.observed.evicted
+		}
 		return r.createPodOnFreeClaim(ctx, rs)
 	case phase.PodClaimUnavailable, phase.PodNotObserved, phase.PodWaiting, phase.PodRunning, phase.PodReady, phase.PodFinished, phase.PodGameExited,
 		phase.PodOutOfMemory, phase.PodPrepareFailed, phase.PodEvicted, phase.PodTerminating, phase.PodAbsent:

@@ -134,8 +134,8 @@ func (r *Reconciler) ensureClaim(ctx context.Context, rs *reconcileState) (*core
 		return nil, result.Retry(err)
 	}
 	lacksTitle := rs.observed.privateWorld != nil && rs.observed.privateWorld.GetTitle() == ""
-	if existing != nil || rs.decision.Next != v1alpha1.ServerPending || lacksTitle {
-		// If the server is past Pending, a pod has already mounted the claim. A claim that is
+	if existing != nil || !rs.needsPod() || lacksTitle {
+		// If the server needs no pod, one has already mounted the claim. A claim that is
 		// missing then means that the cache is stale or the label was removed, so it is not created
 		// again.
 		return existing, result.Continue()

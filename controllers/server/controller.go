@@ -19,6 +19,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/evictions"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/expectations"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/syncmap"
@@ -96,10 +97,11 @@ type Reconciler struct {
 	// Metrics may be nil.
 	Metrics *metrics.Recorder
 
-	digests  observe.Digests
-	proxies  proxyPods
-	versions expectations.Versions
-	writes   writeLimits
+	digests   observe.Digests
+	proxies   proxyPods
+	versions  expectations.Versions
+	writes    writeLimits
+	evictions evictions.Backoff
 	// resizeRetries limits how often a rejected claim resize is retried.
 	resizeRetries throttle.Pacer
 	// recordedCrashes holds the record that was last written for each Server.
@@ -142,7 +144,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, server *v1alpha1.Server) (ct
 		return ctrl.Result{}, err
 	}
 	due = result.Soonest(due, rs.recheck)
-	if observed.prospect != (ordinals.Prospect{}) {
+	if observed.agent.Report.GetSilentSeconds() > 0 && observed.prospect.Obstacle(ordinals.ForFreeze) != "" {
 		// The end of an obstacle may change only the group's status, which causes no reconcile.
 		due = result.Soonest(due, kube.RejectedRetryDelay)
 	}

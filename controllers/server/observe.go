@@ -18,6 +18,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/joinable"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
@@ -70,6 +71,8 @@ type observation struct {
 	prospect ordinals.Prospect
 	// versionHold explains why the pod does not start its game on this world, or is empty.
 	versionHold string
+	// evicted delays the creation of the pod after repeated evictions.
+	evicted result.Outcome
 	// awaitsNode is true if the Server has AnnotationStandby and its pod is not scheduled yet. Such
 	// a Server waits for a node autoscaler to add a node.
 	awaitsNode bool
@@ -172,6 +175,7 @@ func (r *Reconciler) observePod(ctx context.Context, server *v1alpha1.Server, ob
 		observed.pod = cached
 		return r.observeGame(ctx, server, observed)
 	}
+	observed.evicted = r.evictions.Check(evictionKey(server), observed.now)
 	created := server.Status.PodUID != ""
 	if !created && cached == nil && !observe.PodNameTaken(server) {
 		observed.podState = phase.PodNotCreated
@@ -241,7 +245,7 @@ func (r *Reconciler) buildLifecycle(observed observation) *observe.Lifecycle {
 		PodHash:         observed.podHash,
 		Node:            observed.node,
 		AwaitsNode:      observed.awaitsNode,
-		VersionHeld:     observed.versionHold != "",
+		Held:            observed.versionHold != "" || observed.evicted.Stops(),
 		Prospect:        observed.prospect,
 		Pod:             observed.podState,
 		PodDetail:       observed.podDetail,

@@ -22,12 +22,18 @@ import (
 // podState returns the state of the Server's pod, with details for the status. It checks the
 // containers, because the pod's phase stays Running until the agent has stopped too.
 func podState(pod *corev1.Pod, round roundInfo) (phase.Pod, string) {
-	if pod.Status.Phase == corev1.PodFailed && podstatus.IsTrue(pod, corev1.DisruptionTarget) {
-		return phase.PodEvicted, ""
-	}
-	if pod.DeletionTimestamp != nil {
+	switch {
+	case pod.DeletionTimestamp != nil:
 		return phase.PodTerminating, ""
+	case podstatus.EndedByPlatform(pod):
+		return phase.PodEvicted, podstatus.DescribeEnd(pod)
+	case podstatus.AwaitsVerdict(pod):
+		return phase.PodWaiting, ""
 	}
+	return stateOfContainers(pod, round)
+}
+
+func stateOfContainers(pod *corev1.Pod, round roundInfo) (phase.Pod, string) {
 	if exit, failed := failedInitContainer(pod); failed {
 		if message := strings.TrimSpace(exit.Message); exit.Role == podstatus.RolePreparation && message != "" {
 			return phase.PodPrepareFailed, message
@@ -39,7 +45,7 @@ func podState(pod *corev1.Pod, round roundInfo) (phase.Pod, string) {
 		return stateAfterGame(exit, round)
 	}
 	if podstatus.Finished(pod) {
-		return phase.PodGameExited, strings.TrimSpace(pod.Status.Reason + " " + pod.Status.Message)
+		return phase.PodGameExited, pod.Status.Message
 	}
 	switch {
 	case podstatus.Ready(pod):

@@ -167,7 +167,7 @@ func waitDetail(rs *reconcileState) string {
 	case rs.decision.Next != v1alpha1.ServerPending && rs.decision.Next != v1alpha1.ServerStarting:
 		return ""
 	case rs.observed.versionHold != "":
-		return rs.observed.versionHold
+		return "see the Accepted condition"
 	case rs.observed.podState == phase.PodWaiting && rs.observed.podDetail != "":
 		return rs.observed.podDetail
 	}

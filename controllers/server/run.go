@@ -3,7 +3,6 @@
 package server
 
 import (
-	"cmp"
 	"context"
 	"time"
 
@@ -12,6 +11,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
 	"github.com/spawnery/spawnery-operator/internal/manager/stopcheck"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
@@ -37,7 +37,8 @@ type roundInfo struct {
 func (r *Reconciler) observeGame(ctx context.Context, server *v1alpha1.Server, observed *observation) error {
 	pod := observed.pod
 	var err error
-	if server.Status.Phase == v1alpha1.ServerFailed || server.Status.ReadySince != nil && (!podstatus.Ready(pod) || observed.agent.Report.GetSilentSeconds() > 0) {
+	isDown := server.Status.ReadySince != nil && (!podstatus.Ready(pod) || observed.agent.Report.GetSilentSeconds() > 0)
+	if isDown || server.Status.Phase == v1alpha1.ServerFailed || podstatus.Finished(pod) {
 		observed.prospect, err = stopcheck.Observer{Client: r.Client, Live: r.Live, DrainTaints: r.DrainTaints}.Observe(ctx, server)
 	}
 	if change, held := versionhold.OfPod(pod); held {
@@ -45,6 +46,11 @@ func (r *Reconciler) observeGame(ctx context.Context, server *v1alpha1.Server, o
 	}
 	round := roundInfoOf(server, observed)
 	observed.podState, observed.podDetail = podState(pod, round)
+	if kept := observed.prospect.Obstacle(ordinals.ForEviction); observed.podState == phase.PodEvicted && kept != "" {
+		// Even a pod that has ended keeps Kubernetes from deleting its claim.
+		observed.podState, observed.podDetail = phase.PodGameExited, observed.podDetail+". The pod is kept, because "+kept
+	}
+	r.evictions.Record(evictionKey(server), pod, observed.now)
 	observed.game = gameContainerOf(pod, round)
 	return err
 }
@@ -71,9 +77,8 @@ func gameContainerOf(pod *corev1.Pod, round roundInfo) observe.GameContainer {
 		return observe.GameContainer{}
 	}
 	game := observe.GameContainer{Restarts: status.RestartCount}
-	exit := podstatus.Exit{ContainerStateTerminated: cmp.Or(status.State.Terminated, status.LastTerminationState.Terminated)}
-	stopped := pod.DeletionTimestamp != nil || podstatus.IsTrue(pod, corev1.DisruptionTarget)
-	if exit.ContainerStateTerminated == nil || stopped && !round.crashReported {
+	exit, ended := podstatus.LastEnd(pod, status)
+	if !ended || podstatus.Interrupted(pod) && !round.crashReported {
 		return game
 	}
 	restarts := status.RestartCount
@@ -98,6 +103,6 @@ func gameContainerOf(pod *corev1.Pod, round roundInfo) observe.GameContainer {
 // wasReady reports whether the server was Ready in a run. A manager before 0.5.0 did not record the run,
 // so the times count too.
 func (r roundInfo) wasReady(restarts int32, exit podstatus.Exit) bool {
-	readySinceItsStart := r.readyRestarts == 0 && exit.StartedAt.Unix() > 0 && r.readySince.After(exit.StartedAt.Time)
+	readySinceItsStart := r.readyRestarts == 0 && exit.HasStartTime() && r.readySince.After(exit.StartedAt.Time)
 	return !r.readySince.IsZero() && (restarts <= r.readyRestarts || readySinceItsStart)
 }

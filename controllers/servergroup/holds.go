@@ -142,11 +142,6 @@ func newer(known, pod *corev1.Pod) *corev1.Pod {
 
 func wasReady(server v1alpha1.Server) bool { return ptr.Deref(server.Status.WasRegistered, false) }
 
-// gameHasStarted does not count a container that has ended without a start time.
 func gameHasStarted(pod *corev1.Pod) bool {
-	ran := func(state corev1.ContainerState) bool {
-		return state.Running != nil || state.Terminated != nil && !state.Terminated.StartedAt.IsZero()
-	}
-	game := podstatus.Container(pod.Status.ContainerStatuses, naming.ContainerServer)
-	return game != nil && (ran(game.State) || ran(game.LastTerminationState))
+	return podstatus.HasStarted(podstatus.Container(pod.Status.ContainerStatuses, naming.ContainerServer))
 }

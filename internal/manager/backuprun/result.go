@@ -65,6 +65,8 @@ func decideExit(container string, exit *corev1.ContainerStateTerminated) Decisio
 		return failure
 	case valid && exit.ExitCode == 0 && isComplete(result):
 		return Decision{Phase: v1alpha1.RunSucceeded, Reason: v1alpha1.ReasonCompleted, Message: clean(result.Message), Result: result}
+	case podstatus.Exit{ContainerStateTerminated: exit}.Lost():
+		return Fail(v1alpha1.ReasonInterrupted, fmt.Sprintf("container %s was lost, for example in a reboot of its node", container))
 	case podstatus.Exit{ContainerStateTerminated: exit}.OutOfMemory():
 		return Fail(v1alpha1.ReasonOutOfMemory, fmt.Sprintf(
 			"container %s ran out of memory; raise the memory limit in repository.resources", container))

@@ -33,9 +33,9 @@ type Lifecycle struct {
 	// AwaitsNode is true for a standby server (see naming.AnnotationStandby) whose pod is not
 	// scheduled yet. Its startup deadline does not run.
 	AwaitsNode bool
-	// VersionHeld is true if the pod does not start its game on this world. That stops the deadline too.
-	VersionHeld bool
-	Prospect    ordinals.Prospect
+	// Held is true if the operator delays the start, for the world's version or after evictions. That stops the deadline too.
+	Held     bool
+	Prospect ordinals.Prospect
 
 	Pod          phase.Pod
 	PodDetail    string
@@ -85,7 +85,7 @@ func (l *Lifecycle) Input(server *v1alpha1.Server) phase.Input {
 			in.Spec = model.SpecOld
 		}
 	}
-	if (l.AwaitsNode || l.VersionHeld) && in.Phase == v1alpha1.ServerPending {
+	if (l.AwaitsNode || l.Held) && in.Phase == v1alpha1.ServerPending {
 		in.Acceptance, in.StartedAt = phase.NotAccepted, time.Time{}
 	}
 	if server.DeletionTimestamp != nil {

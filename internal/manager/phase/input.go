@@ -41,7 +41,7 @@ const (
 	PodOutOfMemory
 	// PodPrepareFailed means that the step that prepares the game's files failed.
 	PodPrepareFailed
-	// PodEvicted means that the pod is Failed and has the DisruptionTarget condition.
+	// PodEvicted means that the kubelet or a reboot has ended the pod.
 	PodEvicted
 	// PodTerminating means that the pod has a deletion timestamp.
 	PodTerminating

@@ -56,7 +56,7 @@ var (
 var rules = []Rule{
 	{
 		"its pod is lost", serving, terminating, 0, v1alpha1.ReasonGameNotReady,
-		podLost, staticNote("The pod was deleted or evicted. The server is replaced immediately."),
+		podLost, detailNote("The server is replaced, because its pod was deleted or evicted"),
 	},
 	{
 		"its deletion is requested and it has been registered", serving, draining, 0, v1alpha1.ReasonDraining,

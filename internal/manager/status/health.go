@@ -33,7 +33,7 @@ var passingReasons = []string{
 	v1alpha1.ReasonNetworkNotFound, v1alpha1.ReasonNetworkNotAccepted, v1alpha1.ReasonNamespaceNotPrepared,
 	v1alpha1.ReasonUnschedulable, v1alpha1.ReasonClaimNotBound, v1alpha1.ReasonVolumesNotMounted, v1alpha1.ReasonServerNotAccepted,
 	v1alpha1.ReasonNodeNotReady, v1alpha1.ReasonUnreachable, v1alpha1.ReasonAddressNotResolved, v1alpha1.ReasonNoRoute,
-	v1alpha1.ReasonOutdatedStart, v1alpha1.ReasonSidecarNotRunning,
+	v1alpha1.ReasonOutdatedStart, v1alpha1.ReasonSidecarNotRunning, v1alpha1.ReasonPodEvicted,
 }
 
 // IsHold reports whether a reason of the condition Progressing means that a change waits for a confirmation.

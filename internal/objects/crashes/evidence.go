@@ -6,7 +6,6 @@
 package crashes
 
 import (
-	"cmp"
 	"strings"
 	"time"
 
@@ -184,6 +183,6 @@ func (e Evidence) game() corev1.ContainerStatus {
 }
 
 func (e Evidence) lastExit() *corev1.ContainerStateTerminated {
-	game := e.game()
-	return cmp.Or(game.State.Terminated, game.LastTerminationState.Terminated)
+	exit, _ := podstatus.LastEnd(e.Pod, new(e.game()))
+	return exit.ContainerStateTerminated
 }

@@ -30,7 +30,15 @@ func PullFailed(waiting *corev1.ContainerStateWaiting) bool {
 	}, waiting.Reason)
 }
 
-// NeverRan reports whether a container has not been started yet. status may be nil.
+// HasStarted reports whether a container's process is known to have run. status may be nil.
+func HasStarted(status *corev1.ContainerStatus) bool {
+	ran := func(ended *corev1.ContainerStateTerminated) bool {
+		return ended != nil && Exit{ContainerStateTerminated: ended}.HasStartTime()
+	}
+	return status != nil && (status.State.Running != nil || ran(status.State.Terminated) || ran(status.LastTerminationState.Terminated))
+}
+
+// NeverRan reports whether the kubelet has not even tried to start a container. status may be nil.
 func NeverRan(status *corev1.ContainerStatus) bool {
 	return status == nil ||
 		(status.State.Running == nil && status.State.Terminated == nil && status.LastTerminationState.Terminated == nil && status.RestartCount == 0)
@@ -46,9 +54,5 @@ func OutlastsLastRun(status *corev1.ContainerStatus, now time.Time) bool {
 	if running == nil || last == nil {
 		return false
 	}
-	var before time.Duration
-	if last.StartedAt.Unix() > 0 {
-		before = last.FinishedAt.Sub(last.StartedAt.Time)
-	}
-	return now.Sub(running.StartedAt.Time) > 2*before+runVariation
+	return now.Sub(running.StartedAt.Time) > 2*Exit{ContainerStateTerminated: last}.RanFor()+runVariation
 }

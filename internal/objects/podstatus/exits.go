@@ -5,6 +5,7 @@ package podstatus
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -42,14 +43,19 @@ type Exit struct {
 	Role      Role
 }
 
-// LastExit returns a container's latest exit. It gives the same answer in each state of a crash
+// LastEnd returns how a container last ended. It gives the same answer in each state of a crash
 // loop: terminated, waiting and running again. The status may be nil.
-func LastExit(pod *corev1.Pod, status *corev1.ContainerStatus) (Exit, bool) {
-	if status == nil || status.Ready {
+func LastEnd(pod *corev1.Pod, status *corev1.ContainerStatus) (Exit, bool) {
+	if status == nil {
 		return Exit{}, false
 	}
-	exit, found := exitOf(pod, status.Name, cmp.Or(status.State.Terminated, status.LastTerminationState.Terminated))
-	return exit, found && !exit.Lost()
+	return exitOf(pod, status.Name, cmp.Or(status.State.Terminated, status.LastTerminationState.Terminated))
+}
+
+// LastExit is LastEnd for a container that has really exited, and is not ready again.
+func LastExit(pod *corev1.Pod, status *corev1.ContainerStatus) (Exit, bool) {
+	exit, found := LastEnd(pod, status)
+	return exit, found && !status.Ready && !exit.Lost()
 }
 
 // FinalExit returns a container's latest exit if the container will not be restarted or is in a
@@ -60,7 +66,7 @@ func FinalExit(pod *corev1.Pod, status *corev1.ContainerStatus) (Exit, bool) {
 	case pod.Spec.RestartPolicy == corev1.RestartPolicyNever:
 		return exitOf(pod, status.Name, status.State.Terminated)
 	case status.State.Waiting != nil && status.State.Waiting.Reason == CrashLoop && status.RestartCount >= CrashLoopRestarts:
-		return exitOf(pod, status.Name, status.LastTerminationState.Terminated)
+		return LastExit(pod, status)
 	}
 	return Exit{}, false
 }
@@ -83,9 +89,23 @@ func exitOf(pod *corev1.Pod, container string, ended *corev1.ContainerStateTermi
 // OutOfMemory reports whether the container was killed because it ran out of memory.
 func (e Exit) OutOfMemory() bool { return e.Reason == "OOMKilled" }
 
-// Lost reports whether the kubelet cannot find the container. That is not a real exit.
-func (e Exit) Lost() bool { return e.Reason == "ContainerStatusUnknown" }
+// Lost reports whether the kubelet or the runtime cannot find the container, as after a power loss. That is
+// not a real exit (containerd/containerd v2.4.2, internal/cri/server/restart.go).
+func (e Exit) Lost() bool {
+	return e.Reason == "ContainerStatusUnknown" || e.Reason == "Unknown" && e.ExitCode == 255
+}
 
 // NeverStarted reports whether the runtime failed to start the container. Such a container has the Unix
 // epoch as its start time, and no log.
 func (e Exit) NeverStarted() bool { return e.StartedAt.Unix() == 0 }
+
+// HasStartTime reports whether StartedAt is the start of a process.
+func (e Exit) HasStartTime() bool { return e.StartedAt.Unix() > 0 }
+
+// RanFor returns the duration of the run, or 0 if it has no start time.
+func (e Exit) RanFor() time.Duration {
+	if !e.HasStartTime() {
+		return 0
+	}
+	return e.FinishedAt.Sub(e.StartedAt.Time)
+}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
@@ -66,12 +67,14 @@ var _ = Describe("The version of a world", Label("servergroup", "joinable"), fun
 			f.reconcileAfter(time.Hour, serverKind, world)
 			f.reconcileAll()
 			Expect(f.get.serverStatus(world).Phase).To(Equal(v1alpha1.ServerPending))
+			Expect(observe.StartIsHeld(get[v1alpha1.Server](world))).To(BeTrue())
 			Expect(f.get.consecutiveFailures()).To(BeZero())
 			Expect(f.get.groupCondition("survival", "StartBlocked")).To(And(HavePrefix("True VersionHeld"), HaveSuffix(key+"="+value)))
 
 			confirm(key, value)
 			Expect(f.get.terminatingServers()).To(ConsistOf(world))
 			f.reconcileUntilStable(serverKind, world)
+			f.removeServerPod(world)
 			f.reconcileUntilStable(serverGroupKind, "survival")
 			Expect(guardOfPod().Holds(change)).To(BeFalse())
 		},

@@ -88,6 +88,16 @@ func (v View) StateForWorld(pod, next *corev1.Pod, volume *corev1.VolumeNodeAffi
 	return v.StateFor(pod, volume)
 }
 
+// HasOtherNode reports whether a node that is not leaving, other than the pod's own, could run it.
+func (v View) HasOtherNode(pod *corev1.Pod) bool {
+	for name, node := range v.byName {
+		if name != pod.Spec.NodeName && !v.leaving[name] && canSchedule(node, pod) {
+			return true
+		}
+	}
+	return false
+}
+
 // MayReturn reports whether a pod's successor could be scheduled to the pod's own node. A cordon counts
 // even before Kubernetes has added its taint.
 func (v View) MayReturn(pod *corev1.Pod) bool {

@@ -33,6 +33,8 @@ const (
 	ForExit
 	// ForFreeze replaces the pod of a frozen game.
 	ForFreeze
+	// ForEviction replaces a pod that the kubelet has ended.
+	ForEviction
 	// ForRetention removes a failed server after spec.failedRetentionSeconds.
 	ForRetention
 
@@ -105,8 +107,9 @@ var waitsFor = map[Cause]obstacles{
 	// A scheduled restart repairs nothing, so it waits longest.
 	forSchedule: ofRestart | otherUnready | notEmpty | imageNeedsBackup | backupStarted | backupQueued | backupDue,
 
-	ForExit:   noReturn,
-	ForFreeze: noReturn,
+	ForExit:     noReturn,
+	ForFreeze:   noReturn,
+	ForEviction: claimDeleted,
 	// The failure clock runs on after the group has given up.
 	ForRetention: claimDeleted,
 

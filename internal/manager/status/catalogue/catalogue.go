@@ -109,6 +109,7 @@ func proxyGroupConditions() []Entry {
 		isFalse(v1alpha1.ReasonNetworkNotFound, "The Network does not exist in the namespace. Running proxies are kept."),
 		isFalse(v1alpha1.ReasonNetworkNotAccepted, "The Network is not accepted."),
 		isFalse(v1alpha1.ReasonPodRefused, "The API server rejected a pod, or a value in the spec cannot be read. The message contains the error."),
+		isFalse(v1alpha1.ReasonPodEvicted, podEvicted),
 		isFalse(v1alpha1.ReasonQuotaExceeded, "A pod or the Service would exceed a ResourceQuota of the namespace."),
 		isFalse(v1alpha1.ReasonServiceRefused, "The name or port of the Service is already in use. The message gives the conflict."),
 		isFalse(v1alpha1.ReasonBudgetRefused, "The PodDisruptionBudget could not be created, so a node drain may disconnect players. The message gives the cause."),
@@ -179,6 +180,8 @@ func progressing(kind string) []Entry {
 			"agent that lacks a feature that its group uses. The message names the pods and explains how to replace them."),
 	)
 }
+
+const podEvicted = "Several pods in a row were evicted or rejected by their node, so the next one is delayed. The message quotes the kubelet."
 
 func serverGroupConditions() []Entry {
 	const kind = "ServerGroup"
@@ -253,12 +256,13 @@ func serverConditions() []Entry {
 		isFalse(v1alpha1.ReasonClaimInUse, "Another server uses the claim, or another pod can write to a claim in `storage.existingClaims`. The message names the pod."),
 		isFalse(v1alpha1.ReasonClaimBeingBackedUp, "A Backup is copying the world. The server starts when the copy has ended or the Backup is deleted."),
 		isFalse(v1alpha1.ReasonClaimNotRestored, "A Restore has created the claim and has not succeeded. The server starts when it has."),
-		isFalse(v1alpha1.ReasonVersionHeld, "The group has not allowed its new `VERSION` to start on a world."),
+		isFalse(v1alpha1.ReasonVersionHeld, "The group has not allowed its new `VERSION` to start on a world, or the pod has found that it must not open this world."),
 		isFalse(v1alpha1.ReasonAuthenticationUnsupported, "The group's authentication conflicts with another field, so its world does not start."),
 		isFalse(v1alpha1.ReasonImageAwaitsBackup, "`backup.beforeImageChange` requires a backup of the world before the group's image or game version starts on it."),
 		isFalse(v1alpha1.ReasonDuplicateOrdinal, "Another Server has the same ordinal."),
 		isFalse(v1alpha1.ReasonNamespaceNotPrepared, "The ServiceAccounts and the channel ConfigMap do not exist in the namespace yet."),
 		isFalse(v1alpha1.ReasonPodRefused, "The API server rejected the pod, or a value in the spec of the group or the Network cannot be read. The message contains the error."),
+		isFalse(v1alpha1.ReasonPodEvicted, podEvicted),
 		isFalse(v1alpha1.ReasonQuotaExceeded, "The pod or the claim would exceed a ResourceQuota of the namespace."),
 		isFalse(v1alpha1.ReasonNamespaceTerminating, "The namespace is being deleted, so no objects can be created in it."),
 		isFalse(v1alpha1.ReasonPermissionDenied, "The operator lacks a permission. The message contains the API server's error."),

@@ -15,6 +15,7 @@ func externalServerConditions() []Entry {
 			isTrue(v1alpha1.ReasonAccepted, "The Network is accepted, and the ExternalServer has its name. The message names a group that will take the name when it is ready."),
 			isFalse(v1alpha1.ReasonNetworkNotFound, "The Network does not exist. A running pod is kept."),
 			isFalse(v1alpha1.ReasonNetworkNotAccepted, "The Network is not accepted. A running pod is kept."),
+			isFalse(v1alpha1.ReasonPodEvicted, podEvicted),
 			isFalse(v1alpha1.ReasonNameTaken, "A group, a world or a server has the name, and keeps it. The message names it."),
 			isFalse(v1alpha1.ReasonPodRefused, "The pod, its NetworkPolicy or its PodDisruptionBudget cannot be created. The message gives the cause."),
 		),

@@ -37,15 +37,11 @@ func OfProxy(pod *corev1.Pod, now time.Time) Cause {
 		container := &pod.Status.ContainerStatuses[i]
 		if exit, found := podstatus.LastExit(pod, container); found && !exit.FinishedAt.Time.Before(since) {
 			cause = OfExit(exit)
-			cause.crashLoop = container.RestartCount >= podstatus.CrashLoopRestarts && !ranSteadily(exit)
+			cause.crashLoop = container.RestartCount >= podstatus.CrashLoopRestarts && exit.RanFor() < steadyRun
 			break
 		}
 	}
 	return cause
-}
-
-func ranSteadily(run podstatus.Exit) bool {
-	return !run.StartedAt.IsZero() && !run.NeverStarted() && run.FinishedAt.Sub(run.StartedAt.Time) >= steadyRun
 }
 
 // ofServerExits returns the cause for the first failed container of a server's pod. It ignores
@@ -115,7 +111,7 @@ func (c Cause) crashCause(group *v1alpha1.ServerGroup) v1alpha1.CrashCause {
 // the game has started, a sidecar is never the cause.
 func ofSidecars(pod *corev1.Pod) Cause {
 	game := podstatus.Container(pod.Status.ContainerStatuses, naming.ContainerServer)
-	if game != nil && (game.State.Waiting == nil || game.LastTerminationState.Terminated != nil) {
+	if !podstatus.NeverRan(game) {
 		return Cause{}
 	}
 	for _, name := range naming.Sidecars(pod) {

@@ -35,9 +35,7 @@ func OfServer(server *v1alpha1.Server, pod *corev1.Pod, now time.Time) Cause {
 		return waiting
 	}
 	readySince := model.FromAPITime(server.Status.ReadySince)
-	// The kubelet stops the containers of a deleted or evicted pod. Those exits are not failures.
-	stopped := pod.DeletionTimestamp != nil || podstatus.IsTrue(pod, corev1.DisruptionTarget)
-	if exit := ofServerExits(pod, readySince).Or(ofSidecars(pod)); exit.Found() && !stopped {
+	if exit := ofServerExits(pod, readySince).Or(ofSidecars(pod)); exit.Found() && !podstatus.Interrupted(pod) {
 		return exit
 	}
 	return ofServerConditions(server).Or(waiting)
