@@ -43,8 +43,7 @@ const (
 	defaultRenewDeadline = 10 * time.Second
 	maxRenewDeadline     = 10 * time.Minute
 	// retryPeriod is also the time between renewals, which gives 50 writes a minute.
-	retryPeriod    = 1200 * time.Millisecond
-	releaseTimeout = 3 * time.Second
+	retryPeriod = 1200 * time.Millisecond
 )
 
 // version is set when the image is built.
@@ -86,8 +85,15 @@ func main() {
 	flag.StringVar(&opts.ChannelEndpoint, "agent-endpoint", "", "host:port that agents and proxies connect to (default the Service spawnery-agent)")
 	flag.Parse()
 	ctrl.SetLogger(textlogger.NewLogger(logging))
+	opts.PodName = os.Getenv("POD_NAME")
 
-	if err := run(ctrl.SetupSignalHandler(), opts); err != nil {
+	ctx := ctrl.SetupSignalHandler()
+	err := run(ctx, opts)
+	if opts.leaderElect && leaderrestart.IsDue(ctx, err, clock.RealClock{}) {
+		fmt.Fprintf(os.Stderr, "manager: %v; restarting in place\n", err)
+		err = leaderrestart.Exec()
+	}
+	if err != nil {
 		fmt.Fprintln(os.Stderr, "manager:", err)
 		os.Exit(1)
 	}
@@ -110,11 +116,10 @@ func run(ctx context.Context, opts options) error {
 	}
 	memorylimit.CollectOften()
 	memorylimit.Follow(ctx)
-	config, err := ctrl.GetConfig()
+	config, err := loadConfig(ctx, opts)
 	if err != nil {
-		return fmt.Errorf("loading the kubeconfig: %w", err)
+		return err
 	}
-	config.Wrap(decoding.Transport)
 	metricsOptions, err := opts.metrics.Options(config)
 	if err != nil {
 		return err
@@ -149,9 +154,6 @@ func run(ctx context.Context, opts options) error {
 	if err != nil {
 		return fmt.Errorf("creating the manager: %w", err)
 	}
-	if opts.leaderElect {
-		releaseOwnLease(ctx, config, opts.Namespace)
-	}
 	if err := addControllers(ctx, manager, config, opts.Options); err != nil {
 		return err
 	}
@@ -161,17 +163,21 @@ func run(ctx context.Context, opts options) error {
 	return fence.Supervise(func() error { return manager.Start(ctx) })
 }
 
-// releaseOwnLease only logs a failure, because the Lease then expires by itself.
-func releaseOwnLease(ctx context.Context, config *rest.Config, namespace string) {
-	ctx, cancel := context.WithTimeout(ctx, releaseTimeout)
-	defer cancel()
-	leases, err := coordinationv1.NewForConfig(config)
-	if err == nil {
-		err = leaderrestart.ReleaseLease(ctx, leases.Leases(namespace), os.Getenv("POD_NAME"))
-	}
+// loadConfig returns when the API server answers, if the manager takes part in an election.
+func loadConfig(ctx context.Context, opts options) (*rest.Config, error) {
+	config, err := ctrl.GetConfig()
 	if err != nil {
-		ctrl.Log.Error(err, "Could not release the Lease of this pod's previous container")
+		return nil, fmt.Errorf("loading the kubeconfig: %w", err)
 	}
+	config.Wrap(decoding.Transport)
+	leases, err := coordinationv1.NewForConfig(config)
+	if err != nil {
+		return nil, fmt.Errorf("creating the client for the Lease: %w", err)
+	}
+	if opts.leaderElect {
+		leaderrestart.Candidate{Leases: leases.Leases(opts.Namespace), Pod: opts.PodName, HealthAddress: opts.healthAddress, Clock: clock.RealClock{}}.AwaitAPIServer(ctx)
+	}
+	return config, ctx.Err()
 }
 
 // addControllers creates the uncached clients and sets up the controllers. The client for

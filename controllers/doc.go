@@ -8,7 +8,8 @@
 // +kubebuilder:rbac:groups=authorization.k8s.io,resources=subjectaccessreviews,verbs=create
 //
 // The rules for the manager's namespace list resource names, except for create, which RBAC cannot
-// limit by name. They therefore stay harmless if a package manager turns this Role into a ClusterRole.
+// limit by name, and for what the ClusterRole grants anyway. They therefore stay harmless
+// if a package manager turns this Role into a ClusterRole.
 //
 // +kubebuilder:rbac:groups="",namespace=spawnery-system,resources=secrets,verbs=create
 // +kubebuilder:rbac:groups="",namespace=spawnery-system,resources=secrets,resourceNames=spawnery-manager-tls,verbs=get;update;patch

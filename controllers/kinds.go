@@ -13,6 +13,7 @@ import (
 
 	"github.com/google/uuid"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 
 	"github.com/spawnery/spawnery-operator/controllers/backup"
@@ -20,6 +21,7 @@ import (
 	"github.com/spawnery/spawnery-operator/controllers/filespod"
 	"github.com/spawnery/spawnery-operator/controllers/gc"
 	"github.com/spawnery/spawnery-operator/controllers/joinrule"
+	"github.com/spawnery/spawnery-operator/controllers/managerbudget"
 	"github.com/spawnery/spawnery-operator/controllers/network"
 	"github.com/spawnery/spawnery-operator/controllers/proxygroup"
 	"github.com/spawnery/spawnery-operator/controllers/requests"
@@ -111,6 +113,16 @@ func (s *setup) addServer(ctx context.Context) error {
 		ClaimLocks:      &s.claimLocks,
 		Metrics:         &s.recorder,
 	}).SetupWithManager(ctx, s.mgr, s.wakeups.sourceFor(sessions.Server))
+}
+
+func (s *setup) addManagerBudget() error {
+	if s.PodName == "" {
+		return nil
+	}
+	return (&managerbudget.Reconciler{
+		Client: s.mgr.GetClient(), Live: s.mgr.GetAPIReader(), Clock: s.Clock,
+		Pod: client.ObjectKey{Namespace: s.Namespace, Name: s.PodName}, DrainTaints: s.DrainTaints,
+	}).SetupWithManager(s.mgr)
 }
 
 func (s *setup) addProxyGroup() error {

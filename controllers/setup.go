@@ -31,6 +31,8 @@ type Options struct {
 	Version string
 	// Namespace is the namespace that the manager runs in.
 	Namespace string
+	// PodName is the name of the manager's pod. It is empty outside a cluster.
+	PodName string
 	// WatchNamespaces are the namespaces that the manager serves. Its cache must be restricted to them.
 	WatchNamespaces Namespaces
 	// Image is the operator's image. Agents and proxies run from it.
@@ -96,7 +98,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, o Options) error {
 	return errors.Join(
 		s.addChannel(), s.addNetwork(), s.addServerGroup(), s.addServer(ctx), s.addProxyGroup(), s.addExternalServer(), s.addRuns(),
 		// +kubebuilder:scaffold:builder
-		s.addRequestHandler(), s.addSweeps(), s.addMetrics(ctx),
+		s.addRequestHandler(), s.addManagerBudget(), s.addSweeps(), s.addMetrics(ctx),
 	)
 }
 

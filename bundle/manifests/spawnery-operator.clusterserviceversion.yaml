@@ -361,7 +361,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.6.0
-    createdAt: "2027-01-01T08:12:25Z"
+    createdAt: "2027-01-01T14:31:24Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -2040,10 +2040,12 @@ spec:
                 image: ghcr.io/spawnery/spawnery-operator:v0.6.0
                 imagePullPolicy: IfNotPresent
                 livenessProbe:
+                  failureThreshold: 6
                   httpGet:
                     path: /healthz
                     port: health
                   periodSeconds: 20
+                  timeoutSeconds: 15
                 name: manager
                 ports:
                 - containerPort: 9443
@@ -2051,10 +2053,12 @@ spec:
                 - containerPort: 8081
                   name: health
                 readinessProbe:
+                  failureThreshold: 6
                   httpGet:
                     path: /readyz
                     port: health
                   periodSeconds: 5
+                  timeoutSeconds: 15
                 resources:
                   limits:
                     memory: 256Mi
@@ -2075,6 +2079,12 @@ spec:
               terminationGracePeriodSeconds: 15
       permissions:
       - rules:
+        - apiGroups:
+          - ""
+          resources:
+          - pods
+          verbs:
+          - get
         - apiGroups:
           - ""
           resources:
@@ -2107,6 +2117,29 @@ spec:
           - get
           - patch
           - update
+        - apiGroups:
+          - policy
+          resources:
+          - poddisruptionbudgets
+          verbs:
+          - create
+        - apiGroups:
+          - policy
+          resourceNames:
+          - spawnery-manager
+          resources:
+          - poddisruptionbudgets
+          verbs:
+          - get
+        - apiGroups:
+          - policy
+          resourceNames:
+          - spawnery-manager-drain
+          resources:
+          - poddisruptionbudgets
+          verbs:
+          - delete
+          - get
         serviceAccountName: spawnery-manager
     strategy: deployment
   installModes:

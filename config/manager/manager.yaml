@@ -38,7 +38,8 @@ spec:
           valueFrom:
             fieldRef:
               fieldPath: metadata.namespace
-        # With its pod's name, a restarted manager does not wait for its own Lease.
+        # With its pod's name, a restarted manager does not wait for its own Lease,
+        # and the manager can outlast the drain of the only node.
         - name: POD_NAME
           valueFrom:
             fieldRef:
@@ -52,16 +53,21 @@ spec:
           containerPort: 9443
         - name: health
           containerPort: 8081
+        # The probes tolerate a node whose CPU is saturated. A restart would not help there.
         livenessProbe:
           httpGet:
             path: /healthz
             port: health
           periodSeconds: 20
+          timeoutSeconds: 15
+          failureThreshold: 6
         readinessProbe:
           httpGet:
             path: /readyz
             port: health
           periodSeconds: 5
+          timeoutSeconds: 15
+          failureThreshold: 6
         resources:
           requests:
             cpu: 50m

@@ -184,6 +184,12 @@ rules:
 - apiGroups:
   - ""
   resources:
+  - pods
+  verbs:
+  - get
+- apiGroups:
+  - ""
+  resources:
   - secrets
   verbs:
   - create
@@ -213,3 +219,26 @@ rules:
   - get
   - patch
   - update
+- apiGroups:
+  - policy
+  resources:
+  - poddisruptionbudgets
+  verbs:
+  - create
+- apiGroups:
+  - policy
+  resourceNames:
+  - spawnery-manager
+  resources:
+  - poddisruptionbudgets
+  verbs:
+  - get
+- apiGroups:
+  - policy
+  resourceNames:
+  - spawnery-manager-drain
+  resources:
+  - poddisruptionbudgets
+  verbs:
+  - delete
+  - get

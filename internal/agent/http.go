@@ -23,7 +23,7 @@ const (
 	// kubeletAgent starts the User-Agent of the kubelet's probes (kubernetes/kubernetes v1.37.2,
 	// pkg/probe/http/request.go).
 	kubeletAgent = "kube-probe/"
-	// probeHold is just below the period and the timeout of the pod's readiness probe.
+	// probeHold is just below the period of the pod's readiness probe.
 	probeHold = serverspec.ProbeSeconds*time.Second - 200*time.Millisecond
 )
 

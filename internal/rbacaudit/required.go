@@ -197,5 +197,21 @@ func managerNamespacePermissions() []Permission {
 			Verbs:  []string{"get", "update", "patch"},
 			Reason: "The leader renews the Lease and releases it on exit.",
 		},
+		{
+			Scope: OwnNamespace, Resource: "pods", Verbs: []string{"get"},
+			Reason: "The manager reads its own pod, whose name is random, to learn whether another node could run it.",
+		},
+		{
+			Scope: OwnNamespace, Group: "policy", Resource: "poddisruptionbudgets", Verbs: []string{"create"},
+			Reason: "On a single node, the manager protects itself from a drain while players are online. RBAC cannot restrict create by name.",
+		},
+		{
+			Scope: OwnNamespace, Group: "policy", Resource: "poddisruptionbudgets", Names: []string{"spawnery-manager-drain"}, Verbs: []string{"get", "delete"},
+			Reason: "The manager ends that protection when the last player has left.",
+		},
+		{
+			Scope: OwnNamespace, Group: "policy", Resource: "poddisruptionbudgets", Names: []string{"spawnery-manager"}, Verbs: []string{"get"},
+			Reason: "The manager adds no budget beside that of a standby, because a pod with two budgets cannot be evicted.",
+		},
 	}
 }

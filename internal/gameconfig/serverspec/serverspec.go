@@ -34,7 +34,7 @@ const (
 	// StartedPath returns 200 if the game demands authentication from a new login. It is the startup probe
 	// of a game in online mode.
 	StartedPath = "/startedz"
-	// ProbeSeconds is the period and the timeout of the readiness probe.
+	// ProbeSeconds is the period of the readiness probe.
 	ProbeSeconds = 2
 	// StopPath is the preStop hook of the game container. It saves the world, stops the game and
 	// then responds.

@@ -76,6 +76,9 @@ func applyScheduling(pod *corev1.PodSpec, configured v1alpha1.Scheduling) {
 	pod.PriorityClassName = scheduling.PriorityClassName
 }
 
+// probeTimeoutSeconds tolerates a starved CPU. A program that is not ready says so without this delay.
+const probeTimeoutSeconds = 5
+
 // readinessProbe returns a readiness probe. Its period is short because players may be waiting for the
 // pod.
 func readinessProbe(path string, port, failureThreshold int32) *corev1.Probe {
@@ -84,7 +87,7 @@ func readinessProbe(path string, port, failureThreshold int32) *corev1.Probe {
 			HTTPGet: &corev1.HTTPGetAction{Path: path, Port: intstr.FromInt32(port)},
 		},
 		PeriodSeconds:    serverspec.ProbeSeconds,
-		TimeoutSeconds:   serverspec.ProbeSeconds,
+		TimeoutSeconds:   probeTimeoutSeconds,
 		FailureThreshold: failureThreshold,
 	}
 }

@@ -112,6 +112,12 @@ func unusedGrants() []string {
 		"ClusterRole: get servers/status.spawnery.cloud",
 		"Role: update secrets spawnery-manager-tls",
 		"Role: patch secrets spawnery-manager-tls",
+		// Only a manager in a pod protects itself from a drain.
+		"Role: get pods",
+		"Role: create poddisruptionbudgets.policy",
+		"Role: get poddisruptionbudgets.policy spawnery-manager",
+		"Role: get poddisruptionbudgets.policy spawnery-manager-drain",
+		"Role: delete poddisruptionbudgets.policy spawnery-manager-drain",
 		"Role: create leases.coordination.k8s.io",
 		"Role: get leases.coordination.k8s.io spawnery-manager",
 		"Role: update leases.coordination.k8s.io spawnery-manager",

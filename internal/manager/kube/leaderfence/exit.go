@@ -14,7 +14,7 @@ import (
 const expiryCheckInterval = 100 * time.Millisecond
 
 // Supervise calls run and returns its result. If the lease expires first, Supervise returns an
-// error without waiting for run, and the caller must exit. Leader election takes several seconds
+// error without waiting for run, and the caller must end the process. Leader election takes several seconds
 // longer to give up, and agents and proxies would stay connected to this manager meanwhile.
 func (f *Fence) Supervise(run func() error) error {
 	ticker := f.clock.NewTicker(expiryCheckInterval)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package leaderrestart frees the Lease of a leader that was killed, when its container starts again.
-// Otherwise every manager would wait until the Lease expires.
+// Package leaderrestart returns a manager to the election after it has lost its Lease or was killed, without
+// waiting for the kubelet's back-off or for the Lease to expire.
 package leaderrestart
 
 import (
@@ -17,14 +17,11 @@ import (
 )
 
 // ReleaseLease releases the Lease if an earlier process in the given pod holds it. That process has
-// ended, because the kubelet starts a container again only after it has exited. The caller must not
+// ended, because the kubelet starts a container again only after it has exited, and Exec replaces it. The caller must not
 // have joined the election yet. An empty name means that the manager does not run in a pod.
 func ReleaseLease(ctx context.Context, leases coordinationv1.LeaseInterface, pod string) error {
-	if pod == "" {
-		return nil
-	}
 	lease, err := leases.Get(ctx, leaderversion.LeaseName, metav1.GetOptions{})
-	if err != nil || leaderversion.Holder(lease) != pod {
+	if err != nil || pod == "" || leaderversion.Holder(lease) != pod {
 		return client.IgnoreNotFound(err)
 	}
 	// Any manager may take a Lease without a holder at once (k8s.io/client-go v0.37.2, tools/leaderelection).
@@ -33,6 +30,6 @@ func ReleaseLease(ctx context.Context, leases coordinationv1.LeaseInterface, pod
 	if _, err := leases.Update(ctx, lease, metav1.UpdateOptions{}); err != nil {
 		return fmt.Errorf("updating Lease %s: %w", lease.Name, err)
 	}
-	logf.FromContext(ctx).Info("Released the Lease of this pod's previous container")
+	logf.FromContext(ctx).Info("Released the Lease of this pod's previous process")
 	return nil
 }

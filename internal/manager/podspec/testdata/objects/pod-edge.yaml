@@ -43,7 +43,7 @@ spec:
         path: /readyz
         port: 8080
       periodSeconds: 2
-      timeoutSeconds: 2
+      timeoutSeconds: 5
     resources:
       requests:
         cpu: 500m

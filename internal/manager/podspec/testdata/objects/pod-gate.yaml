@@ -44,7 +44,7 @@ spec:
         path: /readyz
         port: 8080
       periodSeconds: 2
-      timeoutSeconds: 2
+      timeoutSeconds: 5
     resources: {}
     securityContext:
       allowPrivilegeEscalation: false

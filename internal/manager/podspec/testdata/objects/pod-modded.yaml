@@ -129,7 +129,7 @@ spec:
         path: /readyz
         port: 9357
       periodSeconds: 2
-      timeoutSeconds: 2
+      timeoutSeconds: 5
     resources:
       limits:
         memory: 128Mi

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package managerbudget
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	clocktesting "k8s.io/utils/clock/testing"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+)
+
+func TestManagerIsProtectedOnlyWhileADrainWouldNeedIt(t *testing.T) {
+	self := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "system", Name: "manager", UID: "self"}, Spec: corev1.PodSpec{NodeName: "only"}}
+	occupiedOn := func(node string) *corev1.Pod {
+		return &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "mc", Name: node, Labels: naming.OccupancyLabels(naming.Occupied)}, Spec: corev1.PodSpec{NodeName: node}}
+	}
+	node := func(name string, spec corev1.NodeSpec) *corev1.Node {
+		return &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: spec}
+	}
+	budget := func(name string) client.Object {
+		return &policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Namespace: self.Namespace, Name: name}}
+	}
+	c := fake.NewClientBuilder().WithObjects(self, node("only", corev1.NodeSpec{})).Build()
+	clock := clocktesting.NewFakeClock(time.Now())
+	r := &Reconciler{Client: c, Live: c, Clock: clock, Pod: client.ObjectKeyFromObject(self)}
+	create := func(o client.Object) error { return c.Create(t.Context(), o) }
+	remove := func(o client.Object) error { return c.Delete(t.Context(), o) }
+	for _, step := range []struct {
+		name   string
+		do     func(client.Object) error
+		object client.Object
+		want   bool
+	}{
+		{"an earlier leader has left its budget", create, budget(Name), false},
+		{"players are on another node", create, occupiedOn("elsewhere"), false},
+		{"a player joins", create, occupiedOn("only"), true},
+		{"the budget is deleted", remove, budget(Name), true},
+		{"a cordoned node appears", create, node("cordoned", corev1.NodeSpec{Unschedulable: true}), true},
+		{"a usable node appears", create, node("second", corev1.NodeSpec{}), false},
+		{"it is removed", remove, node("second", corev1.NodeSpec{}), true},
+		{"a standby is installed", create, budget(standbyBudget), false},
+		{"it is uninstalled", remove, budget(standbyBudget), true},
+		{"the last player leaves", remove, occupiedOn("only"), false},
+	} {
+		clock.Step(repairInterval)
+		stepErr := step.do(step.object)
+		_, reconcileErr := r.Reconcile(t.Context(), ctrl.Request{})
+		got, err := r.budget(t.Context(), Name)
+		if err := errors.Join(stepErr, reconcileErr, err); err != nil || (got != nil) != step.want {
+			t.Fatalf("%s: protected = %t, want %t; error %v", step.name, got != nil, step.want, err)
+		}
+	}
+}
