@@ -13,6 +13,7 @@
 #   SAVE=100s    how long the save takes that must not be cut short; 50s if unset
 #   RACES=200    how many logins race a stopping world, with SEED, in make e2e-races
 #   ROUNDS=10    how many rounds make bench-wake measures
+#   E2E_NODES=1  the number of nodes, as in make e2e-single-node; 2 if unset
 #   POLICIES=1   enforce NetworkPolicies, as make e2e-policies does
 #   KEEP=1       leave the clusters up; the next run goes on with them
 set -euo pipefail
@@ -33,7 +34,7 @@ fi
 # cluster NUMBER ARGUMENTS... controls the cluster of a lane.
 cluster() { "$bin/testcluster" -bin "$bin/kube" -folder "${folders[$1]}" "${@:2}"; }
 
-start_cluster() { cluster "$1" -nodes 2 ${POLICIES:+-policies} up && cluster "$1" load "$bin"/image/*.tar; }
+start_cluster() { cluster "$1" -nodes "${E2E_NODES:-2}" ${POLICIES:+-policies} up && cluster "$1" load "$bin"/image/*.tar; }
 
 stop_clusters() {
 	local status=0

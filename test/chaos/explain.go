@@ -53,6 +53,9 @@ func explain(d disconnect, faults []fault, proxyDeletions map[string]time.Time) 
 	if c := explainPassed(d, faults, proxyDeletions); c != unexplained {
 		return c
 	}
+	if slices.ContainsFunc(faults, func(f fault) bool { return f.reboots(d) }) {
+		return nodeStopped
+	}
 	if isBan(d.err) && slices.ContainsFunc(faults, func(f fault) bool { return f.bans(d) }) {
 		return playerBanned
 	}
@@ -97,7 +100,7 @@ func (f fault) losesGame(d disconnect) bool {
 	switch f.kind.effect {
 	case endsGame:
 		return f.target == d.server
-	case killsNode:
+	case killsNode, rebootsNode:
 		return f.target == d.gameNode
 	case freezesNode:
 		return f.target == d.gameNode && f.outlastsTimeout(d)
@@ -109,6 +112,11 @@ func (f fault) losesGame(d disconnect) bool {
 	case harmless, killsProxy, bansPlayer:
 	}
 	return false
+}
+
+// reboots reports whether the node of the player's proxy was shutting down. The proxy may have said so.
+func (f fault) reboots(d disconnect) bool {
+	return f.kind.effect == rebootsNode && f.target == d.node && !d.at.Before(f.from) && !d.at.After(f.until.Add(margin))
 }
 
 // outlastsTimeout reports whether a pause had lasted long enough to end a connection at that time.

@@ -25,6 +25,7 @@ const (
 	harmless effect = iota
 	killsProxy
 	killsNode
+	rebootsNode
 	freezesNode
 	bansPlayer
 	// The other effects only concern players who cannot be moved to another server.
@@ -44,7 +45,9 @@ type faultKind struct {
 	repair action
 }
 
-func (k *faultKind) hitsNode() bool { return k.effect == killsNode || k.effect == freezesNode }
+func (k *faultKind) hitsNode() bool {
+	return k.effect == killsNode || k.effect == rebootsNode || k.effect == freezesNode
+}
 
 // target is a node, a component, an object or a player. Only a pod has a uid.
 type target struct{ name, uid string }
@@ -60,11 +63,14 @@ var (
 
 var faultKinds = []faultKind{
 	{name: "stop a node", effect: killsNode, targets: nodes, inject: onNode("node", "stop"), repair: onNode("node", "start")},
+	{name: "reboot a node", effect: rebootsNode, targets: nodes, inject: shutDown, repair: onNode("node", "start")},
 	{name: "pause a node", effect: freezesNode, targets: nodes, inject: onNode("node", "pause"), repair: onNode("node", "start")},
 	{name: "cut the links", effect: cutsLinks, targets: named("between the nodes"), inject: links("cut"), repair: links("restore")},
 	componentFault("kubelet", silencesNode, nodes),
 	componentFault("kube-apiserver", harmless, controlPlane),
 	componentFault("etcd", harmless, controlPlane),
+	{name: "stall kube-apiserver", targets: controlPlane, inject: onNode("component", "pause", "kube-apiserver"), repair: onNode("component", "resume", "kube-apiserver")},
+	{name: "make the kubelet evict a server", effect: endsGame, targets: podsWithRole(naming.RoleServer), inject: provokeEviction},
 	{name: "kill the leader", targets: leader, inject: kill("manager")},
 	{name: "kill a proxy", effect: killsProxy, targets: podsWithRole(naming.RoleProxy), inject: kill("proxy")},
 	{name: "kill an agent", targets: podsWithRole(naming.RoleServer), inject: kill("agent")},
@@ -145,6 +151,14 @@ func onNode(args ...string) action {
 	return func(ctx context.Context, bed *testbed, t target) error {
 		return bed.Control(ctx, slices.Concat(args, []string{strings.TrimPrefix(t.name, "node")})...)
 	}
+}
+
+func shutDown(ctx context.Context, bed *testbed, t target) error {
+	return bed.cluster.ShutDown(ctx, bed.TestCluster, t.name)
+}
+
+func provokeEviction(ctx context.Context, bed *testbed, t target) error {
+	return bed.cluster.ProvokeEviction(ctx, t.uid, gameProgram)
 }
 
 func links(verb string) action {

@@ -177,15 +177,15 @@ func changeLinks(ctx context.Context, o options, args []string) error {
 	return nil
 }
 
-// changeComponent kills or restarts a component on the given node, or else on every node that has it.
+// changeComponent kills, restarts, pauses or resumes a component on the given node, or else on every node that has it.
 func changeComponent(ctx context.Context, o options, args []string) error {
 	action, name, nodes := args[0], args[1], args[2:]
 	r, err := runningCluster(o)
 	if err != nil {
 		return err
 	}
-	if action != string(verbKill) && action != string(verbRestart) {
-		return fmt.Errorf("unknown component action %q; use kill or restart", action)
+	if !slices.Contains([]verb{verbKill, verbRestart, verbPause, verbResume}, verb(action)) {
+		return fmt.Errorf("unknown component action %q; use kill, restart, pause or resume", action)
 	}
 	found := false
 	for i, p := range r.Nodes {

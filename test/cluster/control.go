@@ -10,6 +10,7 @@ import (
 	"maps"
 	"net"
 	"slices"
+	"syscall"
 	"time"
 )
 
@@ -25,6 +26,8 @@ const (
 	verbList    verb = "list"
 	verbKill    verb = "kill"
 	verbRestart verb = "restart"
+	verbPause   verb = "pause"
+	verbResume  verb = "resume"
 )
 
 // response is a node's response to a request.
@@ -76,6 +79,10 @@ func (s *supervisor) handle(conn net.Conn, ready func() bool) {
 		err = s.kill(r.Component)
 	case verbRestart:
 		err = s.restart(r.Component)
+	case verbPause:
+		err = s.signal(r.Component, syscall.SIGSTOP)
+	case verbResume:
+		err = s.signal(r.Component, syscall.SIGCONT)
 	}
 	a := response{Ready: ready(), Components: s.list()}
 	if err != nil {

@@ -31,6 +31,7 @@ const usage = `usage: cluster [flags] COMMAND
   load FILE...                     load image archives into every running node
   node stop|pause|start N          kill, freeze or bring back a node
   component kill|restart NAME [N]  kill a component without a restart, or restart it
+  component pause|resume NAME [N]  freeze a component, or let it continue
   links cut|restore                drop all packets between nodes, or stop dropping them
 
 flags:

@@ -218,6 +218,17 @@ func (s *supervisor) restart(name string) error {
 	return u.killProcess()
 }
 
+// signal sends a signal to a component, if it is running.
+func (s *supervisor) signal(name string, number syscall.Signal) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	u, err := s.find(name)
+	if err != nil || u.pid == 0 {
+		return err
+	}
+	return syscall.Kill(u.pid, number)
+}
+
 // killProcess kills the component's process. The caller must hold the supervisor's lock.
 func (u *unit) killProcess() error {
 	if u.pid == 0 {

@@ -142,22 +142,19 @@ func startFragileServers(ctx context.Context) [][4]fragileServer {
 	// The watch of the worlds takes each restart of a game for a fault.
 	network.Stop()
 	DeferCleanup(kubectl, "delete", "deployment,service,pvc", "-l", "plain", inNetwork, "--wait=false")
-	addressOf := func(service string) string {
-		return net.JoinHostPort(kubectl(ctx, "get", "service", service, inNetwork, "-o", "jsonpath={.spec.clusterIP}"), "25565")
-	}
 	world := func(name, address string) fragileServer {
 		return fragileServer{"servergroup/" + name, name + "-0", "/spec", name, address}
 	}
 	deployment := func(name string, delay int) fragileServer {
 		apply(ctx, fmt.Sprintf(plainDeployment, name, fragileGame, delay))
-		return fragileServer{"deployment/" + name, "deployment/" + name, "/spec/template/spec/containers/0", name, addressOf(name)}
+		return fragileServer{"deployment/" + name, "deployment/" + name, "/spec/template/spec/containers/0", name, gameAddress(ctx, name)}
 	}
 	servers := make([][4]fragileServer, len(incidents))
 	for i := range servers {
 		direct := fmt.Sprint("direct", i)
 		waitForSize(ctx, direct, 1)
 		servers[i] = [4]fragileServer{
-			world(direct, addressOf(naming.ExposedName(direct))), world(fmt.Sprint("proxied", i), network.address),
+			world(direct, gameAddress(ctx, naming.ExposedName(direct))), world(fmt.Sprint("proxied", i), network.address),
 			deployment(fmt.Sprint("chart", i), 30), deployment(fmt.Sprint("eager", i), 0),
 		}
 	}
@@ -167,6 +164,10 @@ func startFragileServers(ctx context.Context) [][4]fragileServer {
 		}
 	}
 	return servers
+}
+
+func gameAddress(ctx context.Context, service string) string {
+	return net.JoinHostPort(kubectl(ctx, "get", "service", service, inNetwork, "-o", "jsonpath={.spec.clusterIP}"), "25565")
 }
 
 // repeatInGame returns an incident that runs a command beside the game. Its result is the mean wait.

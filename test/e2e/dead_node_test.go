@@ -97,6 +97,9 @@ func moveSystemPodsOff(ctx context.Context, node string) {
 // kubectl, and the cluster's folder is the one that holds the kubeconfig.
 func controlCluster(ctx context.Context, args ...string) {
 	GinkgoHelper()
-	testCluster := framework.TestCluster{Bin: filepath.Dir(*kubectlPath), Folder: filepath.Dir(*kubeconfig)}
-	Expect(testCluster.Control(ctx, args...)).To(Succeed())
+	Expect(testCluster().Control(ctx, args...)).To(Succeed())
+}
+
+func testCluster() framework.TestCluster {
+	return framework.TestCluster{Bin: filepath.Dir(*kubectlPath), Folder: filepath.Dir(*kubeconfig)}
 }

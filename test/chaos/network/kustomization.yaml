@@ -52,6 +52,14 @@ patches:
         maxReplicas: 10
         spareSlots: 30
         scaleDownStabilizationSeconds: 15
+# Exceeding this limit makes the kubelet evict a pod.
+- target: {kind: ServerGroup}
+  patch: |
+    apiVersion: spawnery.cloud/v1alpha1
+    kind: ServerGroup
+    metadata: {name: any}
+    spec:
+      resources: {limits: {ephemeral-storage: 16Mi}}
 # The games of these groups are frozen, and this deadline ends a freeze. It is
 # longer than an outage.
 - target: {kind: ServerGroup, name: hub|creative|vanilla}
