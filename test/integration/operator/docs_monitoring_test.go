@@ -13,6 +13,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/testing/kubelet"
 )
 
 const alertsPage = "docs/operations/monitoring.md"
@@ -78,7 +80,7 @@ func diagnoseFailedServer(c *cluster, page *page) {
 		ContainElement(SatisfyAll(hasCells(row{"NAME": "survival-1", "PHASE": "Failed"})...)))
 	Expect(c.shell.run(runbookCommand("describe pvc"))).To(And(HavePrefix("GameExited: "), ContainSubstring("survival-1-data")))
 	describePod, showLogs, _ := strings.Cut(runbookCommand("kubectl logs"), "\n")
-	Expect(c.shell.run(describePod)).To(MatchRegexp(`Status:\s+Failed`))
+	Expect(c.shell.run(describePod)).To(MatchRegexp(`Reason:\s+CrashLoopBackOff`))
 	expectKnownFlags(c, showLogs)
 }
 
@@ -128,7 +130,7 @@ func expectKnownFlags(c *cluster, command string) {
 	Expect(stderr).NotTo(ContainSubstring("unknown"), "kubectl must know the flags")
 }
 
-// crashGame marks a server's pod as failed, and waits until the Server is Failed.
+// crashGame puts a world's game into a crash loop, and waits until the Server is Failed.
 func crashGame(c *cluster, name string) {
 	GinkgoHelper()
 	Eventually(func() error {
@@ -136,11 +138,8 @@ func crashGame(c *cluster, name string) {
 		if err := c.Client.Get(ctx, c.key(name), &pod); err != nil {
 			return err
 		}
-		pod.Status.Phase = corev1.PodFailed
-		for i := range pod.Status.ContainerStatuses {
-			pod.Status.ContainerStatuses[i].State = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 1, Reason: "Error"}}
-			pod.Status.ContainerStatuses[i].Ready = false
-		}
+		pod.Status.Conditions = nil
+		pod.Status.ContainerStatuses = []corev1.ContainerStatus{kubelet.Exited(&pod, naming.ContainerServer, corev1.ContainerStateTerminated{ExitCode: 1, Reason: "Error"})}
 		return c.Client.Status().Update(ctx, &pod)
 	}).Should(Succeed())
 	Eventually(func() v1alpha1.ServerPhase { return c.server(name).Status.Phase }).Should(Equal(v1alpha1.ServerFailed))
