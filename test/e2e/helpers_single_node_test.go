@@ -59,8 +59,10 @@ func startSingleNode(ctx context.Context) *singleNode {
 	waitForSize(ctx, exposedWorld, 1)
 	inWorld(ctx, framework.Namespace, exposedWorld+"-0", buildWorld)
 	n := &singleNode{sides: [4]fragileServer{
-		{name: exposedWorld, address: gameAddress(ctx, naming.ExposedName(exposedWorld))}, {name: sleepingWorld, address: network.address},
-		{name: foyer, address: network.address}, {name: plainGame, address: gameAddress(ctx, plainGame)},
+		{name: exposedWorld, address: gameAddress(ctx, naming.ExposedName(exposedWorld))},
+		{name: sleepingWorld, address: network.address},
+		{name: foyer, address: network.address},
+		{name: plainGame, address: gameAddress(ctx, plainGame)},
 	}}
 	n.timeToJoin(ctx, nil)
 	return n

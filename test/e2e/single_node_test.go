@@ -50,8 +50,11 @@ var _ = Describe("A single node", Label("platforms", slowLabel, ownTargetLabel),
 			name  string
 			cause func(context.Context) [4]float64
 		}{
-			{"kubelet eviction", n.evict}, {"drain and uncordon", n.drain}, {"orderly reboot", n.reboot},
-			{"kill during a backup", n.killDuringBackup}, {"worst of six stalls", n.stall},
+			{"kubelet eviction", n.evict},
+			{"drain and uncordon", n.drain},
+			{"orderly reboot", n.reboot},
+			{"kill during a backup", n.killDuringBackup},
+			{"worst of six stalls", n.stall},
 		} {
 			By(incident.name)
 			row := incident.cause(ctx)
