@@ -17,9 +17,13 @@ import (
 func runningCluster(o options) (*record, error) {
 	r := findRecord(o.folder)
 	if r == nil || len(r.alive()) == 0 {
-		return nil, fmt.Errorf("no cluster is running for %s; start one with `make cluster`", o.folder)
+		return nil, noCluster(o)
 	}
 	return r, nil
+}
+
+func noCluster(o options) error {
+	return fmt.Errorf("no cluster is running for %s; start one with `make cluster`", o.folder)
 }
 
 // status prints each node and component. It fails if the cluster is not healthy.
@@ -113,9 +117,10 @@ func changeNode(ctx context.Context, o options, args []string) error {
 	if err != nil {
 		return fmt.Errorf("parsing the node number: %w", err)
 	}
-	r, err := runningCluster(o)
-	if err != nil {
-		return err
+	// The only node may be stopped.
+	r := findRecord(o.folder)
+	if r == nil {
+		return noCluster(o)
 	}
 	if number < 1 || number > len(r.Nodes) {
 		return fmt.Errorf("there is no node %d; the cluster has %d", number, len(r.Nodes))
