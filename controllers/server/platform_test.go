@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 )
 
@@ -18,6 +19,10 @@ func TestPodThatThePlatformEndedIsNoFailedGame(t *testing.T) {
 			p.Status.InitContainerStatuses[1].State = terminated(0, "Completed")
 		}
 	}
+	endsAfterHook := func(p *corev1.Pod) {
+		ends(corev1.PodSucceeded, "")(p)
+		p.Status.InitContainerStatuses[1].State.Terminated.Message = serverspec.StoppedByKubelet
+	}
 	disrupted := corev1.PodCondition{Type: corev1.DisruptionTarget, Status: corev1.ConditionTrue}
 	for name, tc := range map[string]struct {
 		exit, end change
@@ -26,6 +31,7 @@ func TestPodThatThePlatformEndedIsNoFailedGame(t *testing.T) {
 		"a shutdown with a clean exit": {gameExits(0, "Completed"), ends(corev1.PodSucceeded, "", disrupted), phase.PodEvicted},
 		"a shutdown that kills":        {gameExits(137, "Error"), ends(corev1.PodFailed, "Terminated", disrupted), phase.PodEvicted},
 		"a full emptyDir":              {gameExits(143, "Error"), ends(corev1.PodFailed, "Evicted"), phase.PodEvicted},
+		"a full disk and a clean exit": {gameExits(0, "Completed"), endsAfterHook, phase.PodEvicted},
 		"a critical pod":               {gameExits(143, "Error"), ends(corev1.PodFailed, "Preempting", disrupted), phase.PodEvicted},
 		"a rejection after a reboot":   {unready, ends(corev1.PodFailed, "NodeAffinity"), phase.PodEvicted},
 		"a power loss":                 {gameExits(255, "Unknown"), ends(corev1.PodFailed, ""), phase.PodEvicted},

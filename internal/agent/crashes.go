@@ -4,12 +4,14 @@ package agent
 
 import (
 	"context"
+	"errors"
 	"os"
 	"time"
 
 	"google.golang.org/protobuf/encoding/protojson"
 
 	"github.com/spawnery/spawnery-operator/internal/agent/crashfiles"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 )
 
 const (
@@ -26,7 +28,9 @@ func (a *Agent) watchCrashes(ctx context.Context) {
 		defer close(done)
 		files := crashfiles.NewReader(a.cfg.Spec.DataDir, a.clock.Now())
 		a.scanForErrors(ctx, files)
-		a.writeTerminationMessage(files)
+		if err := a.writeTerminationMessage(files); err != nil {
+			a.log.Error(err, "could not write the termination message")
+		}
 	}()
 	<-ctx.Done()
 	grace, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastScanTimeout)
@@ -54,18 +58,19 @@ func (a *Agent) scanForErrors(ctx context.Context, files *crashfiles.Reader) {
 	}
 }
 
-// writeTerminationMessage leaves the errors in the pod's status. The agent of an Ephemeral server is
-// stopped right after its game, so its last report may not reach the manager.
-func (a *Agent) writeTerminationMessage(files *crashfiles.Reader) {
-	found := files.Scan(a.clock.Now())
-	if found == nil || a.cfg.TerminationLog == "" {
-		return
+// writeTerminationMessage leaves the errors in the pod's status, and whether the kubelet stopped the game.
+// The agent of an Ephemeral server is stopped right after its game, so its last report may not reach the manager.
+func (a *Agent) writeTerminationMessage(files *crashfiles.Reader) error {
+	var message []byte
+	var err error
+	if found := files.Scan(a.clock.Now()); found != nil {
+		message, err = protojson.Marshal(found)
 	}
-	message, err := protojson.Marshal(found)
-	if err == nil {
-		err = os.WriteFile(a.cfg.TerminationLog, message, 0o644)
+	if last, _ := a.snapshot(); last.stopping {
+		message = append(message, serverspec.StoppedByKubelet...)
 	}
-	if err != nil {
-		a.log.Error(err, "could not write the game's errors to the termination message")
+	if len(message) == 0 || a.cfg.TerminationLog == "" {
+		return err
 	}
+	return errors.Join(err, os.WriteFile(a.cfg.TerminationLog, message, 0o644))
 }

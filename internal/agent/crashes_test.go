@@ -3,6 +3,7 @@
 package agent_test
 
 import (
+	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"testing/fstest"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 )
 
 func TestAgentReportsACrashReportAndLeavesItInItsTerminationMessage(t *testing.T) {
@@ -26,14 +28,34 @@ func TestAgentReportsACrashReportAndLeavesItInItsTerminationMessage(t *testing.T
 	manager.waitForReport("the crash report", func(report *agentv1alpha1.ServerReport) bool {
 		return report.GetGameErrors().GetCrashReport().GetLine() == line
 	})
+	if message := p.terminationMessage(); !strings.Contains(message, line) || strings.Contains(message, serverspec.StoppedByKubelet) {
+		t.Errorf("termination message = %q, want only the crash report", message)
+	}
+	if strings.Contains(p.log.String(), "hunter2") {
+		t.Error("the agent has logged the game's line")
+	}
+}
+
+func TestTerminationMessageSaysThatTheKubeletStoppedTheGame(t *testing.T) {
+	p := newPod(t)
+	p.startGame(p.gameSettings())
+	p.startAgent()
+	p.waitForReady()
+	expectHookStatus(t, p.callStop(t.Context(), p.spec.StopToken), http.StatusNoContent)
+	if message := p.terminationMessage(); message != serverspec.StoppedByKubelet {
+		t.Errorf("termination message = %q, want %q", message, serverspec.StoppedByKubelet)
+	}
+}
+
+// terminationMessage stops the agent, and waits for its message.
+func (p *pod) terminationMessage() string {
+	p.t.Helper()
 	p.stopAgent()
 	var last string
 	p.eventually("the termination message", func() bool {
 		message, _ := os.ReadFile(filepath.Join(p.runDir, "termination-log"))
 		last = string(message)
-		return strings.Contains(last, line)
+		return last != ""
 	}, &last)
-	if strings.Contains(p.log.String(), "hunter2") {
-		t.Error("the agent has logged the game's line")
-	}
+	return last
 }

@@ -73,6 +73,9 @@ const (
 	TerminationLog = "/dev/termination-log"
 )
 
+// StoppedByKubelet ends the agent's termination message if the game's preStop hook has run.
+const StoppedByKubelet = "\nStoppedByKubelet"
+
 // Paths in the container that copies layers. That container mounts the data volume at a different
 // path than the game's container. At the game's path, the volume would hide the image's files.
 const (

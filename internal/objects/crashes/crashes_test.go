@@ -9,12 +9,14 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/types/known/timestamppb"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/gamelog"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
@@ -120,5 +122,16 @@ func TestOldestLinesAndThoseOfDeletedGroupsExpire(t *testing.T) {
 	}
 	if got, want := ExpiredKeys(lines, groups), []string{key("deleted", 0), key(groups[maxLines].Name, maxLines)}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestTerminationMessageKeepsItsCrashReportAfterThePreStopHook(t *testing.T) {
+	evidence := evidenceOf(corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{FinishedAt: end}})
+	message := protojson.Format(reportAt(end.Time).GetGameErrors()) + serverspec.StoppedByKubelet
+	evidence.Pod.Status.InitContainerStatuses = []corev1.ContainerStatus{
+		{Name: naming.ContainerAgent, State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: message}}},
+	}
+	if !evidence.CrashReported() {
+		t.Errorf("found no crash report in %q", message)
 	}
 }

@@ -15,6 +15,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/gamelog"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
@@ -167,7 +168,8 @@ func (e Evidence) between(from, to time.Time) traces {
 func (e Evidence) gameErrors() *agentv1alpha1.GameErrors {
 	if agent := podstatus.Container(e.Pod.Status.InitContainerStatuses, naming.ContainerAgent); agent != nil && agent.State.Terminated != nil {
 		var last agentv1alpha1.GameErrors
-		err := protojson.UnmarshalOptions{DiscardUnknown: true}.Unmarshal([]byte(agent.State.Terminated.Message), &last)
+		message := strings.TrimSuffix(agent.State.Terminated.Message, serverspec.StoppedByKubelet)
+		err := protojson.UnmarshalOptions{DiscardUnknown: true}.Unmarshal([]byte(message), &last)
 		if err == nil && agent.State.Terminated.ExitCode == 0 {
 			return &last
 		}

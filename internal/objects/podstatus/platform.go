@@ -9,6 +9,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
@@ -27,7 +28,14 @@ func EndedByPlatform(pod *corev1.Pod) bool {
 	if pod.Spec.RestartPolicy != corev1.RestartPolicyNever {
 		return Finished(pod)
 	}
-	return Finished(pod) && (pod.Status.Reason != "" || IsTrue(pod, corev1.DisruptionTarget)) || lostItsContainers(pod)
+	return Finished(pod) && (pod.Status.Reason != "" || IsTrue(pod, corev1.DisruptionTarget) || ranPreStopHook(pod)) || lostItsContainers(pod)
+}
+
+// ranPreStopHook reports whether the kubelet has stopped a server's running game. After exit code 0, this
+// is the only trace in the pod of an eviction for local storage.
+func ranPreStopHook(pod *corev1.Pod) bool {
+	agent, ended := LastEnd(pod, Container(pod.Status.InitContainerStatuses, naming.ContainerAgent))
+	return ended && strings.HasSuffix(agent.Message, serverspec.StoppedByKubelet)
 }
 
 // lostItsContainers reports whether a container is lost, and no real exit explains the end of the pod.
