@@ -187,6 +187,13 @@ type NetworkDefaults struct {
 	// +kubebuilder:validation:MaxLength=64
 	// +kubebuilder:validation:XValidation:rule="self.matches('^s[0-9]+(:c[0-9]+([,.]c[0-9]+)*)?$')",message="use a level such as s0:c25,c565"
 	SELinuxLevel string `json:"seLinuxLevel,omitempty"`
+
+	// storagePods holds labels, annotations and the priority for the pods of Backups, Restores, drills
+	// and "kubectl spawnery files". These pods do not inherit those of the servers. A change applies to
+	// new pods, and restarts none.
+	//
+	// +optional
+	StoragePods *StoragePods `json:"storagePods,omitempty"`
 }
 
 // PermissionGroup grants permission nodes to players.

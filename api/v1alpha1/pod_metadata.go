@@ -30,3 +30,18 @@ type PodMetadata struct {
 	// +kubebuilder:validation:XValidation:rule="!self.exists(key, key.matches('^[^/]*[.]security[.](alpha|beta)[.]kubernetes[.]io/'))",message="annotations must not select an AppArmor or seccomp profile"
 	Annotations map[string]string `json:"annotations,omitempty"`
 }
+
+// StoragePods holds the settings of the short-lived pods that work on worlds and their backups.
+type StoragePods struct {
+	PodMetadata `json:",inline"`
+
+	// priorityClassName is the name of the pods' PriorityClass. Give that class preemptionPolicy: Never,
+	// or these pods can preempt servers and proxies of a lower priority. If unset, the cluster's default
+	// applies.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=253
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')",message="priorityClassName must be the name of a PriorityClass: lower case letters, digits, dashes and dots"
+	PriorityClassName string `json:"priorityClassName,omitempty"`
+}

@@ -43,6 +43,7 @@ const (
 // podExtensionRows returns the test cases for the fields that extend a pod.
 func podExtensionRows() map[string]admissionRow {
 	rows := expand("proxygroup", podMetadataRows())
+	maps.Copy(rows, expand("network", storagePodRows()))
 	for _, part := range [][]podRow{
 		{{"imagePullPolicy: %s", "Always", "Once", "spec.imagePullPolicy", `Unsupported value: "Once": supported values: "Always", "IfNotPresent", "Never"`}},
 		podMetadataRows(), minigameRows(), volumeRows(), serviceRows(), exposeRows(), containerRows("initContainers"), containerRows("sidecars"),
@@ -75,6 +76,16 @@ func podMetadataRows() []podRow {
 			annotationsField, "Invalid value: annotations must not select an AppArmor or seccomp profile",
 		},
 	}
+}
+
+func storagePodRows() []podRow {
+	rows := podMetadataRows()
+	for i, row := range rows {
+		rows[i].spec = strings.Replace(row.spec, "podMetadata", "defaults: {storagePods", 1) + "}"
+		rows[i].field = strings.Replace(row.field, "podMetadata", "defaults.storagePods", 1)
+	}
+	return append(rows, valueRow("defaults: {storagePods: {priorityClassName: %s}}", "low", "Low", "spec.defaults.storagePods.priorityClassName",
+		"priorityClassName must be the name of a PriorityClass: lower case letters, digits, dashes and dots"))
 }
 
 func volumeRows() []podRow {

@@ -10,7 +10,7 @@ func scheduleRows() map[string]admissionRow {
 	warning := func(seconds string) string {
 		return "spec: {scheduledRestart: {schedule: '@daily', warningSeconds: " + seconds + "}}"
 	}
-	return map[string]admissionRow{
+	rows := map[string]admissionRow{
 		"an ephemeral group has no backup policy": {
 			base: "ephemeral", accept: "spec: {backup: null}", reject: backup(repository),
 			want: "spec: Invalid value: backup is only allowed for type Persistent",
@@ -39,4 +39,13 @@ func scheduleRows() map[string]admissionRow {
 			want: aboveMaximum("scheduledRestart.warningSeconds", 1800),
 		},
 	}
+	for _, field := range []string{"keepDaily", "keepWeekly", "keepMonthly"} {
+		with := func(count string) string { return backup(repository + ", " + field + ": " + count) }
+		rows[field+" is at least 1"] = admissionRow{
+			base: "persistent", accept: with("1"), reject: with("0"),
+			want: "spec.backup." + field + ": Invalid value: 0: spec.backup." + field + " in body should be greater than or equal to 1",
+		}
+		rows[field+" is at most 1000"] = admissionRow{base: "persistent", accept: with("1000"), reject: with("1001"), want: aboveMaximum("backup."+field, 1000)}
+	}
+	return rows
 }

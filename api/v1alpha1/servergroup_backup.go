@@ -89,24 +89,46 @@ type BackupPolicy struct {
 	// +kubebuilder:validation:MaxLength=128
 	DrillSchedule string `json:"drillSchedule,omitempty"`
 
-	// timeZone is the IANA name of the time zone of both schedules, such as Europe/Berlin. Defaults to
-	// UTC.
+	// timeZone is the IANA name of the time zone of both schedules, and of keepDaily, keepWeekly and
+	// keepMonthly, such as Europe/Berlin. Defaults to UTC.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=64
 	TimeZone string `json:"timeZone,omitempty"`
 
-	// keep is the number of snapshots to keep for each world. Older snapshots are removed from the
-	// repository after a successful backup, except the last three from before an image change. The
-	// operator keeps as many of the successful Backup objects that it has created, and three failed
-	// ones. Defaults to 7.
+	// keep is the number of most recent snapshots to keep for each world. Older snapshots are removed
+	// from the repository after a successful backup, except the last three from before an image change,
+	// and those of keepDaily, keepWeekly and keepMonthly. The operator keeps as many of the successful
+	// Backup objects that it has created, and three failed ones. Defaults to 7.
 	//
 	// +optional
 	// +default=7
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1000
 	Keep int32 `json:"keep,omitempty"`
+
+	// keepDaily also keeps the last snapshot of each of this many days, and its Backup object. As with
+	// restic's --keep-daily, only days with a snapshot count. If unset, no daily snapshots are kept.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=1000
+	KeepDaily int32 `json:"keepDaily,omitempty"`
+
+	// keepWeekly is like keepDaily, for weeks from Monday to Sunday.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=1000
+	KeepWeekly int32 `json:"keepWeekly,omitempty"`
+
+	// keepMonthly is like keepDaily, for calendar months.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=1000
+	KeepMonthly int32 `json:"keepMonthly,omitempty"`
 
 	// beforeImageChange backs up each world before a server starts on it with another value of
 	// spec.image, or of a variable in spec.env that selects the game's version, such as VERSION or TYPE.

@@ -214,6 +214,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.SleepApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Storage"):
 		return &apiv1alpha1.StorageApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("StoragePods"):
+		return &apiv1alpha1.StoragePodsApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("StoredWorld"):
 		return &apiv1alpha1.StoredWorldApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("TemplateLayer"):

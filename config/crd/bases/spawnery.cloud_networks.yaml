@@ -723,6 +723,65 @@ spec:
                     x-kubernetes-validations:
                     - message: use a level such as s0:c25,c565
                       rule: self.matches('^s[0-9]+(:c[0-9]+([,.]c[0-9]+)*)?$')
+                  storagePods:
+                    description: |-
+                      storagePods holds labels, annotations and the priority for the pods of Backups, Restores, drills
+                      and "kubectl spawnery files". These pods do not inherit those of the servers. A change applies to
+                      new pods, and restarts none.
+                    properties:
+                      annotations:
+                        additionalProperties:
+                          type: string
+                        description: |-
+                          annotations are added to each pod. Keys in the domain spawnery.cloud are rejected. So are the
+                          annotations with which the operator protects players from node autoscalers, and those that
+                          select an AppArmor or seccomp profile.
+                        maxProperties: 32
+                        type: object
+                        x-kubernetes-validations:
+                        - message: an annotation has a qualified name as its key,
+                            and a value of at most 4096 characters
+                          rule: self.all(key, key.size() <= 317 && key.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
+                            && self[key].size() <= 4096)
+                        - message: annotations of spawnery.cloud belong to the operator
+                          rule: '!self.exists(key, key.matches(''^([^/]*[.])?spawnery[.]cloud/''))'
+                        - message: cluster-autoscaler.kubernetes.io/safe-to-evict
+                            and karpenter.sh/do-not-disrupt belong to the operator,
+                            which sets them while a pod has players
+                          rule: '!(''cluster-autoscaler.kubernetes.io/safe-to-evict''
+                            in self) && !(''karpenter.sh/do-not-disrupt'' in self)'
+                        - message: annotations must not select an AppArmor or seccomp
+                            profile
+                          rule: '!self.exists(key, key.matches(''^[^/]*[.]security[.](alpha|beta)[.]kubernetes[.]io/''))'
+                      labels:
+                        additionalProperties:
+                          description: LabelValue is the value of a label.
+                          maxLength: 63
+                          pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
+                          type: string
+                        description: labels are added to each pod. Keys in the domain
+                          spawnery.cloud are rejected.
+                        maxProperties: 32
+                        type: object
+                        x-kubernetes-validations:
+                        - message: the key of a label must be a qualified name, such
+                            as example.org/team
+                          rule: self.all(key, key.size() <= 317 && key.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
+                        - message: labels of spawnery.cloud belong to the operator
+                          rule: '!self.exists(key, key.matches(''^([^/]*[.])?spawnery[.]cloud/''))'
+                      priorityClassName:
+                        description: |-
+                          priorityClassName is the name of the pods' PriorityClass. Give that class preemptionPolicy: Never,
+                          or these pods can preempt servers and proxies of a lower priority. If unset, the cluster's default
+                          applies.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                        x-kubernetes-validations:
+                        - message: 'priorityClassName must be the name of a PriorityClass:
+                            lower case letters, digits, dashes and dots'
+                          rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                    type: object
                   user:
                     description: |-
                       user is the Linux user that runs the game and the agent. Defaults to the policy Fixed with ID

@@ -179,10 +179,31 @@ spec:
                   keep:
                     default: 7
                     description: |-
-                      keep is the number of snapshots to keep for each world. Older snapshots are removed from the
-                      repository after a successful backup, except the last three from before an image change. The
-                      operator keeps as many of the successful Backup objects that it has created, and three failed
-                      ones. Defaults to 7.
+                      keep is the number of most recent snapshots to keep for each world. Older snapshots are removed
+                      from the repository after a successful backup, except the last three from before an image change,
+                      and those of keepDaily, keepWeekly and keepMonthly. The operator keeps as many of the successful
+                      Backup objects that it has created, and three failed ones. Defaults to 7.
+                    format: int32
+                    maximum: 1000
+                    minimum: 1
+                    type: integer
+                  keepDaily:
+                    description: |-
+                      keepDaily also keeps the last snapshot of each of this many days, and its Backup object. As with
+                      restic's --keep-daily, only days with a snapshot count. If unset, no daily snapshots are kept.
+                    format: int32
+                    maximum: 1000
+                    minimum: 1
+                    type: integer
+                  keepMonthly:
+                    description: keepMonthly is like keepDaily, for calendar months.
+                    format: int32
+                    maximum: 1000
+                    minimum: 1
+                    type: integer
+                  keepWeekly:
+                    description: keepWeekly is like keepDaily, for weeks from Monday
+                      to Sunday.
                     format: int32
                     maximum: 1000
                     minimum: 1
@@ -274,8 +295,8 @@ spec:
                     type: string
                   timeZone:
                     description: |-
-                      timeZone is the IANA name of the time zone of both schedules, such as Europe/Berlin. Defaults to
-                      UTC.
+                      timeZone is the IANA name of the time zone of both schedules, and of keepDaily, keepWeekly and
+                      keepMonthly, such as Europe/Berlin. Defaults to UTC.
                     maxLength: 64
                     minLength: 1
                     type: string

@@ -46,7 +46,7 @@ var (
 		entries.name entries.group ports.name ports.protocol ports.from ports.targetPort
 		containers.name containers.imagePullPolicy initContainers.name initContainers.imagePullPolicy initContainers.restartPolicy
 		sidecars.name volumes.name volumeMounts.name volumeMounts.mountPath
-		spec.nodeName spec.serviceAccountName spec.restartPolicy spec.priorityClassName scheduling.priorityClassName status.qosClass
+		spec.nodeName spec.serviceAccountName spec.restartPolicy spec.priorityClassName scheduling.priorityClassName storagePods.priorityClassName status.qosClass
 		containerStatuses.name initContainerStatuses.name waiting.reason terminated.reason
 		spec.accessModes spec.storageClassName spec.volumeName spec.volumeMode status.accessModes
 		spec.externalTrafficPolicy spec.ipFamilies spec.ipFamilyPolicy spec.holderIdentity strategy.type

@@ -83,6 +83,15 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         scalar: numeric
       default: 7
+    - name: keepDaily
+      type:
+        scalar: numeric
+    - name: keepMonthly
+      type:
+        scalar: numeric
+    - name: keepWeekly
+      type:
+        scalar: numeric
     - name: repository
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.BackupRepository
@@ -932,6 +941,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: seLinuxLevel
       type:
         scalar: string
+    - name: storagePods
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.StoragePods
     - name: user
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.ServerUser
@@ -2321,6 +2333,22 @@ var schemaYAML = typed.YAMLObject(`types:
         scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.StorageMedium
   scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.StoragePods
+  map:
+    fields:
+    - name: annotations
+      type:
+        map:
+          elementType:
+            scalar: string
+    - name: labels
+      type:
+        map:
+          elementType:
+            namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.LabelValue
+    - name: priorityClassName
+      type:
+        scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.StoredWorld
   map:
     fields:

@@ -21,14 +21,21 @@ type BackupPolicyApplyConfiguration struct {
 	// gets a drill, which reads its newest snapshot back and does not touch the world. If unset, drills
 	// are made only on request.
 	DrillSchedule *string `json:"drillSchedule,omitempty"`
-	// timeZone is the IANA name of the time zone of both schedules, such as Europe/Berlin. Defaults to
-	// UTC.
+	// timeZone is the IANA name of the time zone of both schedules, and of keepDaily, keepWeekly and
+	// keepMonthly, such as Europe/Berlin. Defaults to UTC.
 	TimeZone *string `json:"timeZone,omitempty"`
-	// keep is the number of snapshots to keep for each world. Older snapshots are removed from the
-	// repository after a successful backup, except the last three from before an image change. The
-	// operator keeps as many of the successful Backup objects that it has created, and three failed
-	// ones. Defaults to 7.
+	// keep is the number of most recent snapshots to keep for each world. Older snapshots are removed
+	// from the repository after a successful backup, except the last three from before an image change,
+	// and those of keepDaily, keepWeekly and keepMonthly. The operator keeps as many of the successful
+	// Backup objects that it has created, and three failed ones. Defaults to 7.
 	Keep *int32 `json:"keep,omitempty"`
+	// keepDaily also keeps the last snapshot of each of this many days, and its Backup object. As with
+	// restic's --keep-daily, only days with a snapshot count. If unset, no daily snapshots are kept.
+	KeepDaily *int32 `json:"keepDaily,omitempty"`
+	// keepWeekly is like keepDaily, for weeks from Monday to Sunday.
+	KeepWeekly *int32 `json:"keepWeekly,omitempty"`
+	// keepMonthly is like keepDaily, for calendar months.
+	KeepMonthly *int32 `json:"keepMonthly,omitempty"`
 	// beforeImageChange backs up each world before a server starts on it with another value of
 	// spec.image, or of a variable in spec.env that selects the game's version, such as VERSION or TYPE.
 	// A running server is replaced only after its backup has succeeded, unless its world can
@@ -83,6 +90,30 @@ func (b *BackupPolicyApplyConfiguration) WithTimeZone(value string) *BackupPolic
 // If called multiple times, the Keep field is set to the value of the last call.
 func (b *BackupPolicyApplyConfiguration) WithKeep(value int32) *BackupPolicyApplyConfiguration {
 	b.Keep = &value
+	return b
+}
+
+// WithKeepDaily sets the KeepDaily field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the KeepDaily field is set to the value of the last call.
+func (b *BackupPolicyApplyConfiguration) WithKeepDaily(value int32) *BackupPolicyApplyConfiguration {
+	b.KeepDaily = &value
+	return b
+}
+
+// WithKeepWeekly sets the KeepWeekly field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the KeepWeekly field is set to the value of the last call.
+func (b *BackupPolicyApplyConfiguration) WithKeepWeekly(value int32) *BackupPolicyApplyConfiguration {
+	b.KeepWeekly = &value
+	return b
+}
+
+// WithKeepMonthly sets the KeepMonthly field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the KeepMonthly field is set to the value of the last call.
+func (b *BackupPolicyApplyConfiguration) WithKeepMonthly(value int32) *BackupPolicyApplyConfiguration {
+	b.KeepMonthly = &value
 	return b
 }
 

@@ -35,6 +35,10 @@ type NetworkDefaultsApplyConfiguration struct {
 	// server. Leave it unset on OpenShift, which assigns a level to each namespace. A change replaces
 	// the servers.
 	SELinuxLevel *string `json:"seLinuxLevel,omitempty"`
+	// storagePods holds labels, annotations and the priority for the pods of Backups, Restores, drills
+	// and "kubectl spawnery files". These pods do not inherit those of the servers. A change applies to
+	// new pods, and restarts none.
+	StoragePods *StoragePodsApplyConfiguration `json:"storagePods,omitempty"`
 }
 
 // NetworkDefaultsApplyConfiguration constructs a declarative configuration of the NetworkDefaults type for use with
@@ -93,5 +97,13 @@ func (b *NetworkDefaultsApplyConfiguration) WithUser(value *ServerUserApplyConfi
 // If called multiple times, the SELinuxLevel field is set to the value of the last call.
 func (b *NetworkDefaultsApplyConfiguration) WithSELinuxLevel(value string) *NetworkDefaultsApplyConfiguration {
 	b.SELinuxLevel = &value
+	return b
+}
+
+// WithStoragePods sets the StoragePods field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the StoragePods field is set to the value of the last call.
+func (b *NetworkDefaultsApplyConfiguration) WithStoragePods(value *StoragePodsApplyConfiguration) *NetworkDefaultsApplyConfiguration {
+	b.StoragePods = value
 	return b
 }
