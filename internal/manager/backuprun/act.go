@@ -141,7 +141,7 @@ func (d *Driver) createPod(ctx context.Context, in podspec.Inputs, pod *corev1.P
 		*pod = *withoutIDs
 		err = d.Client.Create(ctx, pod)
 	}
-	return kube.Wrap(err, "create pod %s", pod.Name)
+	return kube.Wrap(podspec.SuggestStoragePods(err), "create pod %s", pod.Name)
 }
 
 // cancelStart lets a run wait again, after an error that certainly left it without a pod.

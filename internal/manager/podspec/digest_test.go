@@ -215,6 +215,7 @@ func networkFieldChanges() map[string]fieldChange {
 			defaults(n).Scheduling = &v1alpha1.Scheduling{NodeSelector: map[string]string{"changed": "true"}}
 		}),
 		"defaults.seLinuxLevel": networkPodChange(func(n *v1alpha1.Network) { defaults(n).SELinuxLevel = "s0:c1,c2" }),
+		"defaults.storagePods":  {false, func(n *v1alpha1.Network, _ *v1alpha1.ServerGroup) { defaults(n).StoragePods = storagePods() }},
 		"defaults.user": networkPodChange(func(n *v1alpha1.Network) {
 			defaults(n).User = &v1alpha1.ServerUser{Policy: v1alpha1.UserFixed, UID: 4321}
 		}),

@@ -40,6 +40,7 @@ func BuildFilesPod(f Files) *corev1.Pod {
 		Labels: runLabels(naming.RoleFiles, cmp.Or(f.Group, &v1alpha1.ServerGroup{}).Name),
 	}}
 	pod.Labels[LabelClaim], pod.Labels[labelNoVelero] = ClaimLabelValue(f.Claim), "true"
+	f.customize(pod)
 	pod.Spec.Containers = []corev1.Container{container}
 	pod.Spec.Volumes = []corev1.Volume{claimVolume(volumeWorld, claimSource{ClaimName: f.Claim, ReadOnly: !f.Writes})}
 	if f.Server != nil {
@@ -63,8 +64,8 @@ func startAfter(pod, server *corev1.Pod) {
 		TopologyKey:   corev1.LabelHostname,
 		LabelSelector: &metav1.LabelSelector{MatchLabels: map[string]string{naming.LabelRole: string(naming.RoleServer), naming.LabelServer: server.Name}},
 	}}}
-	if server.Spec.Priority != nil && *server.Spec.Priority < 0 {
-		// The pod would otherwise preempt the game during its drain.
+	if pod.Spec.PriorityClassName != "" || server.Spec.Priority != nil && *server.Spec.Priority < 0 {
+		// With a higher priority, the pod would preempt the game during its drain.
 		pod.Spec.PriorityClassName = server.Spec.PriorityClassName
 	}
 }

@@ -122,6 +122,7 @@ func BuildRunPod(run Run, group string) (*corev1.Pod, error) {
 		return nil, fmt.Errorf("encode the job: %w", err)
 	}
 	pod := &corev1.Pod{ObjectMeta: run.meta(group), Spec: run.basePod(in)}
+	run.customize(pod)
 	pod.Spec.InitContainers = []corev1.Container{installContainer(run.OperatorImage, in)}
 	pod.Spec.Containers, pod.Spec.Volumes = []corev1.Container{run.container(string(document))}, run.volumes()
 	if run.Server != nil {

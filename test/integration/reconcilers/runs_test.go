@@ -67,6 +67,19 @@ var _ = DescribeTableSubtree("The run of", Label("backup"), func(create func(str
 		r.expect("False StartTimeout: restic did not start within 15 minutes (PodRefused)")
 	})
 
+	It("gives its pod the Network's settings, and names them after a refusal", func() {
+		name := get[v1alpha1.ServerGroup]("survival").Spec.NetworkRef.Name
+		settings := &v1alpha1.StoragePods{PriorityClassName: "missing"}
+		apply := func(n *v1alpha1.Network) { n.Spec.Defaults = &v1alpha1.NetworkDefaults{StoragePods: settings} }
+		edit(name, apply)
+		r := create("labelled", testRepository)
+		Expect(r.succeeded()).To(MatchRegexp("^Unknown PodRefused: .*missing.*defaults.storagePods"))
+		settings.PriorityClassName, settings.Labels = "", map[string]v1alpha1.LabelValue{"team": "storage"}
+		edit(name, apply)
+		r.expect("Unknown PodStarting")
+		Expect(get[corev1.Pod](r.podName()).Labels).To(HaveKeyWithValue("team", "storage"))
+	})
+
 	It("reports each failure of its pod", func() {
 		for _, failure := range append(failures, commonFailures...) {
 			r := create(strings.ToLower(string(failure)), testRepository)

@@ -68,7 +68,7 @@ func (c Connector) createPod(ctx context.Context, t *Target, access Access) (*co
 		err = c.Client.Create(ctx, pod)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("creating a pod on claim %s: %w", inputs.Claim, err)
+		return nil, fmt.Errorf("creating a pod on claim %s: %w", inputs.Claim, podspec.SuggestStoragePods(err))
 	}
 	return pod, nil
 }
