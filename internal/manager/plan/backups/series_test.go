@@ -104,3 +104,17 @@ func TestWaitingWorldIsOverdueWhenItsSeriesStopsOrAfterADay(t *testing.T) {
 		}
 	}
 }
+
+func TestBackupsOfRunningWorldsDoNotDelayRestingOnes(t *testing.T) {
+	p := newPool(12)
+	for i := range 5 {
+		p.Worlds[i].Resting = false
+	}
+	p.reconcile()
+	// The Backups of the running worlds do not end.
+	p.line = p.line[5:]
+	p.runNext(time.Minute)
+	if want := []int{6, 7, 8, 9, 10}; !slices.Equal(p.line, want) {
+		t.Errorf("the resting worlds in the line are %v, want %v", p.line, want)
+	}
+}
