@@ -193,7 +193,7 @@ func podInputs(o *observation) podspec.Run {
 	inputs.Job.Software = o.runningSoftware()
 	own := policy.Repository.SecretRef == o.Repository.SecretRef && policy.Repository.ClaimName == o.Repository.ClaimName
 	if own && !gitops.Tracks(o.backup) {
-		inputs.Job.Keep = policy.Keep
+		inputs.Job.Keep, inputs.Job.Calendar = policy.Keep, backups.CalendarOf(&policy)
 	}
 	return inputs
 }

@@ -11,6 +11,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/calendar"
 	"github.com/spawnery/spawnery-operator/internal/manager/backuprun"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
@@ -134,5 +135,18 @@ func TestOnlyABackupToTheGroupsRepositoryRemovesSnapshots(t *testing.T) {
 		if got := podInputs(o).Job.Keep; got != tt.want {
 			t.Errorf("%s: keep is %d, want %d", name, got, tt.want)
 		}
+	}
+}
+
+func TestJobHasTheCalendarOnlyIfTheGroupSetsOne(t *testing.T) {
+	o := observeRunningWorld("old")
+	policy := &o.Group.Spec.Backup
+	policy.TimeZone = "Asia/Tokyo"
+	if got := podInputs(o).Job.Calendar; got != (calendar.Retention{}) {
+		t.Errorf("got %+v, want none", got)
+	}
+	policy.KeepDaily, policy.KeepWeekly, policy.KeepMonthly = 1, 2, 3
+	if got, want := podInputs(o).Job.Calendar, (calendar.Retention{Daily: 1, Weekly: 2, Monthly: 3, TimeZone: "Asia/Tokyo"}); got != want {
+		t.Errorf("got %+v, want %+v", got, want)
 	}
 }

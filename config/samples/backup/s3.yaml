@@ -35,7 +35,10 @@ spec:
     schedule: "0 4 * * *"
     drillSchedule: "0 6 * * 0"
     timeZone: Europe/Berlin
-    keep: 14
+    keep: 7
+    keepDaily: 14
+    keepWeekly: 8
+    keepMonthly: 12
     beforeImageChange: true
     exclude: [/logs]
   terminationGracePeriodSeconds: 180

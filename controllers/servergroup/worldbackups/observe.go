@@ -228,6 +228,8 @@ func backupOf(object *v1alpha1.Backup, server string) backups.Backup {
 		Name: object.Name, Trigger: backups.TriggerOf(object.Name, server, object.Labels[v1alpha1.LabelBackupTrigger]),
 		Phase: object.Status.Phase, Claim: object.Status.ClaimName, Members: object.Annotations[podspec.AnnotationMembers],
 		StartedAt: model.FromAPITime(object.Status.StartedAt), CompletedAt: model.FromAPITime(object.Status.CompletedAt),
+		SnapshotTime: model.FromAPITime(object.Status.SnapshotTime),
+		History:      backups.History{RepositoryID: object.Status.RepositoryID, Title: object.Annotations[v1alpha1.AnnotationWorldTitle]},
 	}
 	if condition := apimeta.FindStatusCondition(object.Status.Conditions, v1alpha1.ConditionSucceeded); condition != nil {
 		backup.Reason, backup.Message = condition.Reason, condition.Reason+": "+condition.Message

@@ -6,7 +6,9 @@ import (
 	"bytes"
 	"context"
 	"slices"
+	"time"
 
+	"github.com/spawnery/spawnery-operator/internal/channel/calendar"
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
 )
 
@@ -22,13 +24,41 @@ const imageChangeCopies = 3
 // maxRemovedCopies is the most good copies that one backup removes, so that their IDs fit into its result.
 const maxRemovedCopies = 60
 
+// policy holds what the owner wants to keep.
+type policy struct {
+	// last is the number of most recent good copies. With 0, all are kept.
+	last     int
+	calendar calendar.Selector
+}
+
+func (b *backup) policy() policy {
+	selector, err := b.Spec.Calendar.Selector()
+	if err != nil {
+		b.warn("No good snapshot is removed, because backup.%v.", err)
+	}
+	return policy{last: int(b.Spec.Keep), calendar: selector}
+}
+
+// selectFrom reports which of a world's good copies the policy keeps.
+func (p policy) selectFrom(good catalog) []bool {
+	times := make([]time.Time, len(good))
+	for i, s := range good {
+		times[i] = s.Time
+	}
+	selected := p.calendar.Select(times)
+	for i := range selected {
+		selected[i] = selected[i] || p.last == 0 || i < p.last
+	}
+	return selected
+}
+
 // retain removes the world's surplus snapshots after the backup made, and returns the value of
 // job.Result.Removed. A failure is only a warning.
 func (b *backup) retain(ctx context.Context, all catalog, made snapshot) []string {
 	if lost, ok := all.lossBefore(made); ok {
 		b.warn("The %s. That snapshot is kept until you remove it with restic forget. Restore it if the world was lost.", lost)
 	}
-	surplus := all.surplus(made, int(b.Spec.Keep)).oldest(maxRemovedCopies)
+	surplus := all.surplus(made, b.policy()).oldest(maxRemovedCopies)
 	if len(surplus) == 0 && !b.unpruned || b.Spec.BeforeImageChange {
 		return nil
 	}
@@ -91,7 +121,7 @@ func (c catalog) oldest(copies int) catalog {
 
 // surplus returns the snapshots of made's world that are no longer needed: good copies beyond keep,
 // earlier copies that are not good, and the receipts of neither a kept nor a newer copy.
-func (c catalog) surplus(made snapshot, keep int) catalog {
+func (c catalog) surplus(made snapshot, keep policy) catalog {
 	kept := c.keptCopies(made, keep)
 	return c.filter(func(s snapshot) bool {
 		if s.isReceipt() {
@@ -104,16 +134,17 @@ func (c catalog) surplus(made snapshot, keep int) catalog {
 }
 
 // keptCopies returns the values of the tag copy that stay.
-func (c catalog) keptCopies(made snapshot, keep int) map[string]bool {
+func (c catalog) keptCopies(made snapshot, keep policy) map[string]bool {
 	kept := map[string]bool{made.tag(copyKey): true}
 	claims := []string{made.tag(claimUIDKey)}
 	good := c.good(made.Hostname)
+	selected := keep.selectFrom(good)
 	for i, s := range good {
 		lastOfItsClaim := !slices.Contains(claims, s.tag(claimUIDKey))
 		if lastOfItsClaim {
 			claims = append(claims, s.tag(claimUIDKey))
 		}
-		if keep == 0 || i < keep || lastOfItsClaim || c.protects(s) {
+		if selected[i] || lastOfItsClaim || c.protects(s) {
 			kept[s.tag(copyKey)] = true
 		}
 	}

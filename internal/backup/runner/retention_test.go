@@ -66,7 +66,7 @@ func TestRetention(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			all := history(test.copies)
 			var ids []string
-			for _, s := range all.surplus(all.filter(func(s snapshot) bool { return s.ID == "N" })[0], test.keep) {
+			for _, s := range all.surplus(all.filter(func(s snapshot) bool { return s.ID == "N" })[0], policy{last: test.keep}) {
 				ids = append(ids, s.ID)
 			}
 			if got := strings.Join(ids, ""); got != test.want {

@@ -7,6 +7,7 @@ package job
 import (
 	"time"
 
+	"github.com/spawnery/spawnery-operator/internal/channel/calendar"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 )
 
@@ -74,6 +75,8 @@ type Spec struct {
 	// Keep is the number of this world's snapshots to keep after a backup. With 0, all are kept.
 	Keep    int32    `json:"keep,omitempty"`
 	Exclude []string `json:"exclude,omitempty"`
+	// Calendar selects the snapshots that stay in addition to Keep.
+	Calendar calendar.Retention `json:"calendar,omitzero"`
 	// DataDir is the path at which the game sees the world's directory.
 	DataDir string `json:"dataDir,omitempty"`
 	// OtherVolumes lists the paths below DataDir at which the game sees other volumes, relative to it.

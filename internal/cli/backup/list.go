@@ -40,7 +40,8 @@ func NewListCommand(connection *cluster.Connection) *cobra.Command {
 		Long: "Lists the Backup objects of a namespace, a group or one world, the newest last. A Backup\n" +
 			"is shown as Removed once backup.keep has removed its snapshot, and as Lost once a scheduled\n" +
 			"check or a drill has missed it. The command itself does not read the repository.\n" +
-			"The role spawnery-viewer is enough.",
+			"Scheduled Backups stay in the list for as long as backup.keep, keepDaily, keepWeekly or\n" +
+			"keepMonthly keeps their snapshots. The role spawnery-viewer is enough.",
 		Example:           "  kubectl spawnery backups\n  kubectl spawnery backups survival-0\n  kubectl spawnery backups -A -o json",
 		Args:              cluster.OptionalArgument,
 		ValidArgsFunction: connection.CompleteNames(0, cluster.ServerGroup, cluster.Worlds),

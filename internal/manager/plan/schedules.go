@@ -43,7 +43,7 @@ func (p *Plan) planBackups(in Input) ordinals.Backups {
 		p.DrillTimes = in.Schedules.Drill.Advance(previousDrills, in.Now)
 	}
 	backupInput := backups.Input{
-		Now: in.Now, Replicas: int(ptr.Deref(in.Group.Spec.Replicas, 0)), Keep: int(policy.Keep),
+		Now: in.Now, Replicas: int(ptr.Deref(in.Group.Spec.Replicas, 0)), Keep: int(policy.Keep), Calendar: backups.CalendarOf(policy),
 		Due: p.BackupTimes.Last, PreviousDue: previous.Last, Revision: in.Schedules.Revision, Worlds: in.Schedules.Worlds,
 		Running: in.Schedules.Running, DrillDue: p.DrillTimes.Last, PreviousDrillDue: previousDrills.Last,
 		Absent: in.Schedules.Absent, Repository: in.Schedules.Repository,

@@ -57,12 +57,14 @@ type planner struct {
 func Decide(in Input) Plan {
 	plan := planner{Plan: Plan{Holds: map[string]string{}, Running: map[string]string{}, OnRequest: map[string]Creation{}}, created: map[int]bool{}}
 	maps.Copy(plan.Running, in.Running)
+	// The schedule and each Backup report an unknown time zone.
+	selector, _ := in.Calendar.Selector()
 	for i := range in.Worlds {
 		world := &in.Worlds[i]
 		record := updateRecord(&in, world)
 		plan.guardImage(&in, world, &record)
 		plan.schedule(&in, world, &record)
-		plan.Delete = append(append(plan.Delete, oldest(world, v1alpha1.RunSucceeded, in.Keep)...), oldest(world, v1alpha1.RunFailed, keepFailed)...)
+		plan.Delete = append(plan.Delete, expired(world, in.Keep, selector)...)
 		if world.Resting && unfinished(world) != nil {
 			plan.backupSeries.unfinished++
 		}
@@ -202,22 +204,6 @@ func (p *planner) retryScheduled(in *Input, world *World, record *Record) {
 		return
 	}
 	p.createScheduled(world, record, name+"-"+strconv.Itoa(number+1))
-}
-
-// oldest returns the names of the operator's Backups in a phase, except for the newest keep.
-func oldest(world *World, phase v1alpha1.RunPhase, keep int) []string {
-	var own []*Backup
-	for i := range world.Backups {
-		if backup := &world.Backups[i]; backup.Phase == phase && backup.Trigger != "" {
-			own = append(own, backup)
-		}
-	}
-	slices.SortFunc(own, newerFirst)
-	var names []string
-	for _, backup := range own[min(keep, len(own)):] {
-		names = append(names, backup.Name)
-	}
-	return names
 }
 
 func newerFirst(a, b *Backup) int {

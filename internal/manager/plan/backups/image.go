@@ -56,7 +56,7 @@ func allowsImage(in *Input, world *World, backup Backup) bool {
 }
 
 // needsStop reports whether a Backup failed for a cause that may last as long as the server runs, such
-// as an old agent, a game that cannot pause autosave, or a ReadWriteOncePod claim.
+// as an old agent, a game that cannot pause autosave, or a volume that cannot be mounted twice.
 func needsStop(backup Backup) bool {
 	return backup.Reason == v1alpha1.ReasonAutosaveNotPaused || backup.Reason == v1alpha1.ReasonClaimNotUsable
 }

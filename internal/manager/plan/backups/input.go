@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/calendar"
 )
 
 // Input is the observed state of a group that has spec.backup.
@@ -16,6 +17,8 @@ type Input struct {
 	Replicas int
 	// Keep is the number of successful Backups to keep for each world.
 	Keep int
+	// Calendar selects the successful Backups that stay in addition.
+	Calendar calendar.Retention
 	// Due is the last time at which the schedule was due, and PreviousDue is its value in the group's
 	// status. They are zero if there is no such time.
 	Due, PreviousDue time.Time
@@ -117,11 +120,18 @@ type Backup struct {
 	Members string
 	// StartedAt and CompletedAt come from the manager's clock, as the due times do.
 	StartedAt, CompletedAt time.Time
+	// SnapshotTime comes from the clock of the Backup's node.
+	SnapshotTime time.Time
+	// History is the same for the Backups whose snapshots compete for the slots of Input.Calendar.
+	History History
 	// Message is the reason and the message of the condition Succeeded.
 	Message string
 	// Reason is the reason alone. Warning is the warning of a successful Backup, if it has one.
 	Reason, Warning string
 }
+
+// History identifies the snapshots of one world among those of its ordinal. It outlasts a change of the claim.
+type History struct{ RepositoryID, Title string }
 
 // describes reports whether the Backup says something about the world in the group's repository.
 func (b *Backup) describes(world *World) bool {

@@ -11,9 +11,10 @@ import (
 	"strconv"
 	"strings"
 	"time"
-	_ "time/tzdata" // The manager's image has no time zone database.
 
 	robfig "github.com/robfig/cron/v3"
+
+	"github.com/spawnery/spawnery-operator/internal/channel/calendar"
 )
 
 // Schedule is a set of times on the wall clock of one time zone. Each is due once. A time that the
@@ -31,9 +32,9 @@ const example = `write five fields for minute, hour, day of the month, month and
 // Parse parses the fields schedule and timeZone. An empty time zone means UTC. An error starts with
 // the name of the wrong field.
 func Parse(schedule, timeZone string) (*Schedule, error) {
-	zone, err := time.LoadLocation(timeZone)
-	if err != nil || timeZone == "Local" {
-		return nil, fmt.Errorf("timeZone %q is unknown; use an IANA name, such as Europe/Berlin", timeZone)
+	zone, err := calendar.LoadZone(timeZone)
+	if err != nil {
+		return nil, err
 	}
 	wall, err := parseFields(strings.TrimSpace(schedule))
 	if err != nil {
