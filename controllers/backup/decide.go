@@ -133,7 +133,7 @@ func decideStarted(o *observation) backuprun.Decision {
 	if o.serverWaits() {
 		timeout = urgentStartTimeout
 	}
-	decision := o.FollowPod(timeout)
+	decision := o.explainSecondMount(o.FollowPod(timeout))
 	switch {
 	case decision.Phase == v1alpha1.RunSucceeded:
 		saved := fmt.Sprintf("claim %s is saved as %s", o.Claim, backuprun.Describe(decision.Result))

@@ -26,6 +26,7 @@ func checkStorage(facts *Facts, namespace *Namespace, found *findings) {
 		return
 	}
 	checkRestoredClaims(namespace, found)
+	checkSecondMounts(namespace, found)
 	hasClaim := map[string]bool{}
 	for i := range namespace.Claims.Items {
 		claim := &namespace.Claims.Items[i]
@@ -60,6 +61,30 @@ func checkRestoredClaims(namespace *Namespace, found *findings) {
 				"It holds a restored world, which ServerGroup "+claim.Group+" does not use.",
 				"To start that world, add the claim to storage.existingClaims in the group's manifest. "+
 					"If you no longer need it, see how to delete it: kubectl spawnery orphans --commands -n "+claim.Namespace)
+		}
+	}
+}
+
+// checkSecondMounts warns once for each group with backups whose worlds cannot be backed up while they run.
+func checkSecondMounts(namespace *Namespace, found *findings) {
+	obstacles := map[string]string{}
+	for i := range namespace.Claims.Items {
+		claim := &namespace.Claims.Items[i]
+		if driver := claims.SingleMountDriver(claim); driver != "" {
+			obstacles[claim.Name] = "the storage driver " + driver
+		} else if slices.Contains(claim.Spec.AccessModes, corev1.ReadWriteOncePod) {
+			obstacles[claim.Name] = "the access mode ReadWriteOncePod"
+		}
+	}
+	for i := range namespace.ServerGroups {
+		group := &namespace.ServerGroups[i]
+		for ordinal := range ptr.Deref(group.Spec.Replicas, 0) {
+			if claim := claims.MountOf(group, ordinal).Claim; obstacles[claim] != "" && group.Spec.Backup.Repository.SecretRef.Name != "" {
+				found.warn(describe("ServerGroup", group),
+					fmt.Sprintf("Claim %s cannot be backed up while its server runs, because %s refuses a second mount.", claim, obstacles[claim]),
+					"Back up the world while it sleeps or is stopped, or move it to another volume."+platformsPage)
+				break
+			}
 		}
 	}
 }

@@ -123,6 +123,50 @@ var _ = Describe("The schedules of a Persistent group", Label("servergroup", "pe
 		f.startServer("survival-0", 0)
 	})
 
+	It("stops a world for the backup before an update if its volume cannot be mounted twice", func() {
+		group := newPersistentGroup(1)
+		group.Spec.Backup = v1alpha1.BackupPolicy{Repository: testRepository, BeforeImageChange: new(true)}
+		f.createNetworkWith(group)
+		f.startServer("survival-0", 1)
+		f.storage.bindClaim("10Gi")
+		f.reconcileUntilStable(serverGroupKind, "survival")
+		f.changeSurvivalImage()
+		beside := run{get[v1alpha1.Backup](unfinishedBackup())}.reconcile()
+		f.kubelet.schedule(get[corev1.Pod](beside.podName()))
+		beside.setStatus(corev1.PodStatus{Phase: corev1.PodPending, Conditions: []corev1.PodCondition{
+			{Type: corev1.PodReadyToStartContainers, Status: corev1.ConditionFalse, LastTransitionTime: metav1.NewTime(f.clock.Now())},
+		}})
+		Expect(f.get.terminatingServers()).To(BeEmpty())
+		f.clock.Step(5 * time.Minute)
+		beside.expect("False ClaimNotUsable")
+		Expect(f.Client.Delete(f.ctx, get[corev1.Pod](beside.podName()), client.GracePeriodSeconds(0))).To(Succeed())
+		f.agents.report("survival-0", 1)
+		f.reconcileUntilStable(serverGroupKind, "survival")
+		Expect(f.get.groupCondition("survival", "BackedUp")).To(ContainSubstring("mount claim survival-0-data a second time"))
+		Expect(f.get.terminatingServers()).To(ConsistOf("survival-0"))
+
+		f.finishDrain("survival-0")
+		f.reconcileAndExpect(serverKind, "survival-0", "Accepted", "False ImageAwaitsBackup")
+		endBackup(unfinishedBackup(), v1alpha1.RunSucceeded)
+		f.startServer("survival-0", 0)
+		Expect(get[corev1.Pod]("survival-0").Spec.Containers[0].Image).NotTo(Equal(group.Spec.Image))
+	})
+
+	It("keeps the Backups of weekly snapshots", func() {
+		f.startOrdinals(1)
+		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) {
+			spec.Backup = v1alpha1.BackupPolicy{Repository: testRepository, Schedule: "0 4 * * 0", Keep: 1, KeepWeekly: 3}
+		})
+		var names []string
+		for week := range 4 {
+			f.clock.SetTime(f.get.groupStatus("survival").Backup.NextScheduleTime.Time)
+			f.reconcileUntilStable(serverGroupKind, "survival")
+			names = append(names, unfinishedBackup())
+			endBackup(names[week], v1alpha1.RunSucceeded)
+		}
+		Expect(backupNames()).To(ConsistOf(names[1:]))
+	})
+
 	It("restarts one world at a time, and each once", func() {
 		f.startOrdinals(2)
 		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.ScheduledRestart.Schedule = "0 5 31 4 *" })
@@ -195,6 +239,9 @@ func endBackup(name string, phase v1alpha1.RunPhase) {
 	GinkgoHelper()
 	backup, now := get[v1alpha1.Backup](name), metav1.NewTime(f.clock.Now())
 	backup.Status.Phase, backup.Status.ClaimName, backup.Status.CompletedAt = phase, claimName, &now
+	if phase == v1alpha1.RunSucceeded {
+		backup.Status.SnapshotTime = &now
+	}
 	backup.Status.Conditions = []metav1.Condition{{
 		Type: v1alpha1.ConditionSucceeded, Status: metav1.ConditionUnknown, Reason: "Ended", Message: "by the spec", LastTransitionTime: now,
 	}}

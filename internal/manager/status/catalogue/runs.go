@@ -18,14 +18,14 @@ func backupConditions() []Entry {
 	return entries("Backup", v1alpha1.ConditionSucceeded, slices.Concat([]Entry{
 		isTrue(v1alpha1.ReasonCompleted, "The snapshot is in the repository. The message may add a warning."),
 		isTrue(v1alpha1.ReasonSnapshotLost, "The backup succeeded, but a check or a drill has found that its snapshot, or the receipt, is gone."),
-		isTrue(v1alpha1.ReasonSnapshotRemoved, "The backup succeeded, but a later one has removed its snapshot because of `backup.keep`."),
+		isTrue(v1alpha1.ReasonSnapshotRemoved, "The backup succeeded, but a later one has removed its snapshot because neither `backup.keep` nor a daily, weekly or monthly rule kept it."),
 		isUnknown(v1alpha1.ReasonWaitingForServer, "The server on the claim is about to start, starting, not ready or stopping."),
 		isUnknown(v1alpha1.ReasonClaimInUse, "No server runs on the claim, and another pod can write to it. The message names the pod."),
 	}, runWaits(), []Entry{
 		isFalse(v1alpha1.ReasonGroupNotFound, "The group does not exist or is not Persistent."),
 		isFalse(v1alpha1.ReasonClaimNotFound, "The claim of the world does not exist."),
 		isFalse(v1alpha1.ReasonClaimNotOurs, "The claim is not managed by the operator, or belongs to another group."),
-		isFalse(v1alpha1.ReasonClaimNotUsable, "The claim has no volume, is being deleted, is not completely restored, or is `ReadWriteOncePod` and has a server."),
+		isFalse(v1alpha1.ReasonClaimNotUsable, "The claim has no volume, is being deleted, is not completely restored, or cannot be mounted a second time while its server runs."),
 		isFalse(v1alpha1.ReasonCopiedObject, "The object is a copy of an earlier Backup, for example from a restored namespace. It does not run."),
 		isFalse(v1alpha1.ReasonAutosaveNotPaused, "The game's autosave could not be turned off or did not stay off until the copy had ended, or region files kept changing."),
 		isFalse(v1alpha1.ReasonWorldEmpty, "The claim has no files, so there is nothing to back up."),
