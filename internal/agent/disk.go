@@ -37,17 +37,27 @@ func (a *Agent) measureDisk(ctx context.Context) {
 	}
 }
 
-// diskUsageOf returns nil if the file system reports no size. The blocks that are reserved for root do
-// not count, because the game cannot fill them.
+// diskUsageOf returns nil if the file system reports no size.
 func diskUsageOf(directory string) *agentv1alpha1.DiskUsage {
 	var stat syscall.Statfs_t
 	if syscall.Statfs(directory, &stat) != nil {
 		return nil
 	}
+	return diskUsageIn(&stat)
+}
+
+// diskUsageIn counts blocks or inodes, whichever is fuller. The blocks that are reserved for root do not
+// count, because the game cannot fill them.
+func diskUsageIn(stat *syscall.Statfs_t) *agentv1alpha1.DiskUsage {
 	used := float64(stat.Blocks) - float64(stat.Bfree)
 	size := used + float64(stat.Bavail)
 	if size <= 0 {
 		return nil
 	}
-	return &agentv1alpha1.DiskUsage{UsedPercent: int32(max(1, math.Ceil(100*used/size))), SizeBytes: int64(min(size*float64(stat.Bsize), 1<<62))}
+	percent := 100 * used / size
+	// A file system without a limit on inodes may report no total, or more free ones than that.
+	if stat.Ffree < stat.Files {
+		percent = max(percent, 100*float64(stat.Files-stat.Ffree)/float64(stat.Files))
+	}
+	return &agentv1alpha1.DiskUsage{UsedPercent: int32(max(1, math.Ceil(percent))), SizeBytes: int64(min(size*float64(stat.Bsize), 1<<62))}
 }
