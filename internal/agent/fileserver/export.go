@@ -114,7 +114,7 @@ func (e *export) visit(name string, info fs.FileInfo) error {
 	before, isSent := e.sent[name]
 	switch {
 	case strings.Contains(name, serverspec.InternalFileMarker), path.Base(name) == datadir.SessionLock, datadir.Moved(name, e.moves) == "":
-	case isSent && datadir.HoldsTerrain(name, info) && datadir.Changed(before, info):
+	case isSent && datadir.HoldsTerrain(name, info.Size()) && datadir.Changed(before, info):
 		return changing(name)
 	case isSent:
 	case info.IsDir():

@@ -20,6 +20,8 @@ type Error struct {
 	Failure job.Failure
 	// Detail is restic's own explanation, without the values of the environment.
 	Detail string
+	// File is a path in the snapshot that a restore has failed to write or to verify.
+	File string
 	// Incomplete means that a backup could not read all files.
 	Incomplete bool
 	// NoLock means that restic could not lock the repository, and so has done nothing.
@@ -90,6 +92,20 @@ func plainText(line []byte) string {
 	text, _, _ = strings.Cut(text, "\nIs there a repository")
 	text, _, _ = strings.Cut(text, "\nthe `unlock` command")
 	return strings.ReplaceAll(text, "\n", "; ")
+}
+
+// failedFile returns the file that a line of a restore's error output names, or "". The forms are in
+// cmd/restic/cmd_restore.go of 0.14, and internal/ui/restore/json.go of 0.18.
+func failedFile(line []byte) string {
+	if rest, ok := strings.CutPrefix(string(line), "ignoring error for "); ok {
+		file, _, _ := strings.Cut(rest, ": ")
+		return file
+	}
+	var structured struct{ During, Item string }
+	if json.Unmarshal(line, &structured) != nil || structured.During != "restore" {
+		return ""
+	}
+	return structured.Item
 }
 
 func classify(line string) job.Failure {

@@ -79,6 +79,7 @@ func (c Client) Run(ctx context.Context, command Command) ([]byte, error) {
 		return nil, &Error{Failure: job.ResticFailed, Detail: "restic cannot be started: " + err.Error()}
 	}
 	failure := explain(complaints.lines, err.Error(), newRedactor(c.Environment))
+	failure.File = complaints.file
 	exit, ok := errors.AsType[*exec.ExitError](err)
 	// 0.18 also exits with this code if it cannot read the previous snapshot.
 	failure.Incomplete = ok && exit.ExitCode() == exitIncomplete && failure.Failure != job.RepositoryDamaged
@@ -94,12 +95,14 @@ type errorOutput struct {
 	giveUp func()
 	gaveUp bool
 	lines  []string
+	file   string
 	// failingSince has an entry for each request that restic is retrying.
 	failingSince map[string]time.Time
 }
 
 // add reads a line. The wording of retries is in cmd/restic/global.go.
 func (e *errorOutput) add(raw []byte) {
+	e.file = cmp.Or(e.file, failedFile(raw))
 	line := plainText(raw)
 	if request, _, ok := strings.Cut(line, " operation successful after "); ok {
 		delete(e.failingSince, request)

@@ -8,9 +8,9 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spawnery/spawnery-operator/internal/backup/restic"
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
@@ -45,6 +45,8 @@ type backup struct {
 	layout   layout
 	// earlier holds the world's snapshots from before the copy.
 	earlier catalog
+	// passFlags are additional flags for the passes after the advance pass.
+	passFlags []string
 	// added sums the new data of all passes.
 	added int64
 	// checked is true if this backup has checked the repository. Only then does it remove data.
@@ -66,6 +68,7 @@ func (r *run) backup(ctx context.Context) (job.Result, error) {
 	if err := cmp.Or(b.checkCoverage(), err); err != nil {
 		return job.Result{}, err
 	}
+	b.warnOfManyFiles(world)
 	if err := b.openOrCreate(ctx); err != nil {
 		return job.Result{}, err
 	}
@@ -103,15 +106,30 @@ func (b *backup) scan() (files, error) {
 	world, err := scan(b.WorldDir, b.excludes)
 	switch {
 	case err != nil:
-		return nil, unreadable(err)
+		return files{}, unreadable(err)
 	case isHalfImported(b.WorldDir):
-		return nil, fail(job.WorldUnreadable, "An import of the world was interrupted. The next backup or start finishes it, so try again.")
-	case len(world) == 0 && isEmpty(b.WorldDir):
-		return nil, fail(job.WorldEmpty, "The claim has no files to back up. Start the server or restore its world.")
-	case len(world) == 0:
-		return nil, errNothingToCopy
+		return files{}, fail(job.WorldUnreadable, "An import of the world was interrupted. The next backup or start finishes it, so try again.")
+	case world.count == 0 && isEmpty(b.WorldDir):
+		return files{}, fail(job.WorldEmpty, "The claim has no files to back up. Start the server or restore its world.")
+	case world.count == 0:
+		return files{}, errNothingToCopy
 	}
 	return world, nil
+}
+
+// warnOfManyFiles names the folder that makes a backup slow. It also prints the warning at once, because
+// a pod that runs out of memory has no result.
+func (b *backup) warnOfManyFiles(world files) {
+	directory, count := world.fullestFolder()
+	if world.count < b.Limits.ManyFiles || directory == "." {
+		return
+	}
+	warning := fmt.Sprintf("The folder %s holds %d of the %d files, and each file adds to the backup's memory and to the pause of autosave.", directory, count, world.count)
+	if world.terrainBytes(directory) == 0 {
+		warning += fmt.Sprintf(" If they can be generated again, as map tiles can, add /%s to backup.exclude.", patternFor(directory))
+	}
+	b.progress.step(warning)
+	b.warn("%s", warning)
 }
 
 var errNothingToCopy = fail(job.WorldUnreadable, "The claim is not empty, but has no files to copy. Check backup.exclude. Links are not followed.")
@@ -123,24 +141,28 @@ func unreadable(err error) error {
 }
 
 // prepare does what it can before autosave is paused. Listing the snapshots takes a lock, which
-// proves that the repository is writable and not being pruned. Many changes are uploaded in advance.
+// proves that the repository is writable and not being pruned.
+//
+// The advance pass does not depend on what looks changed. Uploaded or moved files look old, and so do
+// those that are no longer excluded.
 func (b *backup) prepare(ctx context.Context, world files) error {
 	all, err := b.listOwn(ctx)
 	if err != nil {
 		return err
 	}
 	b.earlier = all
-	var since time.Time
-	if good := all.good(b.host); len(good) > 0 && good[0].tag(claimUIDKey) == b.Spec.ClaimUID {
-		since = good[0].Time
-	}
-	if b.Spec.Agent == nil || world.bytesSince(since) < b.Limits.WarmUpBytes {
+	if b.Spec.Agent == nil || world.bytes+world.count*blockBytes < b.Limits.WarmUpBytes {
 		return nil
 	}
 	b.progress.step("Uploading while autosave is still on")
-	if _, err := b.copyOnce(ctx); !resticError(err).Incomplete {
+	// Owners look for the tag of an image change, so it must not lead them to this snapshot.
+	spec := b.Spec
+	spec.BeforeImageChange = false
+	if _, err := b.copyOnce(ctx, spec); err != nil && !resticError(err).Incomplete {
 		return err
 	}
+	// restic would visit each file a second time, only to show a percentage (cmd/restic/cmd_backup.go in 0.18).
+	b.passFlags = b.ifSupported(ctx, "backup", "--no-scan")
 	return nil
 }
 
@@ -162,7 +184,7 @@ func (b *backup) copyUntilStable(ctx context.Context) (pass, error) {
 	var best pass
 	var flaw error
 	for range maxPasses {
-		current, copyErr := b.copyOnce(ctx)
+		current, copyErr := b.copyOnce(ctx, b.Spec)
 		if copyErr != nil && !resticError(copyErr).Incomplete {
 			return pass{}, copyErr
 		}
@@ -204,10 +226,10 @@ func (p pass) check(copyErr error, after files) error {
 }
 
 // copyOnce writes one snapshot. The relative path puts the world's files at the snapshot's root.
-func (b *backup) copyOnce(ctx context.Context) (pass, error) {
-	copyID, spec := rand.Text(), b.Spec
+func (b *backup) copyOnce(ctx context.Context, spec job.Spec) (pass, error) {
+	copyID := rand.Text()
 	spec.Software = b.lastSoftware()
-	args := append([]string{"backup", "--json", "--host", b.host, "--tag", tagsOf(spec, copyID)}, b.excludes.flags(b.WorldDir)...)
+	args := slices.Concat([]string{"backup", "--json", "--host", b.host, "--tag", tagsOf(spec, copyID)}, b.excludes.flags(b.WorldDir), b.passFlags)
 	var summary pass
 	_, err := b.restic.Run(ctx, restic.Command{Args: append(args, "."), Dir: b.WorldDir, OnLine: func(line []byte) {
 		b.progress.observe(line)

@@ -3,12 +3,8 @@
 package runner
 
 import (
-	"archive/tar"
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 	"time"
@@ -112,15 +108,12 @@ func (r *run) readBack(ctx context.Context, all catalog) (job.Result, error) {
 	if err != nil {
 		return job.Result{}, err
 	}
-	listed, err := r.readDirectories(ctx, chosen)
+	listed, err := r.readFiles(ctx, chosen)
 	if err != nil {
 		return job.Result{}, err
 	}
-	read, err := r.readFiles(ctx, chosen, listed.SizeBytes)
-	if err != nil {
-		return job.Result{}, err
-	}
-	if recorded := max(chosen.sizes()[bytesKey], listed.SizeBytes); read < recorded {
+	read := listed.SizeBytes
+	if recorded := chosen.sizes()[bytesKey]; read < recorded {
 		return job.Result{}, fail(job.VerificationFailed, "Snapshot %s has %d bytes, but its backup recorded %d, so it was repaired or rewritten. "+
 			"Back up the world, and drill again.", chosen, read, recorded)
 	}
@@ -174,67 +167,4 @@ func (r *run) checkNewest(all catalog) error {
 	}
 	return fail(job.VerificationFailed, "The snapshot of the last backup, from %s, is no longer in the repository. Find out what has removed it, "+
 		"and whether RESTIC_REPOSITORY has changed. Then back up the world, and drill again. %s", recorded.UTC().Format(time.RFC3339), all.overview())
-}
-
-// readDirectories returns the number and the size of a snapshot's files. restic's dump is not enough,
-// because it ends without an error at a directory that it cannot read (internal/dump/common.go).
-func (r *run) readDirectories(ctx context.Context, chosen snapshot) (job.Result, error) {
-	r.progress.step(fmt.Sprintf("Reading the directories of snapshot %s", chosen))
-	listed := job.Result{SnapshotID: chosen.ID, SnapshotTime: chosen.Time.UTC(), Software: chosen.software()}
-	_, err := r.restic.Run(ctx, restic.Command{Args: []string{"ls", chosen.ID, "--json", "--no-lock"}, OnLine: func(line []byte) {
-		var node struct {
-			Type string `json:"type"`
-			Size int64  `json:"size"`
-		}
-		if json.Unmarshal(line, &node) == nil && node.Type == "file" {
-			listed.Files++
-			listed.SizeBytes += node.Size
-		}
-	}})
-	if err != nil {
-		return job.Result{}, fmt.Errorf("reading the directories of snapshot %s: %w", chosen, err)
-	}
-	return listed, nil
-}
-
-// readFiles streams the content of all files, and returns its size. restic decrypts each part and
-// compares it with the hash that the backup recorded (LoadBlob in internal/repository/repository.go).
-func (r *run) readFiles(ctx context.Context, chosen snapshot, total int64) (int64, error) {
-	r.progress.step(fmt.Sprintf("Reading the files of snapshot %s", chosen))
-	archive, output := io.Pipe()
-	exit := make(chan error, 1)
-	go func() {
-		_, err := r.restic.Run(ctx, restic.Command{Args: []string{"dump", chosen.ID, "/", "--archive", "tar", "--no-lock"}, Output: output})
-		_ = output.Close()
-		exit <- err
-	}()
-	read, last, readErr := r.discardFiles(tar.NewReader(archive), total)
-	// restic must be able to write the rest, so that it ends.
-	_, _ = io.Copy(io.Discard, archive)
-	if err := <-exit; err != nil {
-		return 0, fmt.Errorf("reading snapshot %s, at %q: %w", chosen, last, err)
-	}
-	if readErr != nil {
-		return 0, fmt.Errorf("reading the output of restic dump: %w", readErr)
-	}
-	return read, nil
-}
-
-// discardFiles reads an archive. It returns the size of the files, and the path of the last entry.
-func (r *run) discardFiles(archive *tar.Reader, total int64) (int64, string, error) {
-	var read int64
-	for last := "/"; ; {
-		header, err := archive.Next()
-		if errors.Is(err, io.EOF) {
-			return read, last, nil
-		} else if err != nil {
-			return read, last, err
-		}
-		last = header.Name
-		size, err := io.Copy(io.Discard, archive)
-		if read += size; err != nil {
-			return read, last, err
-		}
-		r.progress.advance(read, total)
-	}
 }

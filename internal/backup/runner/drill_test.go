@@ -157,7 +157,11 @@ func TestDrillNamesEachFault(t *testing.T) {
 			f.Spec.RepositoryOnClaim, f.Limits.Connect = false, 200*time.Millisecond
 			f.setenv(locationVariable, "rest:"+closed.URL)
 		}, job.RepositoryUnreachable, "cannot be reached"},
-		"a killed restic": {func(f *fixture) { f.setenv("BEFORE_COMMAND", `[ "$1" != dump ] || kill -9 $$`) }, job.ResticFailed, "enough memory"},
+		"a restore without files": {func(f *fixture) { f.setenv("BEFORE_COMMAND", `[ "$1" != restore ] || exit 0`) }, job.ResticFailed, "only 0 of 4 files"},
+		"a full node": {func(f *fixture) {
+			f.setenv("BEFORE_COMMAND", `[ "$1" != restore ] || { echo "write: no space left on device" >&2; exit 1; }`)
+		}, job.Interrupted, "Free space on its node"},
+		"a killed restic": {func(f *fixture) { f.setenv("BEFORE_COMMAND", `[ "$1" != restore ] || kill -9 $$`) }, job.ResticFailed, "enough memory"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := cloneOf(t, source)
@@ -177,7 +181,7 @@ func TestDrillStartsAgainIfAPruneRemovesItsSnapshot(t *testing.T) {
 	next.Spec.Keep = 1
 	made := next.backUp()
 	// The repository changes to the state after that backup when the drill begins to read files.
-	f.setenv("BEFORE_COMMAND", fmt.Sprintf(`if [ "$1" = dump ] && [ -d %[2]q ]; then rm -rf %[1]q; mv %[2]q %[1]q; fi`, f.RepositoryDir, next.RepositoryDir))
+	f.setenv("BEFORE_COMMAND", fmt.Sprintf(`if [ "$1 $3" = "restore --json" ] && [ -d %[2]q ]; then rm -rf %[1]q; mv %[2]q %[1]q; fi`, f.RepositoryDir, next.RepositoryDir))
 	if got := f.expect(f.drill(), "", ""); got.SnapshotID != made.SnapshotID || !strings.Contains(f.log.String(), "Starting again") {
 		t.Errorf("the drill has read %s, want %s in a second attempt; log:\n%s", got.SnapshotID, made.SnapshotID, f.log)
 	}
@@ -186,6 +190,6 @@ func TestDrillStartsAgainIfAPruneRemovesItsSnapshot(t *testing.T) {
 func TestDrillHasNoResultIfEachAttemptMeetsAPrune(t *testing.T) {
 	f := newFixture(t)
 	f.backUp()
-	f.setenv("BEFORE_COMMAND", `if [ "$1" = dump ]; then "$REAL_RESTIC" rebuild-index --read-all-packs >/dev/null 2>&1; echo "id 1 not found in repository" >&2; exit 1; fi`)
+	f.setenv("BEFORE_COMMAND", `if [ "$1 $3" = "restore --json" ]; then "$REAL_RESTIC" rebuild-index --read-all-packs >/dev/null 2>&1; echo "id 1 not found in repository" >&2; exit 1; fi`)
 	f.expect(f.drill(), job.Interrupted, "has no result")
 }

@@ -16,6 +16,8 @@ type excludes []exclude
 
 type exclude struct {
 	pattern string
+	// parts are the elements of pattern.
+	parts []string
 	// negation is "!" for a pattern that includes files again.
 	negation string
 }
@@ -38,7 +40,8 @@ func parseExcludes(patterns ...string) excludes {
 		if !path.IsAbs(pattern) {
 			pattern = "/**/" + pattern
 		}
-		list = append(list, exclude{path.Clean(pattern), negation})
+		pattern = path.Clean(pattern)
+		list = append(list, exclude{pattern, strings.Split(pattern, "/")[1:], negation})
 	}
 	return list
 }
@@ -53,9 +56,9 @@ func (e excludes) flags(root string) []string {
 
 // match reports whether a relative path is excluded, as in restic's internal/filter/filter.go.
 func (e excludes) match(name string) bool {
-	excluded := false
+	excluded, parts := false, strings.Split(name, "/")
 	for _, entry := range e {
-		if matchParts(strings.Split(entry.pattern, "/")[1:], strings.Split(name, "/")) {
+		if matchParts(entry.parts, parts) {
 			excluded = entry.negation == ""
 		}
 	}
@@ -76,6 +79,10 @@ func matchParts(pattern, name []string) bool {
 	matched, _ := path.Match(pattern[0], name[0])
 	return matched && matchParts(pattern[1:], name[1:])
 }
+
+// patternFor returns the pattern that matches a path. restic's JSON has U+FFFD for each byte of a name
+// that is not UTF-8.
+var patternFor = strings.NewReplacer(`\`, `\\`, "*", `\*`, "?", `\?`, "[", `\[`, "\uFFFD", "?").Replace
 
 // mistakeIn returns the remedy for a pattern that matches nothing because of its form, or "". Other
 // patterns may be meant for files that do not exist yet.

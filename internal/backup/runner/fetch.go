@@ -5,7 +5,6 @@ package runner
 import (
 	"archive/tar"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -14,9 +13,7 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
-	"time"
 
-	"github.com/spawnery/spawnery-operator/internal/backup/restic"
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
 	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
@@ -85,35 +82,22 @@ func (r *run) awaitClient(ctx context.Context) (*net.UnixConn, error) {
 	return conn, nil
 }
 
-// node is a line of restic ls.
-type node struct {
-	Type    string    `json:"type"`
-	Path    string    `json:"path"`
-	Size    int64     `json:"size"`
-	ModTime time.Time `json:"mtime"`
-}
-
 // findFiles checks all paths before the first file is sent.
 func (r *run) findFiles(ctx context.Context, chosen snapshot) ([]*tar.Header, error) {
-	args := []string{"ls", chosen.ID, "--json", "--no-lock", "/"}
+	args := []string{chosen.ID, "/"}
 	for _, name := range r.Spec.Paths {
 		for at := path.Join("/", name); at != "/"; at = path.Dir(at) {
 			args = append(args, at)
 		}
 	}
 	nodes := map[string]node{}
-	if _, err := r.restic.Run(ctx, restic.Command{Args: args, OnLine: func(line []byte) {
-		var found node
-		if json.Unmarshal(line, &found) == nil && found.Path != "" {
-			nodes[found.Path] = found
-		}
-	}}); err != nil {
+	if err := r.listNodes(ctx, args, func(found node) { nodes[found.Path] = found }); err != nil {
 		return nil, err
 	}
 	var headers []*tar.Header
 	for _, name := range r.Spec.Paths {
 		found := nodes[path.Join("/", name)]
-		if found.Type != "file" {
+		if !found.isFile() {
 			return nil, fail(job.SnapshotNotFound, "Snapshot %s has no regular file %s. Correct the path, or choose another snapshot. %s",
 				chosen, name, describeNearest(nodes, path.Join("/", name)))
 		}
@@ -138,7 +122,7 @@ func (r *run) writeArchive(ctx context.Context, client *fetcher, chosen snapshot
 	for _, header := range headers {
 		err := archive.WriteHeader(header)
 		if err == nil {
-			_, err = r.restic.Run(ctx, restic.Command{Args: []string{"dump", chosen.ID, "/" + header.Name, "--no-lock"}, Output: archive})
+			err = r.dump(ctx, chosen, "/"+header.Name, archive)
 		}
 		switch {
 		case client.lost:

@@ -3,14 +3,19 @@
 package runner
 
 import (
+	"cmp"
+	"encoding/binary"
 	"errors"
+	"hash/maphash"
 	"io/fs"
+	"iter"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
+	"unique"
 
 	"golang.org/x/sys/unix"
 
@@ -20,30 +25,119 @@ import (
 // lostAndFound belongs to the file system. Only root can read it.
 const lostAndFound = "lost+found"
 
-// files holds the regular files of a world, by their relative paths.
-type files map[string]fs.FileInfo
+// blockBytes is the usual unit in which a file system stores a file.
+const blockBytes = 4096
+
+// files lists the regular files of a world. All paths are relative.
+type files struct {
+	folders map[string]folder
+	// terrain holds the sizes of the files with terrain.
+	terrain      map[string]int64
+	count, bytes int64
+}
+
+// folder lists the files directly in one directory. A web map has millions, so each is only a name, a
+// slash and a stamp in one string. Two scans share the string of a directory that has not changed.
+type folder struct {
+	packed unique.Handle[string]
+	count  int64
+}
+
+const stampBytes = 8
+
+var stampSeed = maphash.MakeSeed()
+
+// stampOf returns a hash of the values that datadir.Changed compares.
+func stampOf(stat *unix.Stat_t) uint64 {
+	return maphash.Comparable(stampSeed, struct {
+		inode          uint64
+		size, modified int64
+	}{stat.Ino, stat.Size, stat.Mtim.Nano()})
+}
+
+// stamps yields the name and the stamp of each file.
+func (f folder) stamps() iter.Seq2[string, string] {
+	return func(yield func(string, string) bool) {
+		if f.count == 0 {
+			return
+		}
+		for packed := f.packed.Value(); packed != ""; {
+			name, rest, _ := strings.Cut(packed, "/")
+			if !yield(name, rest[:stampBytes]) {
+				return
+			}
+			packed = rest[stampBytes:]
+		}
+	}
+}
+
+// scanner builds a list of files.
+type scanner struct {
+	files
+
+	root     string
+	patterns excludes
+}
 
 // scan lists the files that patterns do not exclude. It fails if one of them cannot be read.
 func scan(root string, patterns excludes) (files, error) {
-	found := files{}
-	err := filepath.WalkDir(root, func(name string, entry fs.DirEntry, err error) error {
-		relative := strings.TrimPrefix(name, filepath.Clean(root)+"/")
-		switch {
-		case name == root:
-			return err
-		case err != nil:
-		case patterns.match(relative) && entry.IsDir():
-			return fs.SkipDir
-		case !patterns.match(relative) && entry.Type().IsRegular():
-			err = found.add(name, relative)
-		}
-		if errors.Is(err, fs.ErrNotExist) {
-			// The game has just removed or renamed it.
-			return nil
-		}
+	s := scanner{files{folders: map[string]folder{}, terrain: map[string]int64{}}, root, patterns}
+	err := s.addFolder(".")
+	return s.files, err
+}
+
+func (s *scanner) addFolder(directory string) error {
+	parent, err := os.OpenFile(filepath.Join(s.root, directory), os.O_RDONLY|unix.O_DIRECTORY, 0)
+	if err != nil {
 		return err
-	})
-	return found, err
+	}
+	defer func() { _ = parent.Close() }()
+	list, err := parent.ReadDir(-1)
+	if err != nil {
+		return err
+	}
+	prefix := strings.TrimPrefix(directory+"/", "./")
+	var packed []byte
+	var count int64
+	for _, entry := range list {
+		var err error
+		switch name := prefix + entry.Name(); {
+		case s.patterns.match(name):
+		case entry.IsDir():
+			err = s.addFolder(name)
+		case entry.Type().IsRegular():
+			var stamp uint64
+			if stamp, err = s.addFile(int(parent.Fd()), name); err == nil {
+				packed = binary.BigEndian.AppendUint64(append(packed, entry.Name()+"/"...), stamp)
+				count++
+			}
+		}
+		// The game may just have removed or renamed it.
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+	}
+	s.folders[directory] = folder{unique.Make(string(packed)), count}
+	s.count += count
+	return nil
+}
+
+// addFile returns the file's stamp. Two scans run while autosave is off, so it uses the descriptor of the
+// parent, which is faster than a whole path.
+func (s *scanner) addFile(parent int, name string) (uint64, error) {
+	var stat unix.Stat_t
+	var err error = unix.EINTR
+	for base := path.Base(name); errors.Is(err, unix.EINTR); {
+		err = cmp.Or(unix.Faccessat(parent, base, unix.R_OK, 0), unix.Fstatat(parent, base, &stat, unix.AT_SYMLINK_NOFOLLOW))
+	}
+	if err != nil {
+		return 0, &fs.PathError{Op: "read", Path: filepath.Join(s.root, name), Err: err}
+	}
+	s.bytes += stat.Size
+	if datadir.HoldsTerrain(name, stat.Size) {
+		s.terrain[name] = stat.Size
+	}
+	return stampOf(&stat), nil
 }
 
 func isHalfImported(root string) bool {
@@ -66,42 +160,17 @@ func isEmpty(root string) bool {
 	}) == nil
 }
 
-func (f files) add(name, relative string) error {
-	if err := unix.Access(name, unix.R_OK); err != nil {
-		return &fs.PathError{Op: "read", Path: name, Err: err}
-	}
-	info, err := os.Lstat(name)
-	if err == nil {
-		f[relative] = info
-	}
-	return err
-}
-
-// bytesSince returns the size of the files that were written after a time.
-func (f files) bytesSince(since time.Time) int64 {
-	var total int64
-	for _, info := range f {
-		if info.ModTime().After(since) {
-			total += info.Size()
-		}
-	}
-	return total
-}
-
 // changedSince returns the sorted names of the files that were written, created or removed. It
 // ignores logs, which always grow and are useful even if they are cut off, and temporary files, which
 // Paper's profiler replaces each minute (lucko/spark 2954351, AsyncProfilerJob.java).
 func (f files) changedSince(before files) []string {
 	var names []string
-	for name, now := range f {
-		old, ok := before[name]
-		if !ok || datadir.Changed(old, now) {
-			names = append(names, name)
-		}
+	for directory, now := range f.folders {
+		names = append(names, now.changedSince(before.folders[directory], directory)...)
 	}
-	for name := range before {
-		if f[name] == nil {
-			names = append(names, name)
+	for directory, old := range before.folders {
+		if _, exists := f.folders[directory]; !exists {
+			names = append(names, folder{}.changedSince(old, directory)...)
 		}
 	}
 	slices.Sort(names)
@@ -110,17 +179,51 @@ func (f files) changedSince(before files) []string {
 	})
 }
 
-func (f files) holdsTerrain(name string) bool {
-	return f[name] != nil && datadir.HoldsTerrain(name, f[name])
+func (f folder) changedSince(before folder, directory string) []string {
+	if f == before {
+		return nil
+	}
+	var names []string
+	old := maps.Collect(before.stamps())
+	for name, stamp := range f.stamps() {
+		if old[name] != stamp {
+			names = append(names, path.Join(directory, name))
+		}
+		delete(old, name)
+	}
+	for name := range old {
+		names = append(names, path.Join(directory, name))
+	}
+	return names
 }
+
+func (f files) holdsTerrain(name string) bool { return f.terrain[name] > 0 }
 
 // terrainBytes returns the size of the terrain below a directory, which may be ".".
 func (f files) terrainBytes(directory string) int64 {
 	var total int64
-	for name, info := range f {
-		if f.holdsTerrain(name) && datadir.Within(name, directory) {
-			total += info.Size()
+	for name, size := range f.terrain {
+		if datadir.Within(name, directory) {
+			total += size
 		}
 	}
 	return total
+}
+
+// fullestFolder returns the deepest directory below which more than half of the files are, and their
+// number. That may be ".".
+func (f files) fullestFolder() (string, int64) {
+	below := map[string]int64{}
+	for directory, content := range f.folders {
+		for ; directory != "."; directory = path.Dir(directory) {
+			below[directory] += content.count
+		}
+	}
+	fullest, count := ".", f.count
+	for directory, n := range below {
+		if 2*n > f.count && datadir.Within(directory, fullest) {
+			fullest, count = directory, n
+		}
+	}
+	return fullest, count
 }

@@ -70,8 +70,10 @@ func (r *run) checkLevel(restored files) {
 		return
 	}
 	listing := datadir.Listing{}
-	for name := range restored {
-		listing.Add(name)
+	for directory, content := range restored.folders {
+		for name := range content.stamps() {
+			listing.Add(path.Join(directory, name))
+		}
 	}
 	var worlds []string
 	for _, world := range datadir.Find(listing, ".", -1) {

@@ -60,7 +60,7 @@ func (r *run) restore(ctx context.Context) (job.Result, error) {
 		return job.Result{}, fail(job.VerificationFailed, "The restored files are not usable. Check the claim's storage, and restore to another claim. Details: %v", err)
 	}
 	r.checkContent(chosen, restored)
-	return job.Result{SnapshotID: chosen.ID, SnapshotTime: chosen.Time.UTC(), SizeBytes: size, Files: int64(len(restored)), Software: software}, nil
+	return job.Result{SnapshotID: chosen.ID, SnapshotTime: chosen.Time.UTC(), SizeBytes: size, Files: restored.count, Software: software}, nil
 }
 
 // checkContent warns if the restored files match their snapshot, but may not be the world.
@@ -69,7 +69,7 @@ func (r *run) checkContent(chosen snapshot, restored files) {
 		r.checkLevel(restored)
 	}
 	// restic repair snapshots drops what the repository has lost, and keeps the tags (cmd/restic/cmd_rewrite.go).
-	if has, had := restored.bytesSince(time.Time{}), chosen.sizes()[bytesKey]; has < had {
+	if has, had := restored.bytes, chosen.sizes()[bytesKey]; has < had {
 		r.warn("The snapshot has lost %s since its backup, so it was repaired or rewritten. Check the world, or restore another snapshot.", formatBytes(had-has))
 	}
 }
@@ -212,13 +212,15 @@ func (r *run) checkSize(ctx context.Context, chosen snapshot) (int64, error) {
 	return stats.Bytes, nil
 }
 
+// restoreArgs returns the command that writes the files of a snapshot.
+func (r *run) restoreArgs(ctx context.Context, chosen snapshot, target string) []string {
+	// Only root can set attributes such as SELinux labels. restic can skip them since 0.18.
+	return append([]string{"restore", chosen.ID, "--json", "--target", target}, r.ifSupported(ctx, "restore", "--include-xattr", "user.*")...)
+}
+
 // extract writes the files, and lets restic read them again and compare their hashes.
 func (r *run) extract(ctx context.Context, chosen snapshot, size int64) error {
-	args := []string{"restore", chosen.ID, "--json", "--verify", "--target", r.WorldDir}
-	// Only root can set attributes such as SELinux labels. restic can skip them since 0.18.
-	if help, _ := r.command(ctx, "restore", "--help"); bytes.Contains(help, []byte("--include-xattr")) {
-		args = append(args, "--include-xattr", "user.*")
-	}
+	args := append(r.restoreArgs(ctx, chosen, r.WorldDir), "--verify")
 	attempt := func() error {
 		r.progress.step(fmt.Sprintf("Restoring and verifying snapshot %s (%s)", chosen, formatBytes(size)))
 		_, err := r.restic.Run(ctx, restic.Command{Args: args, OnLine: r.progress.observe})

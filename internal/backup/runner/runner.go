@@ -54,8 +54,13 @@ type Limits struct {
 	Client time.Duration
 	// Settle is the time that other runs get to finish initializing the same repository.
 	Settle time.Duration
-	// WarmUpBytes is the amount of changed data from which it is uploaded before autosave is paused.
+	// WarmUpBytes is the size of all files from which a pass runs before autosave is paused. Copying less
+	// takes about as long as starting restic.
 	WarmUpBytes int64
+	// ManyFiles is the number of files from which a backup names the folder with most of them.
+	ManyFiles int64
+	// BatchBytes limits the files that a drill has on disk at a time.
+	BatchBytes int64
 }
 
 // DefaultLimits returns the limits in a pod.
@@ -64,7 +69,7 @@ func DefaultLimits() Limits {
 	return Limits{
 		Interval: pause.Interval, Connect: 30 * time.Second, Agent: pause.Agent, Request: 2 * time.Minute,
 		Lock: 35 * time.Minute, ShortLock: 10 * time.Second, Renewal: 6 * time.Minute, OtherBackup: pause.OtherPause,
-		Client: 2 * time.Minute, Settle: 5 * time.Second, WarmUpBytes: 1 << 30,
+		Client: 2 * time.Minute, Settle: 5 * time.Second, WarmUpBytes: 4 << 20, ManyFiles: 100_000, BatchBytes: 512 << 20,
 	}
 }
 
@@ -123,6 +128,14 @@ func (r *run) warn(format string, args ...any) {
 
 func (r *run) command(ctx context.Context, args ...string) ([]byte, error) {
 	return r.restic.Run(ctx, restic.Command{Args: args})
+}
+
+// ifSupported returns a flag with its values, or nothing if this version of restic lacks it.
+func (r *run) ifSupported(ctx context.Context, command string, flag ...string) []string {
+	if help, _ := r.command(ctx, command, "--help"); strings.Contains(string(help), flag[0]) {
+		return flag
+	}
+	return nil
 }
 
 // resticError returns the details of an error of restic. They are empty for other errors.

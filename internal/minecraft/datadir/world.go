@@ -55,8 +55,8 @@ func IsRegion(name string) bool {
 // chunks while autosave is off, unless a plugin saves the world (PaperMC/Paper 6c8d413, patch 0001 and
 // CraftWorld.save). Empty region files and those in poi and entities do not count, because a game
 // without Paper's chunk system may write them at any time.
-func HoldsTerrain(name string, info fs.FileInfo) bool {
-	return IsRegion(name) && info.Size() > 0
+func HoldsTerrain(name string, size int64) bool {
+	return IsRegion(name) && size > 0
 }
 
 // Changed reports whether a file was written or replaced between two looks at it.
