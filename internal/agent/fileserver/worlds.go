@@ -22,14 +22,7 @@ func (s *server) lastWorld() string {
 	return path.Clean(datadir.MainWorld(s.dir.FS()))
 }
 
-// nextWorld returns the folder that the next start opens. The spec may have changed since the last one,
-// but an installed server pack keeps its world.
-func (s *server) nextWorld() string {
-	if s.Level != "" && datadir.GameDir(s.dir.FS()) == "." {
-		return path.Clean(s.Level)
-	}
-	return path.Clean(datadir.MainWorld(s.dir.FS()))
-}
+func (s *server) nextWorld() string { return datadir.NextWorld(s.dir.FS(), s.Level) }
 
 // mainWorld returns the world that is played, or that waits for the next start.
 func (s *server) mainWorld() string {

@@ -29,6 +29,8 @@ type pass struct {
 	Files int64  `json:"total_files_processed"`
 	Bytes int64  `json:"total_bytes_processed"`
 	Added int64  `json:"data_added"`
+	// SnapshotID is shortened in 0.14 (internal/ui/backup/json.go).
+	SnapshotID string `json:"snapshot_id"`
 
 	copyID string
 	// changed lists the files that changed during the pass.
@@ -73,12 +75,14 @@ func (r *run) backup(ctx context.Context) (job.Result, error) {
 		return job.Result{}, err
 	}
 	var best pass
+	var main mainWorld
 	err = b.awaitLock(ctx, b.Limits.Lock, func() error {
 		if err := b.prepare(ctx, world); err != nil {
 			return err
 		}
 		return b.whilePaused(ctx, func(ctx context.Context) error {
 			var err error
+			main = b.findMainWorld()
 			best, err = b.copyUntilStable(ctx)
 			return err
 		})
@@ -87,6 +91,9 @@ func (r *run) backup(ctx context.Context) (job.Result, error) {
 		return job.Result{}, err
 	}
 	if err := b.checkOncePerSeries(ctx); err != nil {
+		return job.Result{}, err
+	}
+	if err := b.checkSnapshot(ctx, best, main); err != nil {
 		return job.Result{}, err
 	}
 	all, made, err := b.confirm(ctx, best)
@@ -112,7 +119,7 @@ func (b *backup) scan() (files, error) {
 	case world.count == 0 && isEmpty(b.WorldDir):
 		return files{}, fail(job.WorldEmpty, "The claim has no files to back up. Start the server or restore its world.")
 	case world.count == 0:
-		return files{}, errNothingToCopy
+		return files{}, fail(job.WorldUnreadable, "The claim is not empty, but has no files to copy. Check backup.exclude. Links are not followed.")
 	}
 	return world, nil
 }
@@ -131,8 +138,6 @@ func (b *backup) warnOfManyFiles(world files) {
 	b.progress.step(warning)
 	b.warn("%s", warning)
 }
-
-var errNothingToCopy = fail(job.WorldUnreadable, "The claim is not empty, but has no files to copy. Check backup.exclude. Links are not followed.")
 
 func unreadable(err error) error {
 	return fail(job.WorldUnreadable, "A file of the world cannot be read. "+
@@ -240,9 +245,6 @@ func (b *backup) copyOnce(ctx context.Context, spec job.Spec) (pass, error) {
 	}})
 	summary.copyID = copyID
 	b.added += summary.Added
-	if err == nil && summary.Files == 0 {
-		err = errNothingToCopy
-	}
 	return summary, err
 }
 

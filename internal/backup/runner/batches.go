@@ -96,7 +96,7 @@ func (r *run) readFiles(ctx context.Context, chosen snapshot) (job.Result, error
 	if free, known := volume.FreeBytes(r.ScratchDir); known {
 		plan.limit = min(plan.limit, free/2)
 	}
-	if err := r.listNodes(ctx, []string{chosen.ID}, func(found node) {
+	if err := r.listNodes(ctx, []string{chosen.ID, "--no-lock"}, func(found node) {
 		if found.isFile() {
 			plan.add(found.Path, found.Size)
 			listed.Files++

@@ -84,7 +84,7 @@ func (r *run) awaitClient(ctx context.Context) (*net.UnixConn, error) {
 
 // findFiles checks all paths before the first file is sent.
 func (r *run) findFiles(ctx context.Context, chosen snapshot) ([]*tar.Header, error) {
-	args := []string{chosen.ID, "/"}
+	args := []string{chosen.ID, "--no-lock", "/"}
 	for _, name := range r.Spec.Paths {
 		for at := path.Join("/", name); at != "/"; at = path.Dir(at) {
 			args = append(args, at)

@@ -78,3 +78,12 @@ func (l layout) Open(name string) (fs.File, error) {
 	}
 	return os.OpenFile(filepath.Join(l.root, relative), os.O_RDONLY|syscall.O_NONBLOCK, 0)
 }
+
+// Stat implements fs.StatFS, so that a file exists even if it cannot be opened.
+func (l layout) Stat(name string) (fs.FileInfo, error) {
+	relative, exit := l.trace(name)
+	if exit != "" {
+		return nil, fs.ErrNotExist
+	}
+	return os.Stat(filepath.Join(l.root, relative))
+}

@@ -24,7 +24,7 @@ func (n node) isFile() bool { return n.Type == "file" }
 // listNodes visits the entries of the snapshot in args. If directories follow it, only their own entries
 // are read (restic/restic v0.18.1, cmd/restic/cmd_ls.go).
 func (r *run) listNodes(ctx context.Context, args []string, visit func(node)) error {
-	_, err := r.restic.Run(ctx, restic.Command{Args: append([]string{"ls", "--json", "--no-lock"}, args...), OnLine: func(line []byte) {
+	_, err := r.restic.Run(ctx, restic.Command{Args: append([]string{"ls", "--json"}, args...), OnLine: func(line []byte) {
 		var found node
 		if json.Unmarshal(line, &found) == nil && found.Path != "" {
 			visit(found)

@@ -79,6 +79,8 @@ type Spec struct {
 	Calendar calendar.Retention `json:"calendar,omitzero"`
 	// DataDir is the path at which the game sees the world's directory.
 	DataDir string `json:"dataDir,omitempty"`
+	// Level is the level-name of the group's spec, if it has one and no server runs.
+	Level string `json:"level,omitempty"`
 	// OtherVolumes lists the paths below DataDir at which the game sees other volumes, relative to it.
 	OtherVolumes []string `json:"otherVolumes,omitempty"`
 	// BeforeImageChange tags the snapshot, so that it outlasts Keep. Such a backup removes nothing.

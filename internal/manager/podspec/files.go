@@ -86,7 +86,7 @@ func (f Files) shareWith(pod, other *corev1.Pod) {
 // Place describes the directory as the pod sees it.
 func (f Files) Place() files.Place {
 	in := f.Inputs()
-	place := files.Place{Mount: files.ClaimDir, SubPath: f.SubPath, Level: cmp.Or(in.gameConfigInput().Env["LEVEL"].Text, in.properties["level-name"])}
+	place := files.Place{Mount: files.ClaimDir, SubPath: f.SubPath, Level: in.levelName()}
 	_, place.OtherVolumes = f.dataLayout(in)
 	if f.Server != nil {
 		place.SubPath, place.Agent = dataMount(f.Server).SubPath, agentOf(f.Server)
@@ -123,4 +123,9 @@ func (r Run) settleImport(pod *corev1.Pod, in Inputs) {
 	pod.Spec.InitContainers = append(pod.Spec.InitContainers, container)
 	at := slices.IndexFunc(pod.Spec.Volumes, func(volume corev1.Volume) bool { return volume.Name == volumeWorld })
 	pod.Spec.Volumes[at].PersistentVolumeClaim.ReadOnly = false
+}
+
+// levelName returns the main world that the spec chooses, or "".
+func (in Inputs) levelName() string {
+	return cmp.Or(in.gameConfigInput().Env["LEVEL"].Text, in.properties["level-name"])
 }

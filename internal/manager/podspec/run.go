@@ -116,6 +116,9 @@ func BuildRunPod(run Run, group string) (*corev1.Pod, error) {
 	}
 	if run.Kind == KindBackup {
 		run.Job.DataDir, run.Job.OtherVolumes = run.dataLayout(in)
+		if run.Server == nil {
+			run.Job.Level = in.levelName()
+		}
 	}
 	document, err := json.Marshal(run.Job)
 	if err != nil {

@@ -25,6 +25,15 @@ const (
 // a named pipe is never opened.
 func MainWorld(data fs.FS) string { return worldOf(data, GameDir(data)) }
 
+// NextWorld returns the folder that the next start opens. level is the spec's level-name, or "". The spec
+// may have changed since the last start, but an installed server pack keeps its world.
+func NextWorld(data fs.FS, level string) string {
+	if level != "" && GameDir(data) == "." {
+		return path.Clean(level)
+	}
+	return path.Clean(MainWorld(data))
+}
+
 // GameDir returns the folder with the game's server.properties. That is ".", unless a server pack has
 // its own. An earlier type leaves its files behind, so the world that was saved last decides.
 func GameDir(data fs.FS) string {

@@ -36,6 +36,24 @@ const (
 // one of the two folders, depending on the version.
 var Essentials = []string{LevelFile, regionDir, overworldDir + "/" + regionDir}
 
+// EssentialFiles returns the files of each of the Essentials that the world has, relative to Folder. If it
+// has none, its regions are essential instead.
+func (w World) EssentialFiles() [][]string {
+	var parts [][]string
+	for _, essential := range Essentials {
+		if regions := slices.DeleteFunc(slices.Clone(w.Regions), func(name string) bool { return !Within(name, essential) }); len(regions) > 0 {
+			parts = append(parts, regions)
+		}
+	}
+	switch {
+	case w.HasLevel:
+		return append(parts, []string{LevelFile})
+	case len(parts) == 0 && w.Exists():
+		return [][]string{w.Regions}
+	}
+	return parts
+}
+
 // movedByPaper are the files that Paper26 keeps in overworldDir, and Vanilla in the main folder.
 var movedByPaper = []string{
 	"data/minecraft/game_rules.dat", "data/minecraft/scheduled_events.dat", "data/minecraft/wandering_trader.dat", "data/minecraft/weather.dat", settingsFile,

@@ -29,7 +29,7 @@ func backupConditions() []Entry {
 		isFalse(v1alpha1.ReasonCopiedObject, "The object is a copy of an earlier Backup, for example from a restored namespace. It does not run."),
 		isFalse(v1alpha1.ReasonAutosaveNotPaused, "The game's autosave could not be turned off or did not stay off until the copy had ended, or region files kept changing."),
 		isFalse(v1alpha1.ReasonWorldEmpty, "The claim has no files, so there is nothing to back up."),
-		isFalse(v1alpha1.ReasonWorldUnreadable, "Files of the world could not be read, or the world is on another volume."),
+		isFalse(v1alpha1.ReasonWorldUnreadable, "Files of the world could not be read, the world is on another volume, or the snapshot lacks the main world."),
 		isFalse(v1alpha1.ReasonRepositoryFull, "The repository has no space left."),
 	}, runFailures())...)
 }

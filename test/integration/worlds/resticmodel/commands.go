@@ -66,7 +66,7 @@ func (c *command) backup() error {
 		size += len(content)
 	}
 	return errors.Join(c.add("snapshots/"+s.ID, s), printJSON(map[string]any{
-		"message_type": "summary", "total_files_processed": len(files), "total_bytes_processed": size, "data_added": size,
+		"message_type": "summary", "snapshot_id": s.ID, "total_files_processed": len(files), "total_bytes_processed": size, "data_added": size,
 	}))
 }
 
