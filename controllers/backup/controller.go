@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/job"
 	"github.com/spawnery/spawnery-operator/internal/manager/backuprun"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
@@ -105,7 +106,13 @@ func (r *Reconciler) start(ctx context.Context, lock *backuprun.Lock, observed *
 	if err != nil {
 		return backuprun.Decision{}, err
 	}
+	earlier, err := r.BackupsOfWorld(ctx, observed.Observation)
+	if err != nil {
+		return backuprun.Decision{}, err
+	}
+	earlier = slices.DeleteFunc(earlier, func(b v1alpha1.Backup) bool { return b.Spec.Ordinal == nil && b.Status.ClaimName != observed.Claim })
 	inputs := podInputs(observed)
+	inputs.Job.Expected = observed.Expected(earlier, job.MaxExpected)
 	inputs.SettlesImport = slices.ContainsFunc(failed, observed.wasUnreadable)
 	inputs.Job.EndedPods = observed.endedPods(failed)
 	return r.Launch(ctx, lock, observed.Observation, backuprun.Objects{Pod: inputs})

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -137,7 +138,7 @@ func decideStarted(o *observation) backuprun.Decision {
 	switch {
 	case decision.Phase == v1alpha1.RunSucceeded:
 		saved := fmt.Sprintf("claim %s is saved as %s", o.Claim, backuprun.Describe(decision.Result))
-		decision.Message = backups.SuccessMessage(saved, decision.Message)
+		decision.Message = backups.SuccessMessage(saved, strings.TrimSpace(o.DescribeLost(o.sameWorld, decision.Result)+" "+decision.Message))
 	case decision.Phase == v1alpha1.RunFailed || o.Pod == nil:
 	case o.serverChanged():
 		// The pod is deleted, so that it does not hold the volume on this node.

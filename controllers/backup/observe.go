@@ -43,6 +43,8 @@ type observation struct {
 	server *v1alpha1.Server
 	// sameClaim are the Backups of the claim. They are read only while a server waits.
 	sameClaim []v1alpha1.Backup
+	// sameWorld are the Backups whose snapshots the pod looks for. They are read only while it exists.
+	sameWorld []v1alpha1.Backup
 }
 
 func (r *Reconciler) observe(ctx context.Context, reader client.Reader, backup *v1alpha1.Backup) (*observation, error) {
@@ -60,6 +62,11 @@ func (r *Reconciler) observeWorld(ctx context.Context, reader client.Reader, sha
 		return observed, err
 	}
 	observed.describeWorld()
+	if observed.Pod != nil {
+		if observed.sameWorld, err = r.BackupsOfWorld(ctx, shared); err != nil {
+			return nil, err
+		}
+	}
 	if observed.claim, err = live.Claim(ctx, reader, backup.Namespace, observed.Claim); err != nil {
 		return nil, err
 	}

@@ -156,6 +156,7 @@ func (b *backup) prepare(ctx context.Context, world files) error {
 		return err
 	}
 	b.earlier = all
+	b.noticeLost(ctx)
 	if b.Spec.Agent == nil || world.bytes+world.count*blockBytes < b.Limits.WarmUpBytes {
 		return nil
 	}

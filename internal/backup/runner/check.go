@@ -20,6 +20,21 @@ func (c catalog) findLost(expected []string) job.Marks {
 	return job.Mark(expected, func(id string) bool { return !good[id] })
 }
 
+// noticeLost looks for the world's earlier snapshots, before the backup removes any. Only a complete list
+// of all hosts proves a loss. If that cannot be read, the backup's later steps report the cause.
+func (b *backup) noticeLost(ctx context.Context) {
+	if len(b.earlier.findLost(b.Spec.Expected).Select(b.Spec.Expected)) == 0 {
+		return
+	}
+	stored, err := b.listFiles(ctx)
+	if err != nil {
+		return
+	}
+	if all, err := b.listAll(ctx, stored.snapshots); err == nil {
+		b.lost = all.findLost(b.Spec.Expected)
+	}
+}
+
 // checkGroup stands in for the backups that a schedule has skipped. Single lost snapshots do not fail it,
 // because the owner may have removed old ones.
 func (r *run) checkGroup(ctx context.Context, all catalog) (job.Result, error) {

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -82,5 +83,30 @@ func TestMarksOfTheLargestPoolFitIntoResults(t *testing.T) {
 		if len(result) > 4000 || len(spec) > 100<<10 {
 			t.Errorf("with %d snapshots, the result has %d bytes, and the job %d", expected, len(result), len(spec))
 		}
+	}
+}
+
+func TestLargestResultOfABackupFits(t *testing.T) {
+	id, ids := strings.Repeat("a", 64), slices.Repeat([]string{"01234567"}, job.MaxExpected)
+	result, err := json.Marshal(job.Result{
+		Message: strings.Repeat("a", maxMessageBytes), RepositoryID: id, SnapshotID: id, SnapshotTime: time.Now(), SizeBytes: 1 << 50, AddedBytes: 1 << 50, Files: 1 << 30,
+		Software: serverspec.Software{Image: strings.Repeat("a", serverspec.MaxSoftwareBytes)}, Removed: ids[:maxRemovedCopies], Lost: catalog{}.findLost(ids),
+	})
+	if err != nil || len(result) >= 4096 {
+		t.Errorf("the result has %d bytes (%v)", len(result), err)
+	}
+}
+
+func TestBackupNoticesVanishedSnapshots(t *testing.T) {
+	f := newFixture(t)
+	f.Spec.World.Title = "earlier"
+	otherTitle := f.backUp().SnapshotID
+	f.Spec.World.Title = ""
+	surplus, vanished := f.backUp().SnapshotID, f.backUp().SnapshotID
+	must(t, os.Remove(f.RepositoryDir+"/snapshots/"+vanished))
+	f.Spec.Keep, f.Spec.Expected = 1, []string{vanished[:job.ShortID], surplus[:job.ShortID], otherTitle[:job.ShortID]}
+	made := f.backUp()
+	if lost := made.Lost.Select(f.Spec.Expected); !slices.Equal(lost, f.Spec.Expected[:1]) || !slices.Equal(made.Removed, f.Spec.Expected[1:2]) {
+		t.Errorf("lost = %v and removed = %v, want the first and the second of %v", lost, made.Removed, f.Spec.Expected)
 	}
 }

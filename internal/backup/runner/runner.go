@@ -85,7 +85,7 @@ type run struct {
 	warnings []string
 	// repositoryID is set once the repository has been opened.
 	repositoryID string
-	// lost is set once a drill has read the whole list of snapshots.
+	// lost is set once the run has read the whole list of snapshots.
 	lost job.Marks
 	// mayHoldLock is set once a command that locks the repository has failed.
 	mayHoldLock bool

@@ -104,7 +104,7 @@ type Spec struct {
 	ListWorlds bool `json:"listWorlds,omitempty"`
 	// Check makes a listing check the repository, and return no worlds.
 	Check bool `json:"check,omitempty"`
-	// Expected lists the snapshots that a drill looks for, by the first ShortID digits of their IDs.
+	// Expected lists the snapshots that a run looks for, by the first ShortID digits of their IDs.
 	Expected []string `json:"expected,omitempty"`
 	// Paths makes a drill read only these files, and hand them to FetchFlag.
 	Paths []string `json:"paths,omitempty"`

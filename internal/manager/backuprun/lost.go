@@ -22,7 +22,7 @@ import (
 // maxMarks limits the Backups that one reconcile marks as lost, so that a pool does not delay a restore.
 const maxMarks = 50
 
-// Expected returns the value of job.Spec.Expected. It names only Backups that have ended before the drill
+// Expected returns the value of job.Spec.Expected. It names only Backups that have ended before the run
 // starts, so a later one never looks lost.
 func (o *Observation) Expected(backups []v1alpha1.Backup, limit int) []string {
 	var ids []string
@@ -70,7 +70,7 @@ func findLost(backups []v1alpha1.Backup, repositoryID string, lost []string) []*
 	})
 }
 
-// markLost reports on Backups that a drill has not found their snapshots. It returns errOutdated while
+// markLost reports on Backups that a run has not found their snapshots. It returns errOutdated while
 // more are left.
 func (d *Driver) markLost(ctx context.Context, observed *Observation, result job.Result) error {
 	if len(result.Lost) == 0 {
@@ -81,16 +81,38 @@ func (d *Driver) markLost(ctx context.Context, observed *Observation, result job
 	if err != nil {
 		return err
 	}
+	// A Backup looks for the snapshots before it removes any, so it does not make its own world busy.
+	backups = slices.DeleteFunc(backups, func(b v1alpha1.Backup) bool { return b.UID == run.GetUID() })
+	kind := string(run.Kind)
+	if run.Drill {
+		kind = "drill"
+	}
 	for i, backup := range findLost(backups, result.RepositoryID, result.Lost.Select(expectedBy(observed.Pod))) {
 		if i == maxMarks {
 			return errOutdated
 		}
-		message := fmt.Sprintf("drill %s has not found snapshot %s, or its receipt, in the repository", run.GetName(), shortID(backup))
+		message := fmt.Sprintf("%s %s has not found snapshot %s, or its receipt, in the repository", kind, run.GetName(), shortID(backup))
 		if err := d.markGone(ctx, backup.DeepCopy(), v1alpha1.ReasonSnapshotLost, message); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// DescribeLost returns the warning of a Backup that has not found earlier snapshots, or "". It also counts
+// the Backups that an earlier reconcile has marked.
+func (o *Observation) DescribeLost(backups []v1alpha1.Backup, result job.Result) string {
+	ids, count := sets.New(result.Lost.Select(expectedBy(o.Pod))...), 0
+	for i := range backups {
+		succeeded := apimeta.FindStatusCondition(backups[i].Status.Conditions, v1alpha1.ConditionSucceeded)
+		if succeeded != nil && succeeded.Reason != v1alpha1.ReasonSnapshotRemoved && backups[i].Status.RepositoryID == result.RepositoryID && ids.Has(shortID(&backups[i])) {
+			count++
+		}
+	}
+	if count == 0 {
+		return ""
+	}
+	return fmt.Sprintf("Earlier snapshots are no longer in the repository (%d in all). kubectl spawnery backups shows them as Lost. Find out what removes snapshots.", count)
 }
 
 // expectedBy returns the snapshots that a pod was told to look for.

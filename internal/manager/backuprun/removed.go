@@ -23,7 +23,7 @@ func (d *Driver) markRemoved(ctx context.Context, observed *Observation, removed
 	if len(removed) == 0 {
 		return nil
 	}
-	candidates, err := d.backupsOfWorld(ctx, observed)
+	candidates, err := d.BackupsOfWorld(ctx, observed)
 	errs := []error{err}
 	for i := range candidates {
 		// The cache may not show the snapshot of a Backup that has just ended.
@@ -35,9 +35,9 @@ func (d *Driver) markRemoved(ctx context.Context, observed *Observation, removed
 	return errors.Join(errs...)
 }
 
-// backupsOfWorld returns the cached Backups whose snapshots a run may remove: those of its ordinal, and
+// BackupsOfWorld returns the cached Backups whose snapshots a run may remove: those of its ordinal, and
 // those that name a claim.
-func (d *Driver) backupsOfWorld(ctx context.Context, observed *Observation) ([]v1alpha1.Backup, error) {
+func (d *Driver) BackupsOfWorld(ctx context.Context, observed *Observation) ([]v1alpha1.Backup, error) {
 	run := observed.Run
 	byClaim, err := kube.ListBackups(ctx, d.Client, run.GetNamespace(), kube.BackupsOfOrdinal(run.Group, nil))
 	if err != nil || observed.Ordinal == nil {

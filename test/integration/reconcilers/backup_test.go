@@ -73,6 +73,20 @@ var _ = Describe("A Backup", Label("backup"), func() {
 		second.expect("True Completed")
 	})
 
+	It("warns about vanished snapshots of its repository, and reports that on their Backups", func() {
+		expectNoServerPod()
+		finish := func(name, id, repository string) run {
+			r := createBackup(name)
+			r.exit(job.Result{SnapshotID: id, RepositoryID: repository, Lost: job.Mark(r.job().Expected, func(string) bool { return true })})
+			return r.reconcile()
+		}
+		elsewhere, vanished := finish("elsewhere", "11111111", "aaaaaaaa"), finish("vanished", "22222222", "bbbbbbbb")
+		Expect(vanished.succeeded()).To(And(HavePrefix("True Completed"), Not(ContainSubstring("no longer"))))
+		Expect(finish("next", "33333333", "bbbbbbbb").succeeded()).To(And(HavePrefix("True Completed"), ContainSubstring("no longer in the repository (1 in all)")))
+		vanished.expect("True SnapshotLost: Backup next has not found snapshot 22222222")
+		elsewhere.expect("True Completed")
+	})
+
 	It("ends when its server is gone, so that the server can move", func() {
 		f.startServer("survival-0", 0)
 		r := createBackup("nightly")

@@ -17,7 +17,7 @@ func isUnknown(reason, description string) Entry {
 func backupConditions() []Entry {
 	return entries("Backup", v1alpha1.ConditionSucceeded, slices.Concat([]Entry{
 		isTrue(v1alpha1.ReasonCompleted, "The snapshot is in the repository. The message may add a warning."),
-		isTrue(v1alpha1.ReasonSnapshotLost, "The backup succeeded, but a check or a drill has found that its snapshot, or the receipt, is gone."),
+		isTrue(v1alpha1.ReasonSnapshotLost, "The backup succeeded, but a later backup, a check or a drill has found that its snapshot, or the receipt, is gone."),
 		isTrue(v1alpha1.ReasonSnapshotRemoved, "The backup succeeded, but a later one has removed its snapshot because neither `backup.keep` nor a daily, weekly or monthly rule kept it."),
 		isUnknown(v1alpha1.ReasonWaitingForServer, "The server on the claim is about to start, starting, not ready or stopping."),
 		isUnknown(v1alpha1.ReasonClaimInUse, "No server runs on the claim, and another pod can write to it. The message names the pod."),
