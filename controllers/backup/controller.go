@@ -92,7 +92,7 @@ func (r *Reconciler) recordAndObserve(ctx context.Context, backup *v1alpha1.Back
 // may be able to write to them.
 func (r *Reconciler) start(ctx context.Context, lock *backuprun.Lock, observed *observation) (backuprun.Decision, error) {
 	if !observed.isAnnotated() {
-		return backuprun.Queue("the title or the members of the world have just changed"), nil
+		return backuprun.Queue("the title, the members or the settings of the world have just changed"), nil
 	}
 	if observed.serverPod == nil {
 		switch problem, err := live.CheckUsers(ctx, r.Live, observed.mount); {

@@ -187,7 +187,7 @@ func (o *observation) trigger() v1alpha1.BackupTrigger {
 
 func (o *observation) beforeImageChange() bool { return o.trigger() == v1alpha1.TriggerImageChange }
 
-// annotations returns those that the Backup must have. They say whose world its snapshot holds, so they
+// annotations returns those that the Backup must have. They say what its snapshot holds, so they
 // do not change after its start.
 func (o *observation) annotations() map[string]string {
 	wanted := map[string]string{}
@@ -198,6 +198,7 @@ func (o *observation) annotations() map[string]string {
 	}
 	for key, value := range map[string]string{
 		v1alpha1.AnnotationWorldTitle: claims.TitleOf(o.claim), podspec.AnnotationMembers: podspec.MembersDigest(o.members),
+		podspec.AnnotationSelection: podspec.SelectionOf(o.Group).Digest(o.mount.SubPath),
 	} {
 		if wanted[key] = value; value == "" {
 			delete(wanted, key)

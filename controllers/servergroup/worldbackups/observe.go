@@ -39,6 +39,7 @@ type State struct {
 	// The other fields are empty for a group without spec.backup.
 	filesPods                     []corev1.Pod
 	repository                    repository
+	selection                     podspec.Selection
 	schedule, drillSchedule       *cron.Schedule
 	invalidBackups, invalidDrills error
 	// backupRefusal and drillRefusal are set after the API server has refused a run in this reconcile.
@@ -74,7 +75,7 @@ func Observe(ctx context.Context, reader client.Reader, observed *worlds.State) 
 	if policy.DrillSchedule != "" {
 		s.drillSchedule, s.invalidDrills = cron.Parse(policy.DrillSchedule, policy.TimeZone)
 	}
-	s.repository = s.findRepository()
+	s.repository, s.selection = s.findRepository(), podspec.SelectionOf(group)
 	return s, nil
 }
 
@@ -155,6 +156,7 @@ func (s *State) describe(observed *claims.World, h *history) backups.World {
 	world := backups.World{
 		Ordinal: int(observed.Ordinal), Server: observed.Name, Record: h.record, Claim: claim.Name, ClaimUID: string(claim.UID),
 		Title: observed.Title(), Members: podspec.MembersDigest(observed.Members()), Repository: s.repository.key,
+		Selection: s.selection.Digest(observed.Next.SubPath),
 		Resting:   claims.MayRest(s.Group, observed.Ordinal) && object == nil,
 		StoppedAt: model.FromAPITime(claims.WorldStatus(s.Group, observed.Ordinal).StoppedAt),
 		Backups:   s.backupsOf(observed, h), Drills: s.drillsOf(observed, h), Edited: claims.IsEdited(claim.Name, s.filesPods),
@@ -227,6 +229,7 @@ func backupOf(object *v1alpha1.Backup, server string) backups.Backup {
 	backup := backups.Backup{
 		Name: object.Name, Trigger: backups.TriggerOf(object.Name, server, object.Labels[v1alpha1.LabelBackupTrigger]),
 		Phase: object.Status.Phase, Claim: object.Status.ClaimName, Members: object.Annotations[podspec.AnnotationMembers],
+		Selection: object.Annotations[podspec.AnnotationSelection],
 		StartedAt: model.FromAPITime(object.Status.StartedAt), CompletedAt: model.FromAPITime(object.Status.CompletedAt),
 		SnapshotTime: model.FromAPITime(object.Status.SnapshotTime),
 		History:      backups.History{RepositoryID: object.Status.RepositoryID, Title: object.Annotations[v1alpha1.AnnotationWorldTitle]},

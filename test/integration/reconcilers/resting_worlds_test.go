@@ -16,6 +16,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
 var _ = Describe("A world without a Server", Label("backup", "sleep"), func() {
@@ -54,6 +55,38 @@ var _ = Describe("A world without a Server", Label("backup", "sleep"), func() {
 	},
 		Entry("while it sleeps", v1alpha1.WorldAsleep, sleepSoon),
 		Entry("while it is stopped", v1alpha1.WorldStopped, func(spec *v1alpha1.ServerGroupSpec) { spec.StoppedOrdinals = []int32{0} }),
+	)
+
+	DescribeTable("keeps BackedUp, and is backed up once more", func(change func(last string), wantLevel string) {
+		startBackedUpWorlds(1)
+		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.StoppedOrdinals = []int32{0} })
+		awaitRest(v1alpha1.WorldStopped)
+		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.Backup.Schedule = "0 4 * * *" })
+		f.reconcileAfter(25*time.Hour, serverGroupKind, "survival")
+		first := unfinishedBackup()
+		copyRestingWorld(run{get[v1alpha1.Backup](first)})
+		change(first)
+		f.reconcileUntilStable(serverGroupKind, "survival")
+		Expect(f.get.groupCondition("survival", "BackedUp")).To(HavePrefix("True BackedUp"))
+
+		f.reconcileAfter(24*time.Hour, serverGroupKind, "survival")
+		second := run{get[v1alpha1.Backup](unfinishedBackup())}.reconcile()
+		Expect(second.job().Level).To(Equal(wantLevel))
+		copyRestingWorld(second)
+		f.reconcileAfter(24*time.Hour, serverGroupKind, "survival")
+		Expect(backupNames()).To(ConsistOf(second.object.GetName()))
+	},
+		Entry("after a change of exclude", func(string) {
+			f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.Backup.Exclude = []string{"/logs"} })
+		}, ""),
+		Entry("after a change of level-name", func(string) {
+			f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) {
+				spec.Server.Properties = map[string]string{"level-name": "creative"}
+			})
+		}, "creative"),
+		Entry("after an upgrade", func(last string) {
+			edit(last, func(b *v1alpha1.Backup) { delete(b.Annotations, podspec.AnnotationSelection) })
+		}, ""),
 	)
 
 	It("does not fall asleep under a Backup, is healthy while it wakes, and is then backed up again", func() {

@@ -47,6 +47,8 @@ type World struct {
 	Claim, ClaimUID string
 	// Title is that of the private world on the claim, and Members is a digest of its players.
 	Title, Members string
+	// Selection is a digest of the settings that decide what a backup copies.
+	Selection string
 	// Repository is the key of the group's repository.
 	Repository string
 	// RestoredAt is the time at which a Restore created the claim, or zero.
@@ -118,6 +120,8 @@ type Backup struct {
 	Obsolete bool
 	// Members is the digest of the players that its snapshot records.
 	Members string
+	// Selection is the World.Selection with which it ran. It is empty if that is unknown.
+	Selection string
 	// StartedAt and CompletedAt come from the manager's clock, as the due times do.
 	StartedAt, CompletedAt time.Time
 	// SnapshotTime comes from the clock of the Backup's node.

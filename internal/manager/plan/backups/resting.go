@@ -24,11 +24,12 @@ func (r *Record) updateStop(in *Input, world *World) {
 }
 
 // isUnchanged reports whether the last successful backup holds the world as it is now. Any doubt
-// means no: a failure since, or a Backup object that is gone, without which no check looks for the snapshot.
+// means no: a failure since, other settings, or a Backup object that is gone, without which no check
+// looks for the snapshot.
 func isUnchanged(in *Input, world *World, record *Record) bool {
 	last := newest(world, v1alpha1.RunSucceeded)
 	switch {
-	case record.StoppedAt.IsZero(), record.Failing(), record.LastSuccess.Before(record.StoppedAt), !last.hasSnapshot():
+	case record.StoppedAt.IsZero(), record.Failing(), record.LastSuccess.Before(record.StoppedAt), !last.hasSnapshot(), last.Selection != world.Selection:
 		return false
 	case world.Ordinal >= in.Replicas:
 		return !last.CompletedAt.Before(record.StoppedAt)

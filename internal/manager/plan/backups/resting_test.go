@@ -17,7 +17,7 @@ func (g *group) fallAsleep() {
 
 // runLast starts the newest Backup now, and ends it after a minute.
 func (g *group) runLast(phase v1alpha1.RunPhase) {
-	g.last().StartedAt = g.Now
+	g.last().StartedAt, g.last().Selection = g.Now, g.world.Selection
 	g.end(phase)
 	g.expect()
 }
@@ -61,6 +61,7 @@ func TestSleepingWorldIsBackedUpOnceInCaseOfDoubt(t *testing.T) {
 			g.expect()
 			g.world.Edited = false
 		},
+		"other files are copied":  func(g *group) { g.world.Selection = "other" },
 		"another claim":           func(g *group) { g.world.Claim = "restored" },
 		"a claim that came back":  func(g *group) { g.world.Record.Claim = "other" },
 		"another repository":      func(g *group) { g.world.Repository, g.last().Obsolete = "other", true },
