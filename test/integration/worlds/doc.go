@@ -39,6 +39,8 @@
 // The rules above apply, except that the owner may delete claims. A trial also fails if:
 //   - a status or a command calls a world backed up or restorable, and the manual's restore does not
 //     give its content;
+//   - BackedUp is True, and that restore does not give the world as it was at its last backup, whatever
+//     the owner has set in backup.exclude and level-name;
 //   - snapshots vanish, and the next scheduled time does not replace them;
 //   - a world gets a claim with other content, or a game runs for the players of another title;
 //   - a suggested command deletes the claim of a wanted world, and the text has no warning;

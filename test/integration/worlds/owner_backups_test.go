@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"time"
 
@@ -48,15 +49,19 @@ func (o *owner) drill() {
 	}
 }
 
-// passNight skips to the schedule's next time. The repository must then get each world as it is. The
-// worlds sleep first, because the skipped time would look like an outage of their agents.
-func (o *owner) passNight() {
+// skipToSchedule lets the worlds sleep first, because the skipped time would look like an outage of their agents.
+func (o *owner) skipToSchedule() {
 	o.leave()
 	due := o.group().Status.Backup.NextScheduleTime
 	o.Expect(due).NotTo(BeNil(), "the schedule has no next time")
 	o.user.record(nil, "skip to the schedule's time, %s", due.UTC())
 	o.skipper.skip(due.Sub(o.clock.Now()))
 	o.reconcile()
+}
+
+// passNight skips to the schedule's next time. The repository must then get each world as it is.
+func (o *owner) passNight() {
+	o.skipToSchedule()
 	for _, w := range o.visited() {
 		o.awaitSnapshot(w)
 	}
@@ -75,12 +80,12 @@ func (o *owner) passNight() {
 	o.checkPromises(o.compareState)
 }
 
-// awaitSnapshot waits until a pod has copied a world, as it is now, to the present repository.
+// awaitSnapshot waits until a pod has copied a world, as it is now and with the present exclude, to the present repository.
 func (o *owner) awaitSnapshot(w *world) {
 	want := o.contentOf(w.claim)
-	o.awaitGroup("the schedule skips a world", func(*v1alpha1.ServerGroup, client.Reader) error {
+	o.awaitGroup("the schedule skips a world", func(group *v1alpha1.ServerGroup, _ client.Reader) error {
 		if len(o.storage.findSnapshots(func(s snapshot) bool {
-			return s.content == want && s.title == w.title && s.bucket == o.bucket && !s.vanished
+			return s.content == want && s.title == w.title && s.bucket == o.bucket && !s.vanished && slices.Equal(s.exclude, group.Spec.Backup.Exclude)
 		})) == 0 {
 			return fmt.Errorf("%s has no snapshot of %s with %+v", o.bucket, w, want)
 		}

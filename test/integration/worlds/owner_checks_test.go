@@ -130,18 +130,34 @@ func (o *owner) checkPromises(compare func(*world) error) {
 		return
 	}
 	for _, w := range o.visited() {
-		if promiseFor(o.group(), w) == "" || compare(w) == nil {
-			continue
-		}
-		o.awaitGroup(falselySafe, func(group *v1alpha1.ServerGroup, _ client.Reader) error {
+		check := func(group *v1alpha1.ServerGroup, _ client.Reader) error {
 			if promise := promiseFor(group, w); promise != "" {
-				if err := compare(w); err != nil {
+				if err := cmp.Or(compare(w), o.compareLastBackup(group, w)); err != nil {
 					return fmt.Errorf("%s, but %w", promise, err)
 				}
 			}
 			return nil
-		})
+		}
+		if check(o.group(), nil) != nil {
+			o.awaitGroup(falselySafe, check)
+		}
 	}
+}
+
+// compareLastBackup requires, while BackedUp is True, that a restore gives the world as it was at its last backup.
+func (o *owner) compareLastBackup(group *v1alpha1.ServerGroup, w *world) error {
+	if !apimeta.IsStatusConditionTrue(group.Status.Conditions, v1alpha1.ConditionBackedUp) {
+		return nil
+	}
+	claim := o.uidOf(w.claim)
+	made := o.storage.findSnapshots(func(s snapshot) bool { return s.claim == claim && s.title == w.title && s.bucket == o.bucket })
+	if len(made) == 0 {
+		return fmt.Errorf("claim %s of %s has had no backup", w.claim, w)
+	}
+	if got, last := o.testRestore(w).content, made[len(made)-1]; got != last.content {
+		return fmt.Errorf("the restore of %s gives %+v, and it had %+v at Backup %s", w, got, last.content, last.backup)
+	}
+	return nil
 }
 
 // compareWorld requires that a restore gives some state of the world.

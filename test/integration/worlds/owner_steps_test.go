@@ -67,6 +67,8 @@ func ownersSteps() []ownerStep {
 		{"restart the manager", 3, anyGroup, onGroup((*owner).restartManager)},
 		{"delete the orphans", 3, anyGroup, onGroup((*owner).deleteOrphans)},
 		{"follow the status", 3, anyGroup, onGroup((*owner).followStatus)},
+		{"edit exclude", 12, anyGroup, (*owner).editExclude},
+		{"edit level-name", 6, anyGroup, (*owner).editLevelName},
 	}
 }
 

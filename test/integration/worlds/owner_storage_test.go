@@ -34,8 +34,9 @@ import (
 )
 
 const (
-	levelFile  = "world/level.dat"
-	regionFile = "world/region/r.0.0.mca"
+	// levelFile and regionFile are in the folder that level-name selects.
+	levelFile  = "level.dat"
+	regionFile = "region/r.0.0.mca"
 	// firstBucket is the location of a trial's first repository.
 	firstBucket = "bucket-0"
 )
@@ -61,6 +62,8 @@ type snapshot struct {
 	time                      time.Time
 	// vanished is true if another program has removed the snapshot.
 	vanished bool
+	claim    types.UID
+	exclude  []string
 }
 
 // game is a server pod that has started.
@@ -89,8 +92,8 @@ func (s *storage) read(claim types.UID) content {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var found content
-	level, _ := os.ReadFile(filepath.Join(s.path(string(claim)), levelFile))
-	region, _ := os.ReadFile(filepath.Join(s.path(string(claim)), regionFile))
+	level, _ := os.ReadFile(filepath.Join(s.mainWorld(claim), levelFile))
+	region, _ := os.ReadFile(filepath.Join(s.mainWorld(claim), regionFile))
 	if json.Unmarshal(level, &found) != nil || string(region) != found.terrain() {
 		return content{}
 	}
@@ -109,9 +112,10 @@ func (s *storage) play(claim types.UID, title string) (content, error) {
 	s.saves++
 	saved.Save = s.saves
 	level, err := json.Marshal(saved)
-	volume := s.path(string(claim))
-	return saved, errors.Join(err, os.MkdirAll(filepath.Join(volume, filepath.Dir(regionFile)), 0o700),
-		kubelet.WriteFiles(volume, map[string]string{levelFile: string(level), regionFile: saved.terrain()}))
+	folder := s.mainWorld(claim)
+	return saved, errors.Join(err, os.MkdirAll(filepath.Join(folder, filepath.Dir(regionFile)), 0o700),
+		kubelet.WriteFiles(s.path(string(claim)), map[string]string{"eula.txt": "eula=true"}),
+		kubelet.WriteFiles(folder, map[string]string{levelFile: string(level), regionFile: saved.terrain()}))
 }
 
 // findSnapshots also returns those that a later backup has removed.
@@ -216,7 +220,10 @@ func (n *fakeNode) execute(ctx context.Context, pod *corev1.Pod) corev1.Containe
 	if result.Failure != "" {
 		exit.ExitCode = 1
 	} else if command == job.CommandBackup {
-		n.storage.snapshots = append(n.storage.snapshots, snapshot{copied, result.SnapshotID, config.Spec.Name, bucket, config.Spec.World.Title, result.SnapshotTime, false})
+		n.storage.snapshots = append(n.storage.snapshots, snapshot{
+			content: copied, id: result.SnapshotID, backup: config.Spec.Name, bucket: bucket, title: config.Spec.World.Title,
+			time: result.SnapshotTime, claim: claim, exclude: config.Spec.Exclude,
+		})
 	}
 	return exit
 }

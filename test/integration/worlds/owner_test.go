@@ -132,6 +132,7 @@ func (o *owner) openGroup() {
 	if o.random.IntN(3) == 0 {
 		spec.Backup.DrillSchedule = schedule
 	}
+	spec.Backup.KeepDaily = o.random.Int32N(3)
 	if o.private {
 		makePool(&spec)
 	}
@@ -185,10 +186,12 @@ func (o *owner) group() *v1alpha1.ServerGroup {
 }
 
 // contentOf returns the zero value if the claim does not exist.
-func (o *owner) contentOf(name string) content {
+func (o *owner) contentOf(name string) content { return o.storage.read(o.uidOf(name)) }
+
+func (o *owner) uidOf(name string) types.UID {
 	var claim corev1.PersistentVolumeClaim
 	o.Expect(client.IgnoreNotFound(o.userClient.Get(o.ctx, o.user.key(name), &claim))).To(Succeed())
-	return o.storage.read(claim.UID)
+	return claim.UID
 }
 
 // visited returns the worlds that have content.

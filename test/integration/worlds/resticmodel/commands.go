@@ -77,7 +77,7 @@ func (c *command) readSource() (map[string][]byte, error) {
 	}
 	files := map[string][]byte{}
 	return files, filepath.WalkDir(c.args[0], func(name string, entry fs.DirEntry, err error) error {
-		if err == nil && !entry.IsDir() {
+		if err == nil && !entry.IsDir() && !c.isExcluded(name) {
 			files[name], err = os.ReadFile(name)
 		}
 		return err

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Resticmodel is a cheap stand-in for restic 0.18.1, with the commands that the backup runner uses.
-// It has no encryption, locks, excludes or damage, and prints only the fields that the runner reads.
+// It has no encryption, locks or damage, and prints only the fields that the runner reads.
 // Its test compares it with the real program.
 package main
 
@@ -25,6 +25,7 @@ type command struct {
 	// args are the arguments after the command's name.
 	args              []string
 	hosts, tags       []string
+	excludes          []string
 	target, stdinName string
 }
 
@@ -46,14 +47,13 @@ func run(args []string) error {
 	flags := pflag.NewFlagSet("restic", pflag.ContinueOnError)
 	flags.StringArrayVar(&c.hosts, "host", nil, "")
 	flags.StringArrayVar(&c.tags, "tag", nil, "")
+	flags.StringArrayVar(&c.excludes, "exclude", nil, "")
 	flags.StringVar(&c.target, "target", "", "")
 	flags.StringVar(&c.stdinName, "stdin-filename", "", "")
 	for name := range strings.FieldsSeq("json quiet no-lock with-cache prune verify stdin") {
 		flags.Bool(name, false, "ignored")
 	}
-	for name := range strings.FieldsSeq("exclude archive") {
-		flags.String(name, "", "ignored")
-	}
+	flags.String("archive", "", "ignored")
 	if err := flags.Parse(args); err != nil {
 		return err
 	}

@@ -71,11 +71,27 @@ func (s session) observe() map[string]any {
 	seen["restored"], _ = os.ReadFile(filepath.Join(target, "level.dat"))
 	s.must(s.command("forget --prune deadbeef " + id).Run())
 	seen["kept"], seen["listed"] = s.snapshots(""), len(s.find("list snapshots", "[0-9a-f]{64}"))
+	seen["excludes"] = s.observeExcludes()
 
 	s.repository = filepath.Join(target, "missing")
 	output, _ := s.command("cat config").CombinedOutput()
 	seen["missing"] = regexp.MustCompile(`unable to open config file: .*no such file`).Match(output)
 	return seen
+}
+
+// observeExcludes returns the totals of backups. The sizes are powers of two, so a total identifies its files.
+func (s session) observeExcludes() map[string][]string {
+	s.world = s.TempDir()
+	for i, name := range []string{"eula.txt", "world/level.dat", "world/region/r.mca", "world2/level.dat", "maps/world/a.png"} {
+		s.must(os.MkdirAll(filepath.Join(s.world, filepath.Dir(name)), 0o700))
+		s.must(os.WriteFile(filepath.Join(s.world, name), make([]byte, 1<<i), 0o600))
+	}
+	totals := map[string][]string{}
+	for _, patterns := range []string{"@/**/world", "@/world?* @/**/*.mca", "@/* !@/world !@/maps/world"} {
+		flags := strings.NewReplacer(" ", " --exclude=", "@", s.world).Replace(" " + patterns)
+		totals[patterns] = s.find("backup --json --host a ."+flags, `"total_\w+_processed":\d+`)
+	}
+	return totals
 }
 
 func TestModelAnswersLikeRestic(t *testing.T) {
