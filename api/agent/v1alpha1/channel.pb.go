@@ -2452,7 +2452,7 @@ func (x *ServerReport) GetRelayed() int32 {
 // DiskUsage describes how full a file system is.
 type DiskUsage struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The used share of size_bytes, rounded up: 1 to 100.
+	// The used share of size_bytes or of the inodes, whichever is higher, rounded up: 1 to 100.
 	UsedPercent int32 `protobuf:"varint,1,opt,name=used_percent,json=usedPercent,proto3" json:"used_percent,omitempty"`
 	// The used space plus the space that the game can still fill.
 	SizeBytes     int64 `protobuf:"varint,2,opt,name=size_bytes,json=sizeBytes,proto3" json:"size_bytes,omitempty"`

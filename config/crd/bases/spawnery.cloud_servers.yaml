@@ -212,8 +212,8 @@ spec:
                     type: boolean
                   usedPercent:
                     description: |-
-                      usedPercent is the used share of the file system, rounded up. It is updated when it has changed
-                      by 5, and at every rise to 90 or more.
+                      usedPercent is the used share of the file system's space or of its inodes, whichever is higher,
+                      rounded up. It is updated when it has changed by 5, and at every rise to 90 or more.
                     format: int32
                     maximum: 100
                     minimum: 1
