@@ -17,7 +17,7 @@ const plugin = "kubectl spawnery"
 
 var (
 	// commandStart matches the start of a command in a message, up to the place for more flags.
-	commandStart = regexp.MustCompile(`\b(?:` + plugin + ` [a-z]+|kubectl [a-z]|helm [a-z])`)
+	commandStart = regexp.MustCompile(`\b(?:` + plugin + ` [a-z]+(?:-[a-z]+)*|kubectl [a-z]|helm [a-z])`)
 	// ownNamespace matches -n or -A before the end of the clause.
 	ownNamespace = regexp.MustCompile(`^[^,;()\n]* -[nA]\b`)
 )

@@ -8,7 +8,6 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-	"k8s.io/cli-runtime/pkg/genericclioptions"
 )
 
 func hintsFor(t *testing.T, args ...string) Hints {
@@ -68,5 +67,13 @@ func TestErrorOfSubcommandTargetsSameCluster(t *testing.T) {
 	const want = "no game runs; kubectl spawnery why -n mc --context=prod hub gives the reason"
 	if err := root.Execute(); !errors.Is(err, cause) || err.Error() != want {
 		t.Errorf("Execute() = %v, want %s", err, want)
+	}
+}
+
+// The web console shows this line after "Ban an address".
+func TestCompleteKeepsAHyphenatedCommandWhole(t *testing.T) {
+	got := Hints{}.In("minecraft").Complete("To undo: kubectl spawnery unban-ip 203.0.113.7")
+	if want := "To undo: kubectl spawnery unban-ip -n minecraft 203.0.113.7"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
