@@ -140,6 +140,9 @@ func OfExit(exit podstatus.Exit) Cause {
 		return containerNotStarted(exit.Pod, exit.Container, exit.Message)
 	case exit.Role == podstatus.RoleGame:
 		cause.Reason, cause.gameExit = v1alpha1.ReasonGameExited, exit
+		if exit.Pod.Spec.RestartPolicy != corev1.RestartPolicyNever {
+			cause.remedy += ". If the game has restarted since, add --previous"
+		}
 	case exit.Role == podstatus.RolePreparation:
 		cause.Reason, cause.quote, cause.remedy = v1alpha1.ReasonPrepareFailed, exit.Message, "Correct the file, key or layer"
 		if gamelog.CauseOf(exit.Message) == gamelog.DiskFull {

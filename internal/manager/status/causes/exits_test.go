@@ -57,3 +57,13 @@ func TestPreparationOnAFullDiskDoesNotBlameTheFile(t *testing.T) {
 		t.Errorf("message = %q, want the remedy for a full disk", got)
 	}
 }
+
+func TestOnlyAGameThatRestartsHasAPreviousLog(t *testing.T) {
+	for policy, want := range map[corev1.RestartPolicy]bool{corev1.RestartPolicyAlways: true, corev1.RestartPolicyNever: false} {
+		pod := &corev1.Pod{Spec: corev1.PodSpec{RestartPolicy: policy}}
+		got := OfExit(podstatus.Exit{ContainerStateTerminated: &corev1.ContainerStateTerminated{ExitCode: 1}, Pod: pod, Role: podstatus.RoleGame}).Message()
+		if strings.Contains(got, "--previous") != want {
+			t.Errorf("%s: message = %q, want --previous: %v", policy, got, want)
+		}
+	}
+}
