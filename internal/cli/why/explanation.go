@@ -113,9 +113,20 @@ func (e *explainer) serverGroup(name string) *overview.ServerGroup {
 func (e *explainer) addProblemsOf(kind, name string) {
 	for _, problem := range e.view.Problems {
 		if problem.Kind == kind && problem.Name == name {
+			problem.Message = e.withoutOwnCommand(problem.Message, e.hints)
 			e.Problems = append(e.Problems, problem)
 		}
 	}
+}
+
+// withoutOwnCommand drops a last sentence that suggests the command that the reader has just run.
+func (t target) withoutOwnCommand(message string, hints cluster.Hints) string {
+	own := hints.Complete(fmt.Sprintf("kubectl spawnery why %s/%s -n %s", strings.ToLower(t.Kind), t.Name, t.Namespace))
+	before, found := strings.CutSuffix(message, own)
+	if end := strings.LastIndex(before, ". "); found && end >= 0 {
+		return before[:end+1]
+	}
+	return message
 }
 
 func (e *explainer) reason(format string, args ...any) {

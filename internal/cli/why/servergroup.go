@@ -29,6 +29,7 @@ func (e *explainer) explainServerGroup(object *v1alpha1.ServerGroup) {
 	e.addProblemsOf(overview.KindNetwork, object.Spec.NetworkRef.Name)
 	e.addProblemsOf(overview.KindServerGroup, object.Name)
 	g.explainDecision()
+	g.explainSeats()
 	g.explainSchedules()
 	g.explainProgress()
 	if authentication.InEffect(object).GameAuthenticates() {
@@ -68,6 +69,16 @@ func (g groupExplainer) explainDecision() {
 		g.reason("Last decision: %s", sentence(last))
 	default:
 		g.explainOrdinals()
+	}
+}
+
+// explainSeats says what players meet, because a decision that changes nothing can hide it.
+func (g groupExplainer) explainSeats() {
+	switch none := new(int32(0)); {
+	case g.Decision != nil && g.Decision.Provisional > 0 && ptr.Equal(g.group.ReadyReplicas, none):
+		g.reason("No server is Ready, so no player can take those seats yet.")
+	case !g.object.IsEphemeral() && ptr.Equal(g.group.FreeSeats, none) && ptr.Deref(g.group.Players, 0) > 0 && !authentication.InEffect(g.object).GameAuthenticates():
+		g.reason("No seat is free, so players may be waiting. To list them, run: %s", g.hints.Command(g.Namespace, "spawnery players servergroup/"+g.Name))
 	}
 }
 

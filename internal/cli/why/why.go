@@ -85,7 +85,7 @@ func ask(ctx context.Context, client *cluster.Client, argument string, hints clu
 		answer.Omitted = append(answer.Omitted, describeEventsError(err))
 	}
 	for i := range answer.Events {
-		answer.Events[i].Message = hints.Complete(answer.Events[i].Message)
+		answer.Events[i].Message = answer.withoutOwnCommand(hints.Complete(answer.Events[i].Message), hints)
 	}
 	return answer, ctx.Err()
 }

@@ -84,7 +84,7 @@ func TestServerGroup(t *testing.T) {
 				"grows when 21 more seats are taken", "A boost of 2 raises the floor to 4 servers", "kubectl spawnery boost hub 2 --for 1h -n mc",
 				"empty for 300 s", "the others have 30 free seats",
 			},
-			wantNot: []string{"consolidation", "Problems"},
+			wantNot: []string{"consolidation", "Problems", "No server is Ready", "may be waiting"},
 		},
 		"status.decision counts, and lastDecision does not": {
 			group: `status: {decision: {provisional: 10, spare: 1, waiting: 2, toMove: 3, wanted: 4, alive: 5, floor: 6, ceiling: 7, outcome: create 2}}`,
@@ -92,6 +92,17 @@ func TestServerGroup(t *testing.T) {
 				"Last decision: create 2.", "floor is 6 servers", "ceiling is 7 servers", "size is 5 servers", "has 10 free seats", "4 more servers",
 				"1 for spareSlots, 2 for players who wait at the proxies, and 3 for players",
 			},
+		},
+		"only starting servers have seats": {
+			group: `status: {readyReplicas: 0, freeSlots: 0, onlinePlayers: 0}`, want: []string{"No server is Ready, so no player can take those seats"},
+		},
+		"a world is full": {
+			group: `spec: {type: Persistent, replicas: 1}, status: {freeSlots: 0, lastDecision: nothing to do}`,
+			want:  []string{"players may be waiting", "kubectl spawnery players servergroup/hub -n mc"},
+		},
+		"a condition suggests this command": {
+			group: `status: {conditions: [{type: Crashing, status: "True", message: "3 crashes. To see the causes, run: kubectl spawnery why servergroup/hub -n mc"}]}`,
+			want:  []string{"3 crashes.\n"}, wantNot: []string{"why servergroup/hub"},
 		},
 		"a party fits nowhere": {
 			group: `status: {decision: {provisional: 6, spare: 2, waiting: 4, parties: 1, partiesWithoutRoom: 1, wanted: 1, alive: 3, ceiling: 7, outcome: create 1}}`,
