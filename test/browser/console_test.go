@@ -48,6 +48,10 @@ func TestConsole(t *testing.T) {
 		{"markup is shown as text", markupStaysText},
 		{"another origin and a request without the token are refused", strangersAreRefused},
 		{"the page says that the API server is away, and recovers", recovers},
+		{"a world without a proxy shows its address and its players", worksWithoutProxy},
+		{"each container and the previous run have a log", choosesLogs},
+		{"a log stays across a reconnect", keepsLog},
+		{"the page says that its tunnel has stalled, and recovers", noticesStall},
 		{"axe finds no violation on any page", everyPage},
 	} {
 		t.Run(test.name, func(t *testing.T) { test.run(scene{network{t, env, env.Namespace(t)}, browser.newTab(t), t}) })

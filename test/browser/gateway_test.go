@@ -20,6 +20,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/spawnery/spawnery-operator/internal/channel/admin"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // gateway stands between the console and the API server. It can go away, and it answers in place of
@@ -35,6 +36,8 @@ type gateway struct {
 	// players holds the players of each proxy.
 	players map[string][]admin.Player
 	log     []string
+	// logStart is the first line of the game's current run.
+	logStart int
 }
 
 func startGateway(t testing.TB, config *rest.Config) *gateway {
@@ -118,9 +121,13 @@ func askProxy(players []admin.Player, request admin.Request) admin.Response {
 
 // serveLog writes each line with a time of its own, so that the plugin can skip those that it has.
 func (g *gateway) serveLog(w http.ResponseWriter, r *http.Request) {
+	if query := r.URL.Query(); query.Get("previous") == "true" || query.Get("container") != naming.ContainerServer {
+		_, _ = fmt.Fprintf(w, "2001-01-01T00:00:00Z container=%s previous=%s.\n", query.Get("container"), query.Get("previous"))
+		return
+	}
 	for sent := 0; r.Context().Err() == nil; time.Sleep(50 * time.Millisecond) {
 		g.change(func() {
-			for ; sent < len(g.log); sent++ {
+			for sent = max(sent, g.logStart); sent < len(g.log); sent++ {
 				_, _ = fmt.Fprintln(w, time.Unix(int64(1e9+sent), 0).UTC().Format(time.RFC3339), g.log[sent])
 			}
 		})

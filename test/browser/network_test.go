@@ -105,10 +105,16 @@ func ready(players, slots int) string {
 func (n network) addPod(name, container string, labels map[string]string) {
 	pod := &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{Namespace: n.namespace, Name: name, Labels: labels},
-		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: container, Image: "example.org/image"}}},
+		Spec: corev1.PodSpec{
+			InitContainers: []corev1.Container{{Name: "prepare", Image: "example.org/image"}},
+			Containers:     []corev1.Container{{Name: container, Image: "example.org/image"}},
+		},
 	}
 	must(n.t, n.env.Client.Create(n.t.Context(), pod))
 	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: container, ContainerID: "test://1", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}
+	ended := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ContainerID: "test://0"}}
+	pod.Status.ContainerStatuses[0].LastTerminationState = ended
+	pod.Status.InitContainerStatuses = []corev1.ContainerStatus{{Name: "prepare", State: ended}}
 	must(n.t, n.env.Client.Status().Update(n.t.Context(), pod))
 }
 

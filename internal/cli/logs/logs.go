@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
@@ -22,6 +23,9 @@ import (
 
 // timeFormat has a fixed width, so that the lines align.
 const timeFormat = "2006-01-02T15:04:05.000Z07:00"
+
+// DefaultMaxPods is the default of Reader.MaxPods in the command and the web console.
+const DefaultMaxPods = 100
 
 var kinds = []cluster.Kind{cluster.ServerGroup, cluster.ProxyGroup, cluster.Server}
 
@@ -67,7 +71,7 @@ With --follow, the command also follows pods that start later and containers tha
 	flags.BoolVarP(&opts.previous, "previous", "p", false, "print the logs from before the last restart of each container")
 	flags.StringVarP(&opts.container, "container", "c", "", "container to read, such as agent or prepare; the default is the game or the proxy")
 	flags.BoolVar(&opts.timestamps, "timestamps", false, "start each line with its time in UTC")
-	flags.IntVar(&opts.maxPods, "max-log-requests", 100, "highest number of pods to read at once")
+	flags.IntVar(&opts.maxPods, "max-log-requests", DefaultMaxPods, "highest number of pods to read at once")
 	cobra.CheckErr(cmd.RegisterFlagCompletionFunc("container", cobra.FixedCompletions(
 		append(naming.PreparingContainers(), naming.ContainerServer, naming.ContainerAgent, naming.ContainerProxy), cobra.ShellCompDirectiveNoFileComp)))
 	return cmd
@@ -106,16 +110,13 @@ func (o options) run(cmd *cobra.Command, connection *cluster.Connection, name st
 	}
 	owner, err := c.Find(cmd.Context(), name, kinds...)
 	if world, absent := cluster.AbsentWorld(err); absent && o.follow {
-		cmd.PrintErrf("%s has no server. Its log is shown when it starts.\n", world.Name())
+		cmd.PrintErrln(NoServer(world.Name()))
 		owner, err = world.Placeholder(), nil
 	}
 	if err != nil {
 		return err
 	}
-	if _, proxies := owner.(*v1alpha1.ProxyGroup); proxies {
-		selected.Container = cmp.Or(selected.Container, naming.ContainerProxy)
-	}
-	selected.Container = cmp.Or(selected.Container, naming.ContainerServer)
+	selected.Container = cmp.Or(selected.Container, DefaultContainer(owner))
 	_, onePod := owner.(*v1alpha1.Server)
 	colours := terminal.ColoursFor(cmd.OutOrStdout())
 	ctx, cancel := context.WithCancel(cmd.Context())
@@ -141,3 +142,14 @@ func (o options) run(cmd *cobra.Command, connection *cluster.Connection, name st
 	err = reader.Run(ctx)
 	return cmp.Or(writeErr, err)
 }
+
+// DefaultContainer returns the container of the game or of the proxy.
+func DefaultContainer(owner client.Object) string {
+	if _, proxies := owner.(*v1alpha1.ProxyGroup); proxies {
+		return naming.ContainerProxy
+	}
+	return naming.ContainerServer
+}
+
+// NoServer returns the note for following a world that does not run.
+func NoServer(world string) string { return world + " has no server. Its log is shown when it starts." }

@@ -99,6 +99,14 @@ func (r *Reader) check(pods []corev1.Pod) error {
 	if len(pods) > r.MaxPods {
 		return fmt.Errorf("there are %d pods, and --max-log-requests allows %d; raise it or name one server", len(pods), r.MaxPods)
 	}
+	if names := Containers(pods); len(pods) > 0 && !slices.Contains(names, r.Options.Container) {
+		return fmt.Errorf("no pod has a container %q; -c takes %s", r.Options.Container, strings.Join(names, ", "))
+	}
+	return nil
+}
+
+// Containers returns the names of the pods' containers, including init containers and sidecars.
+func Containers(pods []corev1.Pod) []string {
 	var names []string
 	for i := range pods {
 		for _, container := range slices.Concat(pods[i].Spec.Containers, pods[i].Spec.InitContainers) {
@@ -107,10 +115,7 @@ func (r *Reader) check(pods []corev1.Pod) error {
 			}
 		}
 	}
-	if len(pods) > 0 && !slices.Contains(names, r.Options.Container) {
-		return fmt.Errorf("no pod has a container %q; -c takes %s", r.Options.Container, strings.Join(names, ", "))
-	}
-	return nil
+	return names
 }
 
 // containerID returns the run of the container whose log the kubelet serves, or "" if there is none

@@ -17,6 +17,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
+	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
 	"github.com/spawnery/spawnery-operator/internal/objects/joinrules"
 )
 
@@ -144,7 +145,7 @@ func (b *builder) addServerGroup(object *v1alpha1.ServerGroup) {
 	group.Replicas, group.ReadyReplicas = status.Replicas, status.ReadyReplicas
 	group.Players, group.FreeSeats = status.OnlinePlayers, status.FreeSlots
 	group.GameVersion, group.Unjoinable = status.Game.Version, apimeta.IsStatusConditionFalse(status.Conditions, v1alpha1.ConditionJoinable)
-	group.Worlds, group.Address = worldsOf(object), status.Address
+	group.Worlds, group.Exposed, group.Address = worldsOf(object), authentication.IsExposed(object), status.Address
 	group.Schedules = schedulesOf(object)
 	if object.Spec.Backup.Repository.SecretRef.Name != "" && group.State != NoStatus {
 		group.Backups = &Backups{LastSuccessfulTime: status.Backup.LastSuccessfulTime, NextScheduleTime: status.Backup.NextScheduleTime}

@@ -100,6 +100,8 @@ type ServerGroup struct {
 	Drills *Drills `json:"drills,omitempty"`
 	// GameVersion is the Minecraft version that the group's servers report.
 	GameVersion string `json:"gameVersion,omitempty"`
+	// Exposed is true if the group has spec.expose, even while that has no address.
+	Exposed bool `json:"-"`
 	// Address is where players reach spec.expose.
 	Address string `json:"address,omitempty"`
 	// Unjoinable is true while players cannot join a server that is Ready.

@@ -97,6 +97,11 @@ var (
 	mayAskPods    = []permission{mayExec, mayListPods}
 )
 
+// gameCommand returns the fields of a game command that takes a player.
+func gameCommand(verb string) []field {
+	return []field{{Name: "verb", Default: verb, Type: "hidden"}, {Name: "player", Label: "Player", Hint: "The name in the game."}}
+}
+
 const movedUnlessPermitted = "They are moved to a fallback group, unless they have that permission."
 
 var actions = map[string]action{
@@ -215,6 +220,14 @@ var actions = map[string]action{
 		Label: "End maintenance", Help: "Lets all players join again.",
 		command: playerlists.NewMaintenanceCommand, words: "maintenance off", needs: mayEndRules, Fields: []field{ofNetwork},
 	},
+	"game-ban": {
+		Label: "Ban a player", title: "Ban a player in the game", Help: "Runs the game's own ban command. Its answer says whether it worked.", Disrupts: true,
+		command: gameconsole.NewExecCommand, words: "exec", needs: mayAskPods, Fields: gameCommand("ban"),
+	},
+	"game-unban": {
+		Label: "Unban a player", title: "Unban a player in the game", Help: "Runs the game's own pardon command. Its answer says whether it worked.",
+		command: gameconsole.NewExecCommand, words: "exec", needs: mayAskPods, Fields: gameCommand("pardon"),
+	},
 	"exec": {
 		Label: "Run", command: gameconsole.NewExecCommand, words: "exec", needs: mayAskPods, Fields: []field{{Name: "command", Label: "Command"}},
 	},
@@ -293,8 +306,14 @@ func (r request) effectIn(s *snapshot) string {
 		return "They are " + authentication.DrainEffect(mode) + "."
 	case r.rule == v1alpha1.JoinRuleMaintenance && mode == v1alpha1.AuthenticationGame:
 		return "Those who came through a proxy are disconnected, unless they have that permission."
+	case r.effect != "" && r.editsRules() && len(exposedGroups(s.view.Networks...)) > 0:
+		return r.effect + " This applies only to players who came through a proxy."
 	}
 	return r.effect
+}
+
+func (a action) editsRules() bool {
+	return slices.Equal(a.needs, mayAddRules) || slices.Equal(a.needs, mayEndRules)
 }
 
 // affected says how many players the action affects, and how. It is empty if it leaves players alone.
@@ -304,6 +323,8 @@ func (r request) affected(s *snapshot) string {
 	switch {
 	case r.effect == "":
 		return ""
+	case r.editsRules() && s.onlyDirect():
+		return "No player is affected, because only proxies enforce this rule, and the network has none."
 	case r.Target.Kind == kindPlayer:
 		return "This affects 1 player. " + r.effect
 	case count == nil || s.failure != nil:

@@ -55,6 +55,9 @@ type console struct {
 	claims  *polled[string, claim]
 	online  *polled[struct{}, []players.Player]
 
+	containers *polled[target, []string]
+	gameLists  *polled[gameList, string]
+
 	mu     sync.Mutex
 	latest *snapshot
 	// updated is closed and replaced when a page may have changed.
@@ -88,6 +91,8 @@ func startConsole(ctx context.Context, api *cluster.Client, hints cluster.Hints,
 	c.events = newPolled[types.UID, []why.Event](ctx, 3*time.Second, c.notify)
 	c.claims = newPolled[string, claim](ctx, 10*time.Second, c.notify)
 	c.online = newPolled[struct{}, []players.Player](ctx, 5*time.Second, c.notify)
+	c.containers = newPolled[target, []string](ctx, 10*time.Second, c.notify)
+	c.gameLists = newPolled[gameList, string](ctx, 30*time.Second, c.notify)
 	c.reviewPermissions()
 	go c.heartbeat.run(ctx, func(ctx context.Context) { api.Kube.Discovery().RESTClient().Get().AbsPath("/version").Do(ctx) })
 	go c.follow(ctx)

@@ -86,6 +86,8 @@ type groupData struct {
 	Rollout *rollout
 	// External is true for an ExternalServer, which players use like a group of one server.
 	External bool
+	// Log is only for a ProxyGroup.
+	Log *logView
 
 	// The rest is only for a ServerGroup.
 	Group   *overview.ServerGroup
@@ -161,7 +163,7 @@ func (c *console) proxiesPage(s *snapshot, query url.Values) page {
 	data := groupData{subject: subject{tile: proxiesTile(group, object), Kind: "Proxy group", Actions: toolbar{c.button("restart-proxies", t)}}}
 	samples, _ := c.history.of(t)
 	data.Chart = newChart(samples, nil, c.explainObject(s, &data.subject, cluster.ProxyGroup, object), s.now)
-	data.Chart.Unit = "proxies"
+	data.Chart.Unit, data.Log = "proxies", c.logView(chooseLog(cluster.ProxyGroup, query))
 	if group.RollingOut {
 		data.Rollout = rolloutOf(object.Status.Conditions, nil)
 	}

@@ -30,6 +30,7 @@ type networkData struct {
 	Actions                   toolbar
 	Proxies, Externals        []tile
 	Groups                    []groupCard
+	Exposed                   []*overview.ServerGroup
 }
 
 type groupCard struct {
@@ -69,7 +70,7 @@ func (c *console) overviewPage(s *snapshot, _ url.Values) page {
 }
 
 func (c *console) networkData(s *snapshot, network *overview.Network) networkData {
-	data, do := networkData{Network: network}, "close-network"
+	data, do := networkData{Network: network, Exposed: exposedGroups(network)}, "close-network"
 	if network.Maintenance {
 		do = "open"
 	}

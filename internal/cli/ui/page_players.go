@@ -28,6 +28,9 @@ type playersData struct {
 	Page          paged[players.Player]
 	Rows          []playerRow
 	Queues        []*queue
+	// OnlyDirect is true if there is no proxy to ask.
+	OnlyDirect bool
+	Direct     []directWorld
 }
 
 type playerRow struct {
@@ -49,8 +52,11 @@ func (q *queue) Head() []players.Player { return q.Waiting[:min(len(q.Waiting), 
 
 func (c *console) playersPage(s *snapshot, query url.Values) page {
 	data := playersData{Access: c.check("", mayAskPods...), Search: query.Get("q"), Server: query.Get("server"), Queue: query.Get("queue")}
+	if data.OnlyDirect = s.onlyDirect(); data.Queue == "" {
+		data.Direct = c.directWorlds(s, data.Server)
+	}
 	var online answer[[]players.Player]
-	if data.Access.Granted() {
+	if data.Access.Granted() && !data.OnlyDirect {
 		online = c.online.get(struct{}{}, func(ctx context.Context) ([]players.Player, error) { return players.Online(ctx, c.api) })
 	}
 	if data.Known = online.Known; online.Err != nil {

@@ -20,6 +20,7 @@ type rulesData struct {
 	Omitted       string
 	Search        string
 	AllowlistOnly bool
+	OnlyDirect    bool
 	Bypassed      []string
 	Bans, Allowed ruleList
 }
@@ -49,7 +50,7 @@ func (r *ruleRow) texts() []string {
 }
 
 func (c *console) rulesPage(s *snapshot, query url.Values) page {
-	data := rulesData{Search: query.Get("q")}
+	data := rulesData{Search: query.Get("q"), OnlyDirect: s.onlyDirect()}
 	if err := c.mirror.Omitted(overview.KindJoinRule); err != nil {
 		data.Omitted = c.explain(err.Error())
 	}

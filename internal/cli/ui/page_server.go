@@ -30,7 +30,8 @@ type serverData struct {
 	// Server is nil for a world that has none.
 	Server *overview.Server
 
-	LogAccess, ConsoleAccess access
+	Log           *logView
+	ConsoleAccess access
 	// Command opens the console in a terminal.
 	Command string
 }
@@ -97,7 +98,7 @@ func (c *console) serverPage(s *snapshot, query url.Values) page {
 	if !found {
 		return c.externalOr(s, query, missing("Server", name))
 	}
-	data.LogAccess, data.ConsoleAccess = c.check(name, mayReadLogs, mayListPods), c.check(name, mayAskPods...)
+	data.Log, data.ConsoleAccess = c.logView(chooseLog(cluster.Server, query)), c.check(name, mayAskPods...)
 	data.Command = c.hints.Line([]string{"console", name})
 	return page{Title: name, Template: "server", Link: link("group", data.Parent), Data: data}
 }

@@ -99,6 +99,8 @@ func (c *console) servePage(w http.ResponseWriter, r *http.Request, build pageBu
 		if html != last {
 			events.send(html)
 			last = html
+		} else {
+			events.keepAlive()
 		}
 		select {
 		case <-r.Context().Done():
@@ -136,6 +138,15 @@ func newEventStream(w http.ResponseWriter) *eventStream {
 	_, _ = fmt.Fprint(w, "retry: 2000\n\n")
 	_ = http.NewResponseController(w).Flush()
 	return &eventStream{w: w}
+}
+
+// keepAlive lets the page tell a quiet network from a stalled connection. The console's tickInterval
+// makes it regular.
+func (e *eventStream) keepAlive() {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	_, _ = fmt.Fprint(e.w, "event: alive\ndata:\n\n")
+	_ = http.NewResponseController(e.w).Flush()
 }
 
 // send ignores errors, because the request's context ends with the connection.

@@ -17,7 +17,6 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/boost"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/lifecycle"
-	"github.com/spawnery/spawnery-operator/internal/cli/logs"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 )
 
@@ -114,15 +113,6 @@ func (c *console) serveRun(w http.ResponseWriter, r *http.Request, wanted reques
 		events.send(message{c.explain(err.Error()), "failed"})
 	} else {
 		events.send(message{End: "done"})
-	}
-}
-
-// serveLog streams the log of a server until the page goes away.
-func (c *console) serveLog(w http.ResponseWriter, r *http.Request) {
-	events := newEventStream(w)
-	args := []string{"logs", "--follow", "--tail=200", target{cluster.Server, r.FormValue("name")}.qualified()}
-	if err := c.execute(r.Context(), logs.NewCommand, args, output(func(text string) { events.send(message{Text: text}) })); err != nil {
-		events.send(message{c.explain(err.Error()), "failed"})
 	}
 }
 

@@ -167,10 +167,14 @@ func membersOf(group *overview.ServerGroup) []tile {
 }
 
 func groupTile(group *overview.ServerGroup) tile {
-	return tile{
+	t := tile{
 		Name: group.Name, Link: link("group", group.Name), State: phasePill(string(group.Phase)),
 		Notes: group.Details(), Seats: new(seatsOf(group)),
 	}
+	if group.Unjoinable {
+		t.State = pill{"Not joinable", "bad"}
+	}
+	return t
 }
 
 // proxiesTile measures the players against the limit that the server list shows.

@@ -7,6 +7,8 @@ import { Idiomorph } from './third_party/idiomorph/idiomorph.esm.js'
 
 const maxLines = 2000
 const typingPause = 200
+const maxSilence = 15000
+const stalled = 'The console does not answer, so this page may be out of date. If you use a tunnel, check it.'
 const stopped = 'The console does not answer. If it has ended, run kubectl spawnery ui again and open the new address.'
 
 const byId = id => document.getElementById(id)
@@ -25,17 +27,31 @@ const morph = (element, wanted) => Idiomorph.morph(element, wanted, {
   }
 })
 
-let updates, log
+let updates, log, silence
+
+// expectUpdate notices a connection that is silent but not closed. The console sends something every few seconds.
+function expectUpdate () {
+  clearTimeout(silence)
+  silence = setTimeout(() => {
+    byId('offline').textContent ||= stalled
+    log.screen = undefined
+    connect()
+  }, maxSilence)
+}
 
 // connect follows the page's address. A hidden tab does not, because a browser allows only six
 // connections to the console.
 function connect () {
   updates?.close()
+  clearTimeout(silence)
   followLog()
   if (document.hidden) return
   updates = new EventSource(location.pathname + location.search)
+  expectUpdate()
+  updates.addEventListener('alive', expectUpdate)
   updates.onerror = () => { byId('offline').textContent = stopped }
   updates.onmessage = event => {
+    expectUpdate()
     const app = parse(JSON.parse(event.data))
     document.title = app.dataset.title
     document.body.dataset.live = ''
@@ -58,7 +74,7 @@ async function drawChart () {
 const pending = new Map()
 
 // write adds text to a screen, once for each frame. It scrolls along unless the user has scrolled up.
-function write (screen, text, className = '') {
+function write (screen, text, className = '', key) {
   if (!pending.has(screen)) {
     pending.set(screen, [])
     requestAnimationFrame(() => {
@@ -69,7 +85,7 @@ function write (screen, text, className = '') {
       if (atEnd) screen.scrollTop = screen.scrollHeight
     })
   }
-  pending.get(screen).push(Object.assign(document.createElement('span'), { textContent: text, className }))
+  pending.get(screen).push(Object.assign(document.createElement('span'), { textContent: text, className, key }))
 }
 
 function followLog () {
@@ -78,19 +94,27 @@ function followLog () {
   log?.source?.close()
   log = { screen, source: screen && new EventSource(screen.dataset.source) }
   if (!screen) return
-  // Each connection starts with the last lines again. Until they arrive, the old ones stay.
-  let fresh, failure
-  log.source.onopen = () => { fresh = true }
+  // Each connection starts with the last lines again. The screen keeps what it has, and skips those.
+  let known, fresh
+  const notes = screen.notes ??= new Set()
+  log.source.onopen = () => {
+    known = new Set([...screen.children, ...pending.get(screen) ?? []].map(line => line.key).filter(Boolean))
+    fresh = true
+  }
   log.source.onmessage = event => {
-    const { text, end } = JSON.parse(event.data)
-    if (end) {
-      if (text !== failure) write(screen, text + '\n', 'failed')
-      failure = text
+    const { text, time, end } = JSON.parse(event.data)
+    if (end === 'done') event.target.close()
+    if (!time) {
+      if (!notes.has(text)) write(screen, text + '\n', end === 'failed' ? end : 'remark')
+      notes.add(text)
       return
     }
-    if (fresh) screen.replaceChildren()
-    fresh = failure = false
-    write(screen, text)
+    if (!known.has(time + text)) {
+      if (fresh && known.size) write(screen, 'Lines may be missing here, because this page was hidden or disconnected.\n', 'remark')
+      write(screen, text, '', time + text)
+      notes.clear()
+    }
+    fresh = false
   }
 }
 
