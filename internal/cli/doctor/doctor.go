@@ -25,6 +25,7 @@ var checks = []struct {
 	{"certificates", perNamespace(checkCertificates), "The pods have a valid CA certificate for the manager."},
 	{"images", perNamespace(checkImages), "No server or proxy has a failed image pull."},
 	{"storage", perNamespace(checkStorage), "No world lacks a storage class or a volume."},
+	{"backups", perNamespace(checkBackups), "No group reports a failed or missed backup."},
 	{"quotas", perNamespace(checkQuotas), "No quota refuses the next pod of a group."},
 	{"pod-security", perNamespace(checkPodSecurity), "The API server admits the pods of every group."},
 	{"addresses", perNamespace(checkAddresses), "Every ProxyGroup and every exposed world has a Service and an address."},
@@ -71,7 +72,7 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "doctor [-n NAMESPACE | -A] [--velocity-config FILE]",
 		Short: "Check the installation and say what to do about each problem",
-		Long: "Checks the CRDs, the manager and its roles, certificates, images, storage classes, quotas,\n" +
+		Long: "Checks the CRDs, the manager and its roles, certificates, images, storage classes, backups, quotas,\n" +
 			"Pod Security, Service addresses, games, the platform and versions. It changes nothing and reads no Secret.\n" +
 			"A check that you may not run is shown as skipped. The exit code is 1 if a check fails.",
 		Example:           "  kubectl spawnery doctor -n minecraft\n  kubectl spawnery doctor -A -o json",

@@ -37,7 +37,7 @@ func Build(objects *Objects, now time.Time, hints cluster.Hints) Overview {
 		b.addNetwork(&objects.Networks.Items[i], objects.ServerGroups.Items)
 	}
 	for i := range objects.ServerGroups.Items {
-		b.addServerGroup(&objects.ServerGroups.Items[i])
+		b.addServerGroup(&objects.ServerGroups.Items[i], now)
 		b.checkHeap(&objects.ServerGroups.Items[i], objects.Networks.Items)
 	}
 	for i := range objects.Externals.Items {
@@ -137,7 +137,7 @@ func (b *builder) addProxyGroup(object *v1alpha1.ProxyGroup) {
 		slices.Concat(ofState(group.State), ofGroup(status.Conditions), ofAddress(status), ofRouting(&object.Spec.Routing, network)))
 }
 
-func (b *builder) addServerGroup(object *v1alpha1.ServerGroup) {
+func (b *builder) addServerGroup(object *v1alpha1.ServerGroup, now time.Time) {
 	status := &object.Status
 	group := b.serverGroup(key{object.Namespace, object.Name}, object.Spec.NetworkRef.Name)
 	group.State, group.Type = stateOf(object, status.ObservedGeneration), object.Spec.Type
@@ -152,7 +152,7 @@ func (b *builder) addServerGroup(object *v1alpha1.ServerGroup) {
 		group.Backups.skipsWorlds = slices.ContainsFunc(group.Worlds, func(world World) bool { return world.IsAtRest() })
 		group.Drills = drillsOf(object)
 	}
-	b.report(KindServerGroup, object, object.Name, append(ofState(group.State), ofGroup(status.Conditions)...))
+	b.report(KindServerGroup, object, object.Name, slices.Concat(ofState(group.State), ofGroup(status.Conditions), BackupProblems(object, now)))
 }
 
 func (b *builder) addBoosts(objects []v1alpha1.ScaleBoost, now time.Time) {

@@ -51,6 +51,11 @@ const (
 	ReasonDeletionPending = "DeletionPending"
 )
 
+// IsStale reports whether the problem is that no manager has reacted, so that any status may be out of date.
+func (p *Problem) IsStale() bool {
+	return slices.Contains([]string{ReasonNoStatus, reasonStatusOutdated, ReasonDeletionPending, reasonBackupMissed}, p.Reason)
+}
+
 // reactionTime is the time within which a running manager starts the drain of a deleted Server.
 const reactionTime = 15 * time.Second
 
@@ -88,7 +93,7 @@ func (b *builder) report(kind string, object metav1.Object, group string, proble
 func commandFor(problem *Problem) string {
 	resource := strings.ToLower(problem.Kind)
 	switch {
-	case slices.Contains([]string{ReasonNoStatus, reasonStatusOutdated, ReasonDeletionPending, reasonHeapAboveLimit}, problem.Reason):
+	case problem.IsStale() || problem.Reason == reasonHeapAboveLimit:
 		return "spawnery doctor"
 	case problem.Kind == KindServerGroup && slices.Contains([]string{v1alpha1.ReasonBackupFailed, v1alpha1.ReasonBackupOverdue, v1alpha1.ReasonSnapshotLost}, problem.Reason):
 		return "spawnery backups " + problem.Name
@@ -121,12 +126,12 @@ func ofCondition(condition *metav1.Condition) Problem {
 }
 
 // ofConditions returns the conditions for which the manager records a warning, and a proxy rollout that
-// has no node. It leaves out a condition that another one quotes.
+// has no node. It leaves out a condition that another one quotes, and the one that BackupProblems reports.
 func ofConditions(conditions []metav1.Condition) []Problem {
 	var problems []Problem
 	for i := range conditions {
 		condition := &conditions[i]
-		if status.IsProblem(*condition) || condition.Reason == v1alpha1.ReasonNoNodeToSurge {
+		if status.IsProblem(*condition) && condition.Type != v1alpha1.ConditionBackedUp || condition.Reason == v1alpha1.ReasonNoNodeToSurge {
 			problems = slices.DeleteFunc(problems, func(earlier Problem) bool { return strings.Contains(condition.Message, earlier.Message) })
 			problems = append(problems, ofCondition(condition))
 		}

@@ -221,8 +221,8 @@ var _ = Describe("doctor", func() {
 		grant(ctx, "viewer", "spawnery-viewer", minecraft)
 		out, err := spawnery(ctx, "doctor", "-n", minecraft, "--as", "viewer")
 		Expect(err).NotTo(HaveOccurred())
-		// The check of the games reads only the groups, which a viewer may list.
-		Expect(regexp.MustCompile(`(?m)^(ok|failed|warning) +\S+`).FindAllString(out, -1)).To(ConsistOf(MatchRegexp(`^ok +games$`)))
+		// The checks of backups and games read only the groups, which a viewer may list.
+		Expect(regexp.MustCompile(`(?m)^(ok|failed|warning) +\S+`).FindAllString(out, -1)).To(ConsistOf(MatchRegexp(`^ok +backups$`), MatchRegexp(`^ok +games$`)))
 		for _, permission := range []string{
 			"get customresourcedefinitions", "list deployments in all namespaces", "get configmaps in namespace minecraft",
 			"list pods in", "list persistentvolumeclaims in", "create pods (as a dry run) in", "list services in",

@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package doctor
+
+import "github.com/spawnery/spawnery-operator/internal/cli/overview"
+
+func checkBackups(facts *Facts, namespace *Namespace, found *findings) {
+	for i := range namespace.ServerGroups {
+		group := &namespace.ServerGroups[i]
+		for _, problem := range overview.BackupProblems(group, facts.Now) {
+			report := found.warn
+			if problem.Severity == overview.Error {
+				report = found.fail
+			}
+			report(describe("ServerGroup", group), problem.Reason+": "+sentence(problem.Message),
+				"To list its backups, run: kubectl spawnery backups "+group.Name+" -n "+group.Namespace)
+		}
+	}
+}

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package overview
+
+import (
+	"slices"
+	"time"
+
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/backups"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/cron"
+	"github.com/spawnery/spawnery-operator/internal/manager/status"
+)
+
+// reasonBackupMissed means that a scheduled time has passed, and no manager has reacted.
+const reasonBackupMissed = "BackupMissed"
+
+// scheduleGrace allows for a manager that restarts, and for a caller whose clock is ahead.
+const scheduleGrace = 5 * time.Minute
+
+// BackupProblems returns the problems of a group's backups. A problem is an Error once a world has had
+// no backup for two scheduled times in a row.
+func BackupProblems(group *v1alpha1.ServerGroup, now time.Time) []Problem {
+	var problems []Problem
+	schedule, err := cron.Parse(group.Spec.Backup.Schedule, group.Spec.Backup.TimeZone)
+	scheduled := err == nil && group.DeletionTimestamp == nil
+	if condition := apimeta.FindStatusCondition(group.Status.Conditions, v1alpha1.ConditionBackedUp); condition != nil && status.IsProblem(*condition) {
+		problem := ofCondition(condition)
+		if scheduled && failedTwice(&group.Status.Backup, schedule, now) {
+			problem.Severity, problem.Message = Error, "A world has had no backup for two scheduled times in a row: "+problem.Message
+		}
+		problems = append(problems, problem)
+	}
+	if next := group.Status.Backup.NextScheduleTime; scheduled && next != nil && now.Sub(next.Time) > scheduleGrace {
+		problem := Problem{
+			Severity: Warning, Reason: reasonBackupMissed,
+			Message: "No manager has started the backups that were due at " + model.FormatTime(next.Time) + ". Check that the manager runs.",
+		}
+		if now.Sub(schedule.Next(next.Time)) > scheduleGrace {
+			problem.Severity = Error
+		}
+		problems = append(problems, problem)
+	}
+	return problems
+}
+
+// failedTwice reports whether the second backup in a row of a world has failed or is overdue. A world
+// that the schedule skips has no dueSince, and one that waits in a progressing series is not overdue.
+func failedTwice(state *v1alpha1.BackupPolicyStatus, schedule *cron.Schedule, now time.Time) bool {
+	worlds, lastSuccess := state.Worlds, model.FromAPITime(state.LastSuccessfulTime)
+	if len(worlds) == 0 && !lastSuccess.IsZero() {
+		// Without a record, nothing shows that a time was skipped on purpose.
+		worlds = []v1alpha1.WorldBackupStatus{{DueSince: model.ToAPITime(schedule.Next(lastSuccess))}}
+	}
+	for i := range worlds {
+		lastSuccess = model.Later(lastSuccess, model.FromAPITime(worlds[i].LastSuccessfulTime))
+	}
+	return slices.ContainsFunc(worlds, func(world v1alpha1.WorldBackupStatus) bool {
+		if world.DueSince == nil {
+			return false
+		}
+		second := schedule.Next(world.DueSince.Time)
+		return !model.FromAPITime(world.LastFailureTime).Before(second) || !now.Before(backups.OverdueAt(second, lastSuccess))
+	})
+}
