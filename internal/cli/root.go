@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"k8s.io/cli-runtime/pkg/genericclioptions"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 
 	"github.com/spawnery/spawnery-operator/internal/cli/backup"
@@ -47,7 +48,7 @@ func Run(ctx context.Context, args []string, streams genericiooptions.IOStreams)
 
 // NewCommand returns the plugin's root command.
 func NewCommand() *cobra.Command {
-	connection := cluster.NewConnection()
+	connection := cluster.NewConnection(genericclioptions.NewConfigFlags(true))
 	root := &cobra.Command{
 		Use:           "kubectl-spawnery",
 		Short:         "Run a Spawnery network from the terminal",

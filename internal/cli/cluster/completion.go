@@ -44,7 +44,7 @@ func (c *Connection) names(ctx context.Context, kind schema.GroupVersionKind, pr
 	ctx, cancel := context.WithTimeout(ctx, completionTimeout)
 	defer cancel()
 	// Discovery does not use the context.
-	*c.flags.Timeout = completionTimeout.String()
+	_ = c.flag("request-timeout").Set(completionTimeout.String())
 	cluster, err := c.Connect()
 	if err != nil {
 		return nil

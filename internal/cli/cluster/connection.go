@@ -9,12 +9,13 @@ import (
 	"fmt"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/cli-runtime/pkg/genericclioptions"
 	"k8s.io/client-go/kubernetes"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -24,9 +25,18 @@ import (
 // FieldOwner is the field manager of the plugin's writes.
 const FieldOwner = "kubectl-spawnery"
 
+// Flags is a genericclioptions.ConfigFlags. This package does not import that one, because the notifier
+// would then add kustomize and kubectl's printers to the operator's image.
+type Flags interface {
+	AddFlags(*pflag.FlagSet)
+	ToRESTConfig() (*rest.Config, error)
+	ToRawKubeConfigLoader() clientcmd.ClientConfig
+}
+
 // Connection holds kubectl's usual flags, such as --context and --namespace.
 type Connection struct {
-	flags *genericclioptions.ConfigFlags
+	flags  Flags
+	values *pflag.FlagSet
 	// fixed replaces the flags if it is set.
 	fixed *Client
 }
@@ -34,14 +44,18 @@ type Connection struct {
 // Through returns a Connection that always uses one client, even if the kubeconfig changes.
 func Through(c *Client) *Connection { return &Connection{fixed: c} }
 
-// NewConnection returns a Connection with kubectl's defaults.
-func NewConnection() *Connection {
-	return &Connection{flags: genericclioptions.NewConfigFlags(true)}
+// NewConnection returns a Connection that follows the flags.
+func NewConnection(flags Flags) *Connection {
+	c := &Connection{flags: flags, values: pflag.NewFlagSet("kubectl", pflag.ContinueOnError)}
+	flags.AddFlags(c.values)
+	return c
 }
+
+func (c *Connection) flag(name string) pflag.Value { return c.values.Lookup(name).Value }
 
 // AddFlags adds the flags to a command and all of its subcommands.
 func (c *Connection) AddFlags(root *cobra.Command) {
-	c.flags.AddFlags(root.PersistentFlags())
+	root.PersistentFlags().AddFlagSet(c.values)
 	cobra.CheckErr(root.RegisterFlagCompletionFunc("namespace", c.completeNamespaces))
 }
 
@@ -66,7 +80,7 @@ func (c *Connection) Connect() (*Client, error) {
 		return nil, fmt.Errorf("finding the cluster: %w", err)
 	}
 	// Without a kubeconfig, the library falls back to this address.
-	if raw, _ := c.flags.ToRawKubeConfigLoader().RawConfig(); config.Host == "http://localhost:8080" && *c.flags.APIServer == "" && len(raw.Clusters) == 0 {
+	if raw, _ := c.flags.ToRawKubeConfigLoader().RawConfig(); config.Host == "http://localhost:8080" && c.flag(clientcmd.FlagAPIServer).String() == "" && len(raw.Clusters) == 0 {
 		return nil, errors.New("no cluster is configured; set KUBECONFIG, or use --kubeconfig")
 	}
 	// The API server's priority and fairness limits the requests instead.
@@ -95,7 +109,7 @@ func (c *Connection) Connect() (*Client, error) {
 // Context returns the name of the kubeconfig's context that Connect uses, or "".
 func (c *Connection) Context() string {
 	raw, _ := c.flags.ToRawKubeConfigLoader().RawConfig()
-	return cmp.Or(*c.flags.Context, raw.CurrentContext)
+	return cmp.Or(c.flag(clientcmd.FlagContext).String(), raw.CurrentContext)
 }
 
 // Run returns the RunE of a command that needs a client and has nothing to check before it connects.

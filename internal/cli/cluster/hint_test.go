@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"k8s.io/cli-runtime/pkg/genericclioptions"
 )
 
 func hintsFor(t *testing.T, args ...string) Hints {
@@ -61,7 +62,7 @@ func TestErrorOfSubcommandTargetsSameCluster(t *testing.T) {
 	cause := errors.New("no game runs; kubectl spawnery why hub gives the reason")
 	root := &cobra.Command{SilenceErrors: true, SilenceUsage: true}
 	root.AddCommand(&cobra.Command{Use: "exec", RunE: func(*cobra.Command, []string) error { return cause }})
-	NewConnection().AddFlags(root)
+	NewConnection(genericclioptions.NewConfigFlags(true)).AddFlags(root)
 	CompleteErrors(root)
 	root.SetArgs([]string{"exec", "--context=prod", "-n", "mc"})
 	const want = "no game runs; kubectl spawnery why -n mc --context=prod hub gives the reason"

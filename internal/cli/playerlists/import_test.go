@@ -15,6 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/spf13/cobra"
 	"golang.org/x/text/encoding/unicode"
+	"k8s.io/cli-runtime/pkg/genericclioptions"
 	"sigs.k8s.io/yaml"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -60,7 +61,7 @@ func write(t *testing.T, file, content string) {
 func printRulesHere(t *testing.T, file, content string, flags ...string) ([]string, string, error) {
 	t.Helper()
 	var out, notes bytes.Buffer
-	root, connection := &cobra.Command{SilenceErrors: true, SilenceUsage: true}, cluster.NewConnection()
+	root, connection := &cobra.Command{SilenceErrors: true, SilenceUsage: true}, cluster.NewConnection(genericclioptions.NewConfigFlags(true))
 	connection.AddFlags(root)
 	root.AddCommand(NewCommand(connection))
 	root.SetArgs(append([]string{"import", file, "--print", "--network", "production"}, flags...))
