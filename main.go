@@ -26,6 +26,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/controllers"
+	"github.com/spawnery/spawnery-operator/internal/cli/notify"
 	"github.com/spawnery/spawnery-operator/internal/decoding"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/leaderfence"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/leaderrestart"
@@ -53,6 +54,7 @@ var version = "dev"
 type options struct {
 	controllers.Options
 
+	notify        bool
 	leaderElect   bool
 	renewDeadline string
 	healthAddress string
@@ -83,12 +85,17 @@ func main() {
 	flag.StringVar(&opts.SessionServer, "session-server", "", "base URL of the server that authenticates players (default Mojang's)")
 	flag.StringVar(&opts.ChannelAddress, "agent-bind-address", "", "address on which the manager listens for agents and proxies (default :9443)")
 	flag.StringVar(&opts.ChannelEndpoint, "agent-endpoint", "", "host:port that agents and proxies connect to (default the Service spawnery-agent)")
+	flag.BoolVar(&opts.notify, podspec.NotifierFlag, false, "run the notifier for --namespace instead of the manager")
 	flag.Parse()
 	ctrl.SetLogger(textlogger.NewLogger(logging))
 	opts.PodName = os.Getenv("POD_NAME")
 
 	ctx := ctrl.SetupSignalHandler()
-	err := run(ctx, opts)
+	program := run
+	if opts.notify {
+		program = runNotifier
+	}
+	err := program(ctx, opts)
 	if opts.leaderElect && leaderrestart.IsDue(ctx, err, clock.RealClock{}) {
 		fmt.Fprintf(os.Stderr, "manager: %v; restarting in place\n", err)
 		err = leaderrestart.Exec()
@@ -97,6 +104,21 @@ func main() {
 		fmt.Fprintln(os.Stderr, "manager:", err)
 		os.Exit(1)
 	}
+}
+
+// runNotifier runs "kubectl spawnery notify" in a pod of its own. It is part of this program, because
+// another one would add a second Kubernetes client to the image.
+func runNotifier(ctx context.Context, opts options) error {
+	notifier, err := notify.New(os.Environ(), opts.Namespace, os.Stdout)
+	if err != nil {
+		return err
+	}
+	memorylimit.Follow(ctx)
+	config, err := loadConfig(ctx, options{})
+	if err != nil {
+		return err
+	}
+	return notifier.Run(ctx, config)
 }
 
 // leaseTimes returns the renew deadline and the duration of the Lease. A Lease stores whole seconds.

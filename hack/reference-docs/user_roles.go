@@ -32,5 +32,10 @@ func userRolesPage() string {
 			page.WriteString(permissionRow(permission))
 		}
 	}
+	page.WriteString("\n## The notifier's Role\n\nThe manifest of the [notifier](../operations/notifications.md) has this Role for its own ServiceAccount.\n\n" +
+		"| group | resource | verbs | why |\n|---|---|---|---|\n")
+	for _, permission := range rbacaudit.Notifier() {
+		page.WriteString(permissionRow(permission))
+	}
 	return page.String()
 }

@@ -21,6 +21,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/files"
 	"github.com/spawnery/spawnery-operator/internal/cli/lifecycle"
 	"github.com/spawnery/spawnery-operator/internal/cli/logs"
+	"github.com/spawnery/spawnery-operator/internal/cli/notify"
 	"github.com/spawnery/spawnery-operator/internal/cli/orphans"
 	"github.com/spawnery/spawnery-operator/internal/cli/playerlists"
 	"github.com/spawnery/spawnery-operator/internal/cli/players"
@@ -77,6 +78,7 @@ func addCommands(root *cobra.Command, connection *cluster.Connection) {
 		status.NewCommand(connection),
 		why.NewCommand(connection),
 		ui.NewCommand(connection),
+		notify.NewCommand(connection),
 		orphans.NewCommand(connection),
 	)
 	addGroup(root, "Change a network:",

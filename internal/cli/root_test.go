@@ -96,6 +96,11 @@ func TestInvalidCommandLines(t *testing.T) {
 			"orphans --kubeconfig no.yaml",
 			"finding the cluster: stat no.yaml: no such file or directory",
 		},
+		"a URL as an argument": {
+			"notify http://127.0.0.1/token", "notify takes no argument; put a URL into one of the variables " +
+				"SPAWNERY_DISCORD_URL, SPAWNERY_SLACK_URL, SPAWNERY_NTFY_URL, SPAWNERY_WEBHOOK_URL, SPAWNERY_HEARTBEAT_URL",
+		},
+		"an unused image":      {"notify --image a", "--image applies only to the manifest; add --manifest"},
 		"no such context":      {"orphans --kubeconfig=/dev/null --context nowhere", `finding the cluster: context "nowhere" does not exist`},
 		"no such time format":  {manifest + "--trace - --time-format iso", "--time-format is iso; it must be day-first, month-first, seconds or spreadsheet"},
 		"no such decimal mark": {manifest + "--trace - --decimal dot", "--decimal is dot; it must be point or comma"},

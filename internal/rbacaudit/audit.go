@@ -18,7 +18,7 @@ type Scope string
 const (
 	// Cluster covers all namespaces and cluster-scoped resources.
 	Cluster Scope = "ClusterRole"
-	// OwnNamespace covers only the manager's namespace.
+	// OwnNamespace covers only the namespace that the manager or the notifier runs in.
 	OwnNamespace Scope = "Role"
 )
 

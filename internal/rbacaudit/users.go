@@ -83,7 +83,7 @@ func adminPermissions() []Permission {
 		},
 		{
 			Scope: Cluster, Resource: "configmaps", Names: []string{"spawnery-channel"}, Verbs: []string{"get"},
-			Reason: "`files` reads the name of the operator's image, which its pod runs. This ConfigMap holds no secret.",
+			Reason: "`files` and `notify --manifest` read the name of the operator's image, which their pods run. This ConfigMap holds no secret.",
 		},
 		{
 			Scope: Cluster, Resource: "pods/exec", Verbs: []string{"get", "create"},

@@ -1,0 +1,199 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package notify
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/cli/overview"
+	"github.com/spawnery/spawnery-operator/internal/objects/crashes"
+)
+
+const (
+	// beginAfter is how long an Error must last before it is posted.
+	beginAfter = time.Minute
+	// endAfter is how long it must be gone before its end is posted. Each return doubles that.
+	endAfter = 2 * time.Minute
+	// crashPause is the time after a group's message about a crash in which further crashes are only
+	// counted. Each message doubles it.
+	crashPause   = 10 * time.Minute
+	maxDoublings = 5
+	// forgetAfter is the quiet time after which the doubling starts anew.
+	forgetAfter = 6 * time.Hour
+
+	// reasonUnreadable is the notifier's own Error, for an API server that fails or refuses its requests.
+	reasonUnreadable = "CannotReadNetwork"
+)
+
+func doubled(base time.Duration, times int) time.Duration { return base << min(times, maxDoublings) }
+
+// observation is the namespace at one time.
+type observation struct {
+	now time.Time
+	// objects is nil if they could not be read.
+	objects  *overview.Objects
+	problems []overview.Problem
+}
+
+func observe(objects *overview.Objects, namespace string, now time.Time) observation {
+	// The caller's flags, such as --server, do not belong in a chat.
+	var hints cluster.Hints
+	if objects != nil {
+		return observation{now, objects, overview.Build(objects, now, hints).Problems}
+	}
+	return observation{now: now, problems: []overview.Problem{{
+		Severity: overview.Error, Kind: "Namespace", Name: namespace, Reason: reasonUnreadable, Command: hints.Command(namespace, "spawnery doctor"),
+	}}}
+}
+
+// objection returns why the heartbeat URL must not be called, or "".
+func (o observation) objection() string {
+	for i := range o.problems {
+		if problem := &o.problems[i]; problem.Severity == overview.Error || problem.IsStale() {
+			return subjectOf(problem).String()
+		}
+	}
+	if len(o.objects.Networks.Items) == 0 {
+		return "the namespace has no Network"
+	}
+	return ""
+}
+
+// subjectOf attributes a Server's problem to its group, so that servers that fail alike or replace each
+// other share one message.
+func subjectOf(problem *overview.Problem) subject {
+	if problem.Kind == overview.KindServer {
+		return subject{overview.KindServerGroup, problem.Group, problem.Reason}
+	}
+	return subject{problem.Kind, problem.Name, problem.Reason}
+}
+
+// tracker decides which events follow from a series of observations. It has no clock and does no I/O.
+type tracker struct {
+	incidents []*incident
+	// series is nil until the objects have been read once.
+	series map[string]*crashSeries
+}
+
+// incident is an Error, with its earlier occurrences.
+type incident struct {
+	subject
+	command string
+	// since is zero between occurrences, and goneSince while the Error is listed.
+	since, goneSince time.Time
+	posted           bool
+	ends             int
+}
+
+func (t *tracker) advance(seen observation) []event {
+	listed := t.record(seen)
+	var events []event
+	for _, i := range t.incidents {
+		switch {
+		case listed[i.subject]:
+			events = append(events, i.present(seen.now)...)
+		case seen.objects != nil:
+			events = append(events, i.absent(seen.now)...)
+		}
+	}
+	t.incidents = slices.DeleteFunc(t.incidents, func(i *incident) bool { return i.since.IsZero() && seen.now.Sub(i.goneSince) > forgetAfter })
+	if seen.objects != nil {
+		events = append(events, t.advanceCrashes(seen.objects.ServerGroups.Items, seen.now)...)
+	}
+	return events
+}
+
+// record gives each Error an incident, and returns their subjects.
+func (t *tracker) record(seen observation) map[subject]bool {
+	listed := map[subject]bool{}
+	for _, problem := range seen.problems {
+		about := subjectOf(&problem)
+		if problem.Severity != overview.Error || listed[about] {
+			continue
+		}
+		listed[about] = true
+		if at := slices.IndexFunc(t.incidents, func(i *incident) bool { return i.subject == about }); at >= 0 {
+			t.incidents[at].command = problem.Command
+		} else {
+			t.incidents = append(t.incidents, &incident{subject: about, command: problem.Command})
+		}
+	}
+	return listed
+}
+
+// open counts the Errors whose beginning has been posted, but not their end.
+func (t *tracker) open() int {
+	count := 0
+	for _, i := range t.incidents {
+		if i.posted {
+			count++
+		}
+	}
+	return count
+}
+
+func (i *incident) present(now time.Time) []event {
+	i.since, i.goneSince = cmp.Or(i.since, now), time.Time{}
+	if i.posted || now.Sub(i.since) < beginAfter {
+		return nil
+	}
+	i.posted = true
+	return []event{{Type: began, Time: i.since, subject: i.subject, Command: i.command}}
+}
+
+func (i *incident) absent(now time.Time) []event {
+	i.goneSince = cmp.Or(i.goneSince, now)
+	switch gone := now.Sub(i.goneSince); {
+	case !i.posted && gone >= endAfter:
+		i.since = time.Time{}
+	case i.posted && gone >= doubled(endAfter, i.ends):
+		i.since, i.posted, i.ends = time.Time{}, false, i.ends+1
+		return []event{{Type: ended, Time: i.goneSince, subject: i.subject}}
+	}
+	return nil
+}
+
+// crashSeries is the state of one group's crashes.
+type crashSeries struct {
+	known           []v1alpha1.Crash
+	unposted, posts int
+	postedAt        time.Time
+}
+
+// advanceCrashes ignores the crashes of the first observation, which an earlier notifier may have posted.
+func (t *tracker) advanceCrashes(groups []v1alpha1.ServerGroup, now time.Time) []event {
+	var events []event
+	next := map[string]*crashSeries{}
+	for i := range groups {
+		group := &groups[i]
+		series := cmp.Or(t.series[group.Name], &crashSeries{})
+		for _, crash := range group.Status.RecentCrashes {
+			if t.series != nil && crashes.Index(series.known, crash) < 0 {
+				series.unposted++
+			}
+		}
+		series.known, next[group.Name] = group.Status.RecentCrashes, series
+		events = append(events, series.due(group, now)...)
+	}
+	t.series = next
+	return events
+}
+
+func (s *crashSeries) due(group *v1alpha1.ServerGroup, now time.Time) []event {
+	if now.Sub(s.postedAt) > forgetAfter {
+		s.posts = 0
+	}
+	if s.unposted == 0 || len(s.known) == 0 || s.posts > 0 && now.Sub(s.postedAt) < doubled(crashPause, s.posts-1) {
+		return nil
+	}
+	last, count := s.known[0], s.unposted
+	s.unposted, s.posts, s.postedAt = 0, s.posts+1, now
+	return []event{{
+		Type: crashed, Time: last.Time.UTC(), subject: subject{overview.KindServerGroup, group.Name, string(last.Cause)}, Count: count,
+		Summary: crashes.Describe(last), Command: cluster.Hints{}.Command(group.Namespace, "spawnery why servergroup/"+group.Name),
+	}}
+}
