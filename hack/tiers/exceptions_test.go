@@ -20,6 +20,7 @@ var exceptions = map[string]string{
 var conditional = map[string]string{
 	"cmd/proxy/dualstack_test.go":                         "run-tests.sh unit",
 	"internal/agent/layers/layers_test.go":                "run-tests.sh unit",
+	"internal/backup/runner/calendar_test.go":             "run-tests.sh restic",
 	"internal/backup/runner/drill_test.go":                "run-tests.sh restic",
 	"internal/cli/ui/ui_test.go":                          "run-tests.sh unit",
 	"internal/minecraft/protocol/cfb8_test.go":            "run-tests.sh unit",
