@@ -193,10 +193,25 @@ func podInputs(o *observation) podspec.Run {
 	}
 	inputs.Job.Software = o.runningSoftware()
 	own := policy.Repository.SecretRef == o.Repository.SecretRef && policy.Repository.ClaimName == o.Repository.ClaimName
-	if own && !gitops.Tracks(o.backup) {
+	if own && !gitops.Tracks(o.backup) && !o.followsUpgrade() {
 		inputs.Job.Keep, inputs.Job.Calendar = policy.Keep, backups.CalendarOf(&policy)
 	}
 	return inputs
+}
+
+// followsUpgrade reports whether the schedule may be copying an unchanged world, only because no earlier
+// Backup has checked for the main world. Such a copy must not displace an older state.
+func (o *observation) followsUpgrade() bool {
+	var succeeded bool
+	for i := range o.sameWorld {
+		if earlier := &o.sameWorld[i]; earlier.Status.Phase == v1alpha1.RunSucceeded && earlier.Status.ClaimName == o.Claim {
+			if earlier.Annotations[podspec.AnnotationSelection] != "" {
+				return false
+			}
+			succeeded = true
+		}
+	}
+	return succeeded && o.serverPod == nil
 }
 
 // runningSoftware returns the software of the server on the claim, or zero. The spec may already name the next.

@@ -138,6 +138,31 @@ func TestOnlyABackupToTheGroupsRepositoryRemovesSnapshots(t *testing.T) {
 	}
 }
 
+func TestTheExtraBackupAfterAnUpgradeRemovesNoSnapshot(t *testing.T) {
+	released := v1alpha1.Backup{}
+	released.Status.Phase, released.Status.ClaimName = v1alpha1.RunSucceeded, "old"
+	checked := released
+	checked.Annotations = map[string]string{podspec.AnnotationSelection: "digest"}
+	for name, tt := range map[string]struct {
+		earlier []v1alpha1.Backup
+		runs    bool
+		want    int32
+	}{
+		"a resting world": {earlier: []v1alpha1.Backup{released}},
+		"its next backup": {earlier: []v1alpha1.Backup{released, checked}, want: 7},
+		"a running world": {earlier: []v1alpha1.Backup{released}, runs: true, want: 7},
+		"a new world":     {want: 7},
+	} {
+		o := observeRunningWorld("old")
+		if o.sameWorld = tt.earlier; !tt.runs {
+			o.serverPod = nil
+		}
+		if got := podInputs(o).Job.Keep; got != tt.want {
+			t.Errorf("%s: keep is %d, want %d", name, got, tt.want)
+		}
+	}
+}
+
 func TestJobHasTheCalendarOnlyIfTheGroupSetsOne(t *testing.T) {
 	o := observeRunningWorld("old")
 	policy := &o.Group.Spec.Backup

@@ -43,7 +43,8 @@ type observation struct {
 	server *v1alpha1.Server
 	// sameClaim are the Backups of the claim. They are read only while a server waits.
 	sameClaim []v1alpha1.Backup
-	// sameWorld are the Backups whose snapshots the pod looks for. They are read only while it exists.
+	// sameWorld are the Backups whose snapshots the pod looks for. They are read only if that pod
+	// exists or the Backup is a scheduled one.
 	sameWorld []v1alpha1.Backup
 }
 
@@ -62,7 +63,7 @@ func (r *Reconciler) observeWorld(ctx context.Context, reader client.Reader, sha
 		return observed, err
 	}
 	observed.describeWorld()
-	if observed.Pod != nil {
+	if observed.Pod != nil || observed.trigger() == v1alpha1.TriggerSchedule {
 		if observed.sameWorld, err = r.BackupsOfWorld(ctx, shared); err != nil {
 			return nil, err
 		}
