@@ -28,6 +28,7 @@ import (
 	"github.com/spawnery/spawnery-operator/controllers"
 	"github.com/spawnery/spawnery-operator/internal/cli/notify"
 	"github.com/spawnery/spawnery-operator/internal/decoding"
+	"github.com/spawnery/spawnery-operator/internal/manager/health"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/leaderfence"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/leaderrestart"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/memorylimit"
@@ -77,7 +78,7 @@ func main() {
 	flag.StringVar(&opts.Image, "operator-image", os.Getenv("OPERATOR_IMAGE"), "image of agents and proxies")
 	flag.StringVar(&opts.ResticImage, "restic-image", os.Getenv("RELATED_IMAGE_RESTIC"),
 		"image of restic for repositories that name none (default "+podspec.DefaultResticImage+")")
-	flag.DurationVar(&opts.StartupDeadline, "startup-deadline", 5*time.Minute, "how long a server may take to accept players, if its group does not set startupDeadlineSeconds")
+	flag.DurationVar(&opts.StartupDeadline, "startup-deadline", health.DefaultStartupDeadline, "how long a server may take to accept players, if its group does not set startupDeadlineSeconds")
 	flag.Func("drain-taint", "key of a taint that marks a node for draining, in addition to the autoscalers' taints; can be repeated", func(key string) error {
 		opts.DrainTaints = append(opts.DrainTaints, key)
 		return nil

@@ -9,8 +9,8 @@ const (
 	// ConditionAvailable indicates whether a group has its minimum number of ready servers or
 	// proxies.
 	ConditionAvailable = "Available"
-	// ConditionJoinable is False while players cannot join a server although it is Ready, and is absent
-	// otherwise.
+	// ConditionJoinable is False while players cannot join a server or a proxy although it is ready, and is
+	// absent otherwise.
 	ConditionJoinable = "Joinable"
 	// ConditionProgressing indicates whether a group is scaling up or rolling out.
 	ConditionProgressing = "Progressing"
@@ -407,3 +407,6 @@ const (
 	ReasonWorldLeftOut        = "WorldLeftOut"
 	ReasonLoadBalancerPending = "LoadBalancerPending"
 )
+
+// ReasonSessionServerFailing means that a ProxyGroup is not Joinable, because its proxies cannot authenticate players.
+const ReasonSessionServerFailing = "SessionServerFailing"

@@ -9,6 +9,32 @@ spec:
   groups:
   - name: spawnery
     rules:
+    # These two cover every Error of kubectl spawnery status. Each gives way to a more specific alert.
+    - alert: SpawneryOutage
+      expr: |
+        max by (namespace, kind, group) (spawnery_outage) == 1
+          unless on (namespace, group) spawnery_servergroup_unjoinable == 1
+      for: 1m
+      labels:
+        severity: critical
+      annotations:
+        summary: Players cannot join {{ $labels.kind }}{{ with $labels.group }} {{ . }}{{ end }} in {{ $labels.namespace }}
+        description: For the cause, run kubectl spawnery status -n {{ $labels.namespace }}
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawneryoutage
+    - alert: SpawneryError
+      expr: |
+        max by (namespace, kind, group) (spawnery_errors) > 0
+          unless on (namespace, group) (
+            spawnery_outage == 1 or spawnery_servergroup_unjoinable == 1 or spawnery_servergroup_degraded == 1
+              or spawnery_servergroup_crashing == 1 or spawnery_network_join_rules_enforced == 0
+          )
+      for: 2m
+      labels:
+        severity: critical
+      annotations:
+        summary: '{{ $labels.kind }}{{ with $labels.group }} {{ . }}{{ end }} in {{ $labels.namespace }} has an error'
+        description: For the cause, run kubectl spawnery status -n {{ $labels.namespace }}
+        runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawneryerror
     # Fires hours before SpawneryGroupDegraded, which then replaces it.
     - alert: SpawneryWorldDoesNotStart
       expr: |
@@ -67,8 +93,8 @@ spec:
       annotations:
         summary: 'Players cannot join a server of {{ $labels.group }} in {{ $labels.namespace }}: {{ $labels.reason }}'
         description: >-
-          The proxies do not admit the Minecraft version of a server of {{ $labels.group }} in namespace {{ $labels.namespace }},
-          or cannot reach it. The group's condition Joinable names the server and the cause.
+          A server of {{ $labels.group }} in namespace {{ $labels.namespace }} is Ready, but players cannot reach it.
+          The group's Joinable condition names the server and the cause.
         runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawneryplayerscannotjoin
     # A namespace without data from a day ago is treated as having had no orphaned claims.
     - alert: SpawneryOrphanedClaimsGrow

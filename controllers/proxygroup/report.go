@@ -47,6 +47,7 @@ func (r *Reconciler) report(
 	reportEntries(conditions, group, observed)
 	reportLuckPerms(conditions, group, observed)
 	reportRoutes(conditions, group, observed)
+	reportLogins(conditions, observed)
 	scaling := reportScaling(conditions, group, decided.size)
 	reportHealth(conditions, group, observed)
 	address, err := r.address(ctx, group, observed.service, ready)

@@ -5,6 +5,24 @@ variables:
 macros:
   SCOPE: namespace="$namespace"
 rows:
+- title: Health
+  stats:
+  - title: Outages
+    description: Groups that players cannot join.
+    warnFrom: 1
+    queries: [{expr: 'sum(spawnery_outage{SCOPE})'}]
+  - title: Errors
+    description: Errors that kubectl spawnery status lists, including outages.
+    warnFrom: 1
+    queries: [{expr: 'sum(spawnery_errors{SCOPE})'}]
+  - title: Degraded groups
+    description: Groups that have stopped retrying failed starts.
+    warnFrom: 1
+    queries: [{expr: 'sum(spawnery_servergroup_degraded{SCOPE})'}]
+  - title: Channel degraded
+    description: 1 while the manager cannot reach most agents. It does not scale meanwhile.
+    warnFrom: 1
+    queries: [{expr: 'max(spawnery_network_channel_degraded{SCOPE})'}]
 - title: Now
   stats:
   - title: Players
@@ -26,14 +44,6 @@ rows:
   - title: Waking worlds
     description: Worlds that must run and have no Ready server yet, in groups with spec.sleep or spec.stoppedOrdinals.
     queries: [{expr: 'sum(spawnery_servergroup_worlds{SCOPE, state="Waking"}) or vector(0)'}]
-  - title: Degraded groups
-    description: Groups that have stopped retrying failed starts.
-    warnFrom: 1
-    queries: [{expr: 'sum(spawnery_servergroup_degraded{SCOPE})'}]
-  - title: Channel degraded
-    description: 1 while the manager cannot reach most agents. It does not scale meanwhile.
-    warnFrom: 1
-    queries: [{expr: 'max(spawnery_network_channel_degraded{SCOPE})'}]
 - title: Players and seats
   graphs:
   - title: Players

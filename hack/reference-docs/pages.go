@@ -56,7 +56,7 @@ const conditionsHead = `<!-- Generated from internal/manager/status/catalogue by
 # Conditions and their reasons
 
 Every condition has an ` + "`observedGeneration`" + `. Its message describes the state and, for a
-problem, the next step.
+problem, the next step. [Health](../concepts/health.md) explains the severities, and when a problem gets a different one.
 `
 
 func conditionsPage() string {
@@ -66,14 +66,14 @@ func conditionsPage() string {
 	for _, entry := range catalogue.Conditions() {
 		if entry.Kind != kind {
 			kind, condition = entry.Kind, ""
-			fmt.Fprintf(&page, "\n## %s\n\n| condition | status | reason | meaning |\n|---|---|---|---|\n", kind)
+			fmt.Fprintf(&page, "\n## %s\n\n| condition | status | reason | severity | meaning |\n|---|---|---|---|---|\n", kind)
 		}
 		label := ""
 		if entry.Type != condition {
 			condition = entry.Type
 			label = "`" + condition + "`"
 		}
-		fmt.Fprintf(&page, "| %s | %s | `%s` | %s |\n", label, entry.Status, entry.Reason, entry.Description)
+		fmt.Fprintf(&page, "| %s | %s | `%s` | %s | %s |\n", label, entry.Status, entry.Reason, entry.Severity, entry.Description)
 	}
 	return page.String()
 }

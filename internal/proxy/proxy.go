@@ -176,6 +176,7 @@ func (p *Proxy) report() *agentv1alpha1.ProxyMessage {
 	report.Protocols, report.Releases = protocols.Numbers(), protocols.Releases()
 	report.SecretDigests = p.keys.Digests()
 	report.LoginOrigins = p.front.Identifier.Origins.Report()
+	report.SessionServerFailing = p.front.Identifier.Sessions.Failing()
 	report.DirectoryRevision = p.store.Revision()
 	report.Withdrawn = p.drainer.Cordoned()
 	report.LuckPerms = p.luckPerms.Status()

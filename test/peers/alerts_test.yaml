@@ -58,8 +58,8 @@ tests:
       exp_annotations:
         summary: 'Players cannot join a server of survival in minecraft: VersionUnsupported'
         description: >-
-          The proxies do not admit the Minecraft version of a server of survival in namespace minecraft,
-          or cannot reach it. The group's condition Joinable names the server and the cause.
+          A server of survival in namespace minecraft is Ready, but players cannot reach it.
+          The group's Joinable condition names the server and the cause.
         runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawneryplayerscannotjoin
   - {eval_time: 12m, alertname: SpawneryPlayersCannotJoin}
 
@@ -614,3 +614,102 @@ tests:
           The group's condition StorageResize names the world and the remedy.
         runbook_url: https://github.com/spawnery/spawnery-operator/blob/main/docs/operations/monitoring.md#spawnerydisknearlyfull
   - {eval_time: 21m, alertname: SpawneryDiskNearlyFull}
+
+- name: proxies that are not ready are one outage
+  interval: 1m
+  input_series:
+  - {series: 'spawnery_manager_leader{namespace="spawnery-system"}', values: 1x40}
+  - {series: 'spawnery_errors{namespace="minecraft",kind="ProxyGroup",group="edge"}', values: 1x20 0x10}
+  - {series: 'spawnery_outage{namespace="minecraft",kind="ProxyGroup",group="edge"}', values: 1x20 0x10}
+  promql_expr_test:
+  - expr: count by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 1m
+    exp_samples: [{labels: '{alertname="SpawneryOutage"}', value: 1}]
+  - expr: count by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 20m
+    exp_samples: [{labels: '{alertname="SpawneryOutage"}', value: 1}]
+  - expr: count by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 22m
+
+- name: a lobby without a Ready server is one outage, long before it is Degraded
+  interval: 1m
+  input_series:
+  - {series: 'spawnery_manager_leader{namespace="spawnery-system"}', values: 1x40}
+  - {series: 'spawnery_errors{namespace="minecraft",kind="ServerGroup",group="hub"}', values: 1x20 0x10}
+  - {series: 'spawnery_outage{namespace="minecraft",kind="ServerGroup",group="hub"}', values: 1x20 0x10}
+  - {series: 'spawnery_servergroup_degraded{namespace="minecraft",group="hub",type="Ephemeral"}', values: 0x30}
+  promql_expr_test:
+  - expr: count by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 1m
+    exp_samples: [{labels: '{alertname="SpawneryOutage"}', value: 1}]
+  - expr: count by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 20m
+    exp_samples: [{labels: '{alertname="SpawneryOutage"}', value: 1}]
+  - expr: count by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 22m
+
+- name: a crashed sidecar fires only the specific alert
+  interval: 1m
+  input_series:
+  - {series: 'spawnery_manager_leader{namespace="spawnery-system"}', values: 1x40}
+  - {series: 'spawnery_errors{namespace="minecraft",kind="ServerGroup",group="survival"}', values: 1x20 0x10}
+  - {series: 'spawnery_outage{namespace="minecraft",kind="ServerGroup",group="survival"}', values: 1x20 0x10}
+  - {series: 'spawnery_servergroup_unjoinable{namespace="minecraft",group="survival",reason="SidecarNotRunning"}', values: 1x20 0x10}
+  promql_expr_test:
+  - expr: count by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 2m
+    exp_samples: [{labels: '{alertname="SpawneryPlayersCannotJoin"}', value: 1}]
+  - expr: count by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 20m
+    exp_samples: [{labels: '{alertname="SpawneryPlayersCannotJoin"}', value: 1}]
+  - expr: count by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 22m
+
+- name: any other Error of a group fires an alert
+  interval: 1m
+  input_series:
+  - {series: 'spawnery_manager_leader{namespace="spawnery-system"}', values: 1x40}
+  - {series: 'spawnery_errors{namespace="minecraft",kind="ServerGroup",group="survival"}', values: 1x20 0x10}
+  - {series: 'spawnery_outage{namespace="minecraft",kind="ServerGroup",group="survival"}', values: 0x30}
+  promql_expr_test:
+  - expr: count by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 2m
+    exp_samples: [{labels: '{alertname="SpawneryError"}', value: 1}]
+  - expr: count by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 20m
+    exp_samples: [{labels: '{alertname="SpawneryError"}', value: 1}]
+  - expr: count by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 22m
+
+- name: any other Error of a Network fires an alert
+  interval: 1m
+  input_series:
+  - {series: 'spawnery_manager_leader{namespace="spawnery-system"}', values: 1x40}
+  - {series: 'spawnery_errors{namespace="minecraft",kind="Network"}', values: 1x20 0x10}
+  - {series: 'spawnery_outage{namespace="minecraft",kind="Network"}', values: 0x30}
+  promql_expr_test:
+  - expr: count by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 2m
+    exp_samples: [{labels: '{alertname="SpawneryError"}', value: 1}]
+  - expr: count by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 20m
+    exp_samples: [{labels: '{alertname="SpawneryError"}', value: 1}]
+  - expr: count by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 22m
+
+- name: JoinRules without effect fire only the specific alert
+  interval: 1m
+  input_series:
+  - {series: 'spawnery_manager_leader{namespace="spawnery-system"}', values: 1x40}
+  - {series: 'spawnery_errors{namespace="minecraft",kind="Network"}', values: 1x20 0x10}
+  - {series: 'spawnery_outage{namespace="minecraft",kind="Network"}', values: 0x30}
+  - {series: 'spawnery_network_join_rules_enforced{namespace="minecraft",network="production"}', values: 0x20 1x10}
+  promql_expr_test:
+  - expr: count by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 5m
+    exp_samples: [{labels: '{alertname="SpawneryJoinRulesNotEnforced"}', value: 1}]
+  - expr: count by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 20m
+    exp_samples: [{labels: '{alertname="SpawneryJoinRulesNotEnforced"}', value: 1}]
+  - expr: count by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 22m

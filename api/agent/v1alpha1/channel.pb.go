@@ -5828,9 +5828,11 @@ type ProxyReport struct {
 	Unreachable []*UnreachableServer `protobuf:"bytes,20,rep,name=unreachable,proto3" json:"unreachable,omitempty"`
 	// The connections that the proxy passes through to games that log their players in. They are not in
 	// the roster, because their names are only claimed.
-	Passed        []*PassedConnections `protobuf:"bytes,170,rep,name=passed,proto3" json:"passed,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Passed []*PassedConnections `protobuf:"bytes,170,rep,name=passed,proto3" json:"passed,omitempty"`
+	// True while logins keep failing because the session server gives no usable answer.
+	SessionServerFailing bool `protobuf:"varint,21,opt,name=session_server_failing,json=sessionServerFailing,proto3" json:"session_server_failing,omitempty"`
+	unknownFields        protoimpl.UnknownFields
+	sizeCache            protoimpl.SizeCache
 }
 
 func (x *ProxyReport) Reset() {
@@ -5980,6 +5982,13 @@ func (x *ProxyReport) GetPassed() []*PassedConnections {
 		return x.Passed
 	}
 	return nil
+}
+
+func (x *ProxyReport) GetSessionServerFailing() bool {
+	if x != nil {
+		return x.SessionServerFailing
+	}
+	return false
 }
 
 // PassedConnections counts the connections that a proxy passes through to one server.
@@ -9440,7 +9449,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x06server\x18\x01 \x01(\tR\x06server\x12\x14\n" +
 	"\x05seats\x18\x02 \x03(\tR\x05seats\x12!\n" +
 	"\fwait_seconds\x18\x03 \x01(\x05R\vwaitSeconds\x12\x1b\n" +
-	"\ttimed_out\x18\x04 \x01(\bR\btimedOut\"\x88\b\n" +
+	"\ttimed_out\x18\x04 \x01(\bR\btimedOut\"\xbe\b\n" +
 	"\vProxyReport\x129\n" +
 	"\n" +
 	"sampled_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\tsampledAt\x12<\n" +
@@ -9460,7 +9469,8 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\tprotocols\x18\x12 \x03(\x05R\tprotocols\x12\x1a\n" +
 	"\breleases\x18\x13 \x03(\tR\breleases\x12L\n" +
 	"\vunreachable\x18\x14 \x03(\v2*.spawnery.agent.v1alpha1.UnreachableServerR\vunreachable\x12C\n" +
-	"\x06passed\x18\xaa\x01 \x03(\v2*.spawnery.agent.v1alpha1.PassedConnectionsR\x06passed\"M\n" +
+	"\x06passed\x18\xaa\x01 \x03(\v2*.spawnery.agent.v1alpha1.PassedConnectionsR\x06passed\x124\n" +
+	"\x16session_server_failing\x18\x15 \x01(\bR\x14sessionServerFailing\"M\n" +
 	"\x11PassedConnections\x12\x16\n" +
 	"\x06server\x18\x01 \x01(\tR\x06server\x12 \n" +
 	"\vconnections\x18\x02 \x01(\x05R\vconnections\"?\n" +

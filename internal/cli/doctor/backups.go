@@ -2,14 +2,14 @@
 
 package doctor
 
-import "github.com/spawnery/spawnery-operator/internal/cli/overview"
+import "github.com/spawnery/spawnery-operator/internal/manager/health"
 
 func checkBackups(facts *Facts, namespace *Namespace, found *findings) {
 	for i := range namespace.ServerGroups {
 		group := &namespace.ServerGroups[i]
-		for _, problem := range overview.BackupProblems(group, facts.Now) {
+		for _, problem := range health.Backups(group, facts.Now) {
 			report := found.warn
-			if problem.Severity == overview.Error {
+			if problem.IsError() {
 				report = found.fail
 			}
 			report(describe("ServerGroup", group), problem.Reason+": "+sentence(problem.Message),

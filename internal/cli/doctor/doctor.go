@@ -6,6 +6,7 @@ package doctor
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -33,6 +34,7 @@ var checks = []struct {
 	{"platform", perNamespace(checkPlatform), "No setting is known to be missing for this platform."},
 	{"velocity", checkVelocity, "velocity.toml leads to the proxies and to each entry."},
 	{"versions", checkVersions, "Kubernetes, the manager, the plugin, agents and proxies are compatible."},
+	{healthCheck, perNamespace(checkHealth), "No other Network, group or server has an Error."},
 }
 
 // Diagnose runs all checks. A check passes only if it found nothing and skipped nothing.
@@ -44,6 +46,9 @@ func Diagnose(facts *Facts) Diagnosis {
 		}
 		var found findings
 		check.run(facts, &found)
+		if check.name == healthCheck {
+			found = slices.DeleteFunc(found, diagnosis.hasFailed)
+		}
 		if len(found) == 0 {
 			found = findings{{Result: Passed, Message: check.passed}}
 		}
@@ -73,7 +78,8 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 		Use:   "doctor [-n NAMESPACE | -A] [--velocity-config FILE]",
 		Short: "Check the installation and say what to do about each problem",
 		Long: "Checks the CRDs, the manager and its roles, certificates, images, storage classes, backups, quotas,\n" +
-			"Pod Security, Service addresses, games, the platform and versions. It changes nothing and reads no Secret.\n" +
+			"Pod Security, Service addresses, games, the platform, versions and the Errors of status.\n" +
+			"It changes nothing and reads no Secret.\n" +
 			"A check that you may not run is shown as skipped. The exit code is 1 if a check fails.",
 		Example:           "  kubectl spawnery doctor -n minecraft\n  kubectl spawnery doctor -A -o json",
 		Args:              cluster.Arguments(),

@@ -60,8 +60,10 @@ type Namespace struct {
 	Networks     []v1alpha1.Network
 	ServerGroups []v1alpha1.ServerGroup
 	ProxyGroups  []v1alpha1.ProxyGroup
-	// Externals is empty if the operator or the caller's role is older than this kind.
+	// Externals and JoinRules are empty if the operator or the caller's role is older than these kinds.
 	Externals []v1alpha1.ExternalServer
+	JoinRules []v1alpha1.JoinRule
+	Servers   installation.Many[v1alpha1.Server]
 	Pods      installation.Many[corev1.Pod]
 	Claims    installation.Many[corev1.PersistentVolumeClaim]
 	Services  installation.Many[corev1.Service]
@@ -163,6 +165,8 @@ func (n *Namespace) gather(ctx context.Context, c *cluster.Client) {
 	ours := client.MatchingLabels(naming.ManagedLabels())
 	n.Own = installation.Get[corev1.Namespace](ctx, c, "namespaces", client.ObjectKey{Name: n.Name})
 	n.Externals = installation.List[v1alpha1.ExternalServer, v1alpha1.ExternalServerList](ctx, c, "externalservers.spawnery.cloud", n.Name).Items
+	n.JoinRules = installation.List[v1alpha1.JoinRule, v1alpha1.JoinRuleList](ctx, c, "joinrules.spawnery.cloud", n.Name).Items
+	n.Servers = installation.List[v1alpha1.Server, v1alpha1.ServerList](ctx, c, "servers.spawnery.cloud", n.Name)
 	n.Pods = installation.List[corev1.Pod, corev1.PodList](ctx, c, "pods", n.Name, ours)
 	n.Claims = installation.List[corev1.PersistentVolumeClaim, corev1.PersistentVolumeClaimList](ctx, c, "persistentvolumeclaims", n.Name, ours)
 	n.Services = installation.List[corev1.Service, corev1.ServiceList](ctx, c, "services", n.Name, ours)

@@ -32,7 +32,19 @@ type subject struct {
 	Kind   string `json:"kind,omitempty"`
 	Name   string `json:"name,omitempty"`
 	Reason string `json:"reason,omitempty"`
+	Outage bool   `json:"outage,omitempty"`
 }
+
+// key omits the reason of an outage, which can change while players stay locked out.
+func (s subject) key() subject {
+	if s.Outage {
+		return s.outage()
+	}
+	return s
+}
+
+// outage returns the key of an outage of the same object.
+func (s subject) outage() subject { return subject{Kind: s.Kind, Name: s.Name, Outage: true} }
 
 func (s subject) String() string { return s.Kind + " " + s.Name + ": " + s.Reason }
 
@@ -58,6 +70,9 @@ func (e event) line() string {
 		text = e.String()
 	}
 	text = fmt.Sprintf("%s: %s (%s).", e.Type, text, e.Time.UTC().Format("2 Jan 15:04 UTC"))
+	if e.Outage && e.Type == began {
+		text += " Players cannot join."
+	}
 	if e.Count > 1 {
 		text += fmt.Sprintf(" Its group has had %d crashes since the last message.", e.Count)
 	}

@@ -168,6 +168,21 @@ func TestAnErrorIsPostedWhenItBeginsAndEnds(t *testing.T) {
 	s.expect(interval, "open errors: 1\nResolved: ServerGroup hub: QuotaExceeded (9 Jan 14:10 UTC).")
 }
 
+func TestAnOutageIsOneMessageEvenIfItsReasonChanges(t *testing.T) {
+	s := newScene(t, "NTFY")
+	lockOut := func(reason string, others ...string) {
+		s.hub().Status.Conditions = append(errorsOf(others...), metav1.Condition{Type: v1alpha1.ConditionJoinable, Status: metav1.ConditionFalse, Reason: reason})
+	}
+	s.fail("Earlier")
+	s.expect(10*time.Minute, "Test", "Error: ServerGroup hub: Earlier")
+	lockOut(v1alpha1.ReasonUnreachable, "Earlier")
+	s.expect(time.Hour, "Error: ServerGroup hub: Unreachable (9 Jan 12:10 UTC). Players cannot join.")
+	lockOut(v1alpha1.ReasonNoRoute, "Earlier", "Consequence", "Lasting")
+	s.expect(time.Hour)
+	s.fail("Earlier", "Lasting")
+	s.expect(time.Hour, "Error: ServerGroup hub: Lasting", "open errors: 2\nResolved: ServerGroup hub: Unreachable")
+}
+
 func TestAFlappingErrorDoesNotFlood(t *testing.T) {
 	for period, want := range map[time.Duration]int{interval: 1, 3 * time.Minute: 3, 20 * time.Minute: 9} {
 		s := newScene(t, "NTFY")

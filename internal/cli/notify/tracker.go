@@ -67,9 +67,9 @@ func (o observation) objection() string {
 // other share one message.
 func subjectOf(problem *overview.Problem) subject {
 	if problem.Kind == overview.KindServer {
-		return subject{overview.KindServerGroup, problem.Group, problem.Reason}
+		return subject{overview.KindServerGroup, problem.Group, problem.Reason, problem.Outage}
 	}
-	return subject{problem.Kind, problem.Name, problem.Reason}
+	return subject{problem.Kind, problem.Name, problem.Reason, problem.Outage}
 }
 
 // tracker decides which events follow from a series of observations. It has no clock and does no I/O.
@@ -94,7 +94,9 @@ func (t *tracker) advance(seen observation) []event {
 	var events []event
 	for _, i := range t.incidents {
 		switch {
-		case listed[i.subject]:
+		case !i.Outage && listed[i.outage()]:
+			i.suspend()
+		case listed[i.key()]:
 			events = append(events, i.present(seen.now)...)
 		case seen.objects != nil:
 			events = append(events, i.absent(seen.now)...)
@@ -107,19 +109,20 @@ func (t *tracker) advance(seen observation) []event {
 	return events
 }
 
-// record gives each Error an incident, and returns their subjects.
+// record gives each Error an incident, and returns their keys.
 func (t *tracker) record(seen observation) map[subject]bool {
 	listed := map[subject]bool{}
 	for _, problem := range seen.problems {
 		about := subjectOf(&problem)
-		if problem.Severity != overview.Error || listed[about] {
+		if problem.Severity != overview.Error || listed[about.key()] {
 			continue
 		}
-		listed[about] = true
-		if at := slices.IndexFunc(t.incidents, func(i *incident) bool { return i.subject == about }); at >= 0 {
-			t.incidents[at].command = problem.Command
-		} else {
+		listed[about.key()] = true
+		switch at := slices.IndexFunc(t.incidents, func(i *incident) bool { return i.key() == about.key() }); {
+		case at < 0:
 			t.incidents = append(t.incidents, &incident{subject: about, command: problem.Command})
+		case !t.incidents[at].posted:
+			t.incidents[at].subject, t.incidents[at].command = about, problem.Command
 		}
 	}
 	return listed
@@ -134,6 +137,13 @@ func (t *tracker) open() int {
 		}
 	}
 	return count
+}
+
+// suspend holds an Error back during an outage of its group, because both usually have one cause.
+func (i *incident) suspend() {
+	if !i.posted {
+		i.since = time.Time{}
+	}
 }
 
 func (i *incident) present(now time.Time) []event {
@@ -193,7 +203,7 @@ func (s *crashSeries) due(group *v1alpha1.ServerGroup, now time.Time) []event {
 	last, count := s.known[0], s.unposted
 	s.unposted, s.posts, s.postedAt = 0, s.posts+1, now
 	return []event{{
-		Type: crashed, Time: last.Time.UTC(), subject: subject{overview.KindServerGroup, group.Name, string(last.Cause)}, Count: count,
+		Type: crashed, Time: last.Time.UTC(), subject: subject{Kind: overview.KindServerGroup, Name: group.Name, Reason: string(last.Cause)}, Count: count,
 		Summary: crashes.Describe(last), Command: cluster.Hints{}.Command(group.Namespace, "spawnery why servergroup/"+group.Name),
 	}}
 }

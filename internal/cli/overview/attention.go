@@ -63,13 +63,15 @@ func Fold(problems []Problem) []FoldedProblem {
 	return folded
 }
 
-// likeness is equal for the servers of a group that have the same problem, for the JoinRules that miss
-// the same Network, and for all objects of a namespace that have no status.
+// likeness is equal for the servers of a group that have the same problem, for the objects that miss
+// the same Network, and for all objects of a namespace that have no status or exceed a quota.
 func likeness(problem *Problem) string {
 	switch {
 	case problem.Reason == ReasonNoStatus:
 		return problem.Namespace
-	case problem.Kind == KindJoinRule:
+	case problem.Reason == v1alpha1.ReasonQuotaExceeded:
+		return problem.Namespace + "/" + problem.Reason
+	case problem.Kind == KindJoinRule, problem.Reason == v1alpha1.ReasonNetworkNotFound:
 		return problem.Namespace + "/" + problem.Message
 	case problem.Kind == KindServer:
 		return problem.Namespace + "/" + problem.Group + "/" + problem.Reason

@@ -67,9 +67,10 @@ func TestTheSecondBackupInARowDecides(t *testing.T) {
 		"it waits in a progressing series":        {[]world{{DueSince: at(-24)}, {LastSuccessfulTime: at(7)}}, 8, Warning},
 		"another world has been skipped for days": {[]world{{LastSuccessfulTime: at(-192)}, {DueSince: at(0), LastFailureTime: at(0)}}, 8, Warning},
 	} {
-		group := &nightly(8, metav1.Condition{Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonBackupFailed}).ServerGroups.Items[0]
+		objects := nightly(8, metav1.Condition{Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonBackupFailed})
+		group := &objects.ServerGroups.Items[0]
 		group.Status.Backup.Worlds, group.Status.Backup.NextScheduleTime = row.worlds, at(24)
-		if got := BackupProblems(group, at(row.now).Time); len(got) != 1 || got[0].Severity != row.want {
+		if got := Build(objects, at(row.now).Time, cluster.Hints{}).Problems; len(got) != 1 || got[0].Severity != row.want {
 			t.Errorf("%s: got %+v, want one %s", name, got, row.want)
 		}
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/manager/health"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
@@ -24,20 +25,21 @@ import (
 type key struct{ namespace, name string }
 
 type builder struct {
-	hints    cluster.Hints
-	networks map[key]*Network
-	groups   map[key]*ServerGroup
-	problems []Problem
+	hints             cluster.Hints
+	networks          map[key]*Network
+	groups            map[key]*ServerGroup
+	health            health.Report
+	problems, repeats []Problem
 }
 
 // Build returns the overview of the objects. Its order does not depend on theirs.
 func Build(objects *Objects, now time.Time, hints cluster.Hints) Overview {
-	b := &builder{hints: hints, networks: map[key]*Network{}, groups: map[key]*ServerGroup{}, problems: []Problem{}}
+	b := &builder{hints: hints, networks: map[key]*Network{}, groups: map[key]*ServerGroup{}, problems: []Problem{}, health: objects.assess(now)}
 	for i := range objects.Networks.Items {
 		b.addNetwork(&objects.Networks.Items[i], objects.ServerGroups.Items)
 	}
 	for i := range objects.ServerGroups.Items {
-		b.addServerGroup(&objects.ServerGroups.Items[i], now)
+		b.addServerGroup(&objects.ServerGroups.Items[i])
 		b.checkHeap(&objects.ServerGroups.Items[i], objects.Networks.Items)
 	}
 	for i := range objects.Externals.Items {
@@ -62,7 +64,7 @@ func Build(objects *Objects, now time.Time, hints cluster.Hints) Overview {
 		network.finish()
 	}
 	slices.SortStableFunc(b.problems, compareProblems)
-	return Overview{Problems: b.problems, Networks: networks}
+	return Overview{Problems: b.problems, Repeats: b.repeats, Networks: networks}
 }
 
 func stateOf(object metav1.Object, observedGeneration *int64) State {
@@ -121,7 +123,7 @@ func (b *builder) addNetwork(object *v1alpha1.Network, groups []v1alpha1.ServerG
 	if apimeta.FindStatusCondition(object.Status.Conditions, v1alpha1.ConditionJoinRulesEnforced) != nil {
 		network.Bypassed = joinrules.ReachOf(object, groups, nil).Confirmed()
 	}
-	b.report(KindNetwork, object, "", append(ofState(network.State), ofConditions(object.Status.Conditions)...))
+	b.report(KindNetwork, object, "", append(ofState(network.State), b.assessed(object)...))
 }
 
 func (b *builder) addProxyGroup(object *v1alpha1.ProxyGroup) {
@@ -133,11 +135,10 @@ func (b *builder) addProxyGroup(object *v1alpha1.ProxyGroup) {
 	}
 	network := b.network(object.Namespace, object.Spec.NetworkRef.Name)
 	network.ProxyGroups = append(network.ProxyGroups, group)
-	b.report(KindProxyGroup, object, object.Name,
-		slices.Concat(ofState(group.State), ofGroup(status.Conditions), ofAddress(status), ofRouting(&object.Spec.Routing, network)))
+	b.report(KindProxyGroup, object, object.Name, append(ofState(group.State), b.assessed(object)...))
 }
 
-func (b *builder) addServerGroup(object *v1alpha1.ServerGroup, now time.Time) {
+func (b *builder) addServerGroup(object *v1alpha1.ServerGroup) {
 	status := &object.Status
 	group := b.serverGroup(key{object.Namespace, object.Name}, object.Spec.NetworkRef.Name)
 	group.State, group.Type = stateOf(object, status.ObservedGeneration), object.Spec.Type
@@ -152,7 +153,7 @@ func (b *builder) addServerGroup(object *v1alpha1.ServerGroup, now time.Time) {
 		group.Backups.skipsWorlds = slices.ContainsFunc(group.Worlds, func(world World) bool { return world.IsAtRest() })
 		group.Drills = drillsOf(object)
 	}
-	b.report(KindServerGroup, object, object.Name, slices.Concat(ofState(group.State), ofGroup(status.Conditions), BackupProblems(object, now)))
+	b.report(KindServerGroup, object, object.Name, append(ofState(group.State), b.assessed(object)...))
 }
 
 func (b *builder) addBoosts(objects []v1alpha1.ScaleBoost, now time.Time) {
@@ -190,7 +191,7 @@ func (b *builder) addServer(object *v1alpha1.Server, now time.Time) {
 	if copied := apimeta.FindStatusCondition(status.Conditions, v1alpha1.ConditionTemplateCopied); copied != nil {
 		server.Template = b.hints.Complete(copied.Message)
 	}
-	problems := append(ofDeletion(object, now), ofServer(status)...)
+	problems := append(ofDeletion(object, now), b.assessed(object)...)
 	if len(problems) > 0 {
 		server.Problem = problems[0].Reason
 	}

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 )
@@ -54,10 +53,7 @@ func (b *builder) addExternal(object *v1alpha1.ExternalServer) {
 		Name: object.Name, State: stateOf(object, object.Status.ObservedGeneration), Address: object.Spec.Address,
 		Ready: apimeta.IsStatusConditionTrue(conditions, v1alpha1.ConditionReady), Players: object.Status.Players, Slots: object.Spec.MaxPlayers,
 	}
-	problems := ofConditions(conditions)
-	if ready := apimeta.FindStatusCondition(conditions, v1alpha1.ConditionReady); len(problems) == 0 && ready != nil && ready.Status == metav1.ConditionFalse {
-		problems = warning(ready.Reason, ready.Message)
-	}
+	problems := b.assessed(object)
 	if len(problems) > 0 {
 		external.Problem = problems[0].Reason
 	}

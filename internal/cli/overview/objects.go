@@ -5,6 +5,7 @@ package overview
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/manager/health"
 )
 
 // The kinds of the objects.
@@ -44,6 +46,13 @@ func (o *Objects) Lists() map[string]client.ObjectList {
 		KindNetwork: &o.Networks, KindProxyGroup: &o.ProxyGroups, KindServerGroup: &o.ServerGroups,
 		KindServer: &o.Servers, KindScaleBoost: &o.Boosts, KindJoinRule: &o.JoinRules, KindExternalServer: &o.Externals,
 	}
+}
+
+func (o *Objects) assess(now time.Time) health.Report {
+	return health.Assess(health.Objects{
+		Networks: o.Networks.Items, ProxyGroups: o.ProxyGroups.Items, ServerGroups: o.ServerGroups.Items,
+		Servers: o.Servers.Items, Externals: o.Externals.Items, JoinRules: o.JoinRules.Items,
+	}, now)
 }
 
 // CanOmit reports whether the overview goes on without a kind after an error. An older operator has no

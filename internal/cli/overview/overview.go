@@ -17,6 +17,8 @@ import (
 type Overview struct {
 	Problems []Problem  `json:"problems"`
 	Networks []*Network `json:"networks"`
+	// Repeats holds the problems of Servers that Problems already lists for their groups.
+	Repeats []Problem `json:"-"`
 }
 
 // State says how far the status of a Network or a group can be trusted.

@@ -8,12 +8,10 @@ import (
 	"strings"
 	"time"
 
-	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/manager/health"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
@@ -40,35 +38,27 @@ type Problem struct {
 	Message string `json:"message"`
 	// Command shows more about the problem.
 	Command string `json:"command"`
+	// Outage marks an Error that keeps players from joining.
+	Outage bool `json:"outage,omitempty"`
+
+	repeated bool
 }
 
 // The reasons of problems that no condition reports.
 const (
 	ReasonNoStatus       = "NoStatus"
 	reasonStatusOutdated = "StatusOutdated"
-	reasonNoAddress      = "NoAddress"
 	// ReasonDeletionPending means that a Server is deleted, but the manager has not started its drain.
 	ReasonDeletionPending = "DeletionPending"
 )
 
 // IsStale reports whether the problem is that no manager has reacted, so that any status may be out of date.
 func (p *Problem) IsStale() bool {
-	return slices.Contains([]string{ReasonNoStatus, reasonStatusOutdated, ReasonDeletionPending, reasonBackupMissed}, p.Reason)
+	return slices.Contains([]string{ReasonNoStatus, reasonStatusOutdated, ReasonDeletionPending, health.ReasonBackupMissed}, p.Reason)
 }
 
 // reactionTime is the time within which a running manager starts the drain of a deleted Server.
 const reactionTime = 15 * time.Second
-
-// warnings are the types of conditions whose problems do not stop an object from working.
-var warnings = []string{
-	v1alpha1.ConditionAvailable, v1alpha1.ConditionProgressing, v1alpha1.ConditionScalingLimited, v1alpha1.ConditionBackingOff,
-	v1alpha1.ConditionNodeDraining, v1alpha1.ConditionClientAddressHidden, v1alpha1.ConditionConfigApplied, v1alpha1.ConditionStorageResize,
-	v1alpha1.ConditionRoutesAllowed, v1alpha1.ConditionAddressAssigned,
-	v1alpha1.ConditionCountsAgree, v1alpha1.ConditionDrainProgressing, v1alpha1.ConditionForwardingSecretCurrent, v1alpha1.ConditionConfigMapsCurrent,
-	v1alpha1.ConditionEntriesReady,
-	v1alpha1.ConditionLuckPermsConnected, v1alpha1.ConditionTicketKeyEnforced, v1alpha1.ConditionSleepReady, v1alpha1.ConditionBoostsScheduled, v1alpha1.ConditionFieldsIgnored,
-	v1alpha1.ConditionBackedUp, v1alpha1.ConditionRestorable, v1alpha1.ConditionRestartScheduled, v1alpha1.ConditionAssignmentsEnforced,
-}
 
 // kindOrder puts causes before their effects.
 var kindOrder = []string{KindNetwork, KindProxyGroup, KindServerGroup, KindServer, KindExternalServer, KindScaleBoost, KindJoinRule}
@@ -85,7 +75,11 @@ func (b *builder) report(kind string, object metav1.Object, group string, proble
 	for _, problem := range problems {
 		problem.Kind, problem.Namespace, problem.Name, problem.Group = kind, object.GetNamespace(), object.GetName(), group
 		problem.Message, problem.Command = b.hints.Complete(problem.Message), b.hints.Command(problem.Namespace, commandFor(&problem))
-		b.problems = append(b.problems, problem)
+		if problem.repeated {
+			b.repeats = append(b.repeats, problem)
+		} else {
+			b.problems = append(b.problems, problem)
+		}
 	}
 }
 
@@ -117,34 +111,15 @@ func ofState(state State) []Problem {
 	return nil
 }
 
-func ofCondition(condition *metav1.Condition) Problem {
-	problem := Problem{Severity: Error, Reason: condition.Reason, Message: condition.Message}
-	if slices.Contains(warnings, condition.Type) && !status.IsHold(condition.Reason) || condition.Reason == v1alpha1.ReasonNearSizeLimit {
-		problem.Severity = Warning
-	}
-	return problem
-}
-
-// ofConditions returns the conditions for which the manager records a warning, and a proxy rollout that
-// has no node. It leaves out a condition that another one quotes, and the one that BackupProblems reports.
-func ofConditions(conditions []metav1.Condition) []Problem {
-	var problems []Problem
-	for i := range conditions {
-		condition := &conditions[i]
-		if status.IsProblem(*condition) && condition.Type != v1alpha1.ConditionBackedUp || condition.Reason == v1alpha1.ReasonNoNodeToSurge {
-			problems = slices.DeleteFunc(problems, func(earlier Problem) bool { return strings.Contains(condition.Message, earlier.Message) })
-			problems = append(problems, ofCondition(condition))
+// assessed returns the problems of an object from the health report. It is the only source of Errors, so
+// that each one also reaches the metrics.
+func (b *builder) assessed(object metav1.Object) []Problem {
+	problems := make([]Problem, len(b.health[object]))
+	for i, found := range b.health[object] {
+		problems[i] = Problem{Severity: Warning, Reason: found.Reason, Message: found.Message, Outage: found.IsOutage(), repeated: found.Repeated}
+		if found.IsError() {
+			problems[i].Severity = Error
 		}
-	}
-	return problems
-}
-
-// ofGroup also reports a group below its minimum, unless an error explains that.
-func ofGroup(conditions []metav1.Condition) []Problem {
-	problems := ofConditions(conditions)
-	explained := slices.ContainsFunc(problems, func(problem Problem) bool { return problem.Severity == Error })
-	if !explained && apimeta.IsStatusConditionFalse(conditions, v1alpha1.ConditionAvailable) {
-		problems = append(problems, ofCondition(apimeta.FindStatusCondition(conditions, v1alpha1.ConditionAvailable)))
 	}
 	return problems
 }
@@ -155,39 +130,6 @@ func ofDeletion(server *v1alpha1.Server, now time.Time) []Problem {
 		return nil
 	}
 	return warning(ReasonDeletionPending, "The Server is deleted, but no manager has reacted. It is drained and stopped as soon as a manager runs.")
-}
-
-// ofServer leaves out a server that is Terminating, because it keeps the conditions of its last phase.
-func ofServer(server *v1alpha1.ServerStatus) []Problem {
-	if server.Phase == v1alpha1.ServerTerminating {
-		return nil
-	}
-	return ofConditions(server.Conditions)
-}
-
-func ofAddress(group *v1alpha1.ProxyGroupStatus) []Problem {
-	available := apimeta.FindStatusCondition(group.Conditions, v1alpha1.ConditionAvailable)
-	if group.Address != "" || ptr.Deref(group.ReadyReplicas, 0) == 0 || available == nil {
-		return nil
-	}
-	return warning(reasonNoAddress, "Players have no address to connect to: "+available.Message)
-}
-
-// ofRouting reports routes to groups that the Network does not have. The ProxyGroup is accepted anyway.
-func ofRouting(routing *v1alpha1.Routing, network *Network) []Problem {
-	missing := slices.Clone(routing.FallbackGroups)
-	for _, forced := range routing.ForcedHosts {
-		missing = append(missing, forced.Groups...)
-	}
-	missing = slices.DeleteFunc(missing, func(name string) bool {
-		return network.External(name) != nil || slices.ContainsFunc(network.ServerGroups, func(group *ServerGroup) bool { return group.Name == name })
-	})
-	if len(missing) == 0 {
-		return nil
-	}
-	slices.Sort(missing)
-	return warning(v1alpha1.ReasonGroupNotFound, "spec.routing names ServerGroups that this Network does not have: "+strings.Join(slices.Compact(missing), ", ")+
-		". Create them, or correct the names.")
 }
 
 // warning returns a list of one problem.

@@ -153,8 +153,13 @@ func TestText(t *testing.T) {
 			want:    []string{"ProxyGroup edge: GroupNotFound", "does not have: hub.", "ScaleBoost friday: GroupNotFound", "ServerGroup hub: does not exist", "hub-a"},
 		},
 		"errors come before warnings": {
-			changes: []func(*overview.Objects){groupHas(unavailable), moreServers(3, v1alpha1.ServerFailed, exited)},
-			want:    []string{"Error: Server hub-failed00: GameExited (and 2 more like it)", "Warning: ServerGroup hub: MinimumReplicasUnready", "hub-failed02: Failed, GameExited"},
+			changes: []func(*overview.Objects){groupHas(unavailable), moreServers(3, v1alpha1.ServerReady,
+				condition(v1alpha1.ConditionForwardingActive, metav1.ConditionFalse, v1alpha1.ReasonSecretRejected, "wrong secret"))},
+			want: []string{"Error: Server hub-ready00: SecretRejected (and 2 more like it)", "Warning: ServerGroup hub: MinimumReplicasUnready"},
+		},
+		"a replaced server is a warning": {
+			changes: []func(*overview.Objects){moreServers(3, v1alpha1.ServerFailed, exited)},
+			want:    []string{"Warning: Server hub-failed00: GameExited (and 2 more like it)", "hub-failed02: Failed, GameExited"},
 		},
 		"a condition that another one quotes is left out": {
 			changes: []func(*overview.Objects){groupHas(

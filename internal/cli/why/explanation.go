@@ -111,7 +111,7 @@ func (e *explainer) serverGroup(name string) *overview.ServerGroup {
 
 // addProblemsOf adds the problems of an object.
 func (e *explainer) addProblemsOf(kind, name string) {
-	for _, problem := range e.view.Problems {
+	for _, problem := range slices.Concat(e.view.Problems, e.view.Repeats) {
 		if problem.Kind == kind && problem.Name == name {
 			problem.Message = e.withoutOwnCommand(problem.Message, e.hints)
 			e.Problems = append(e.Problems, problem)

@@ -142,7 +142,7 @@ var (
 		"1 while the group's servers keep crashing or freezing after they were Ready, from its condition Crashing, otherwise 0.")
 	unjoinableMetric = perGroup(Gauge, "spawnery_servergroup_unjoinable",
 		"1 for the reason why players cannot join a Ready server of the group, from its condition Joinable, otherwise 0.",
-		enum("reason", v1alpha1.ReasonVersionUnsupported, v1alpha1.ReasonUnreachable))
+		enum("reason", unjoinableReasons()...))
 
 	waitingOrdinalsMetric = perGroup(Gauge, "spawnery_waiting_ordinals",
 		"Number of ordinals that a Persistent group requires but that have no Server. Sleeping and stopped worlds do not count.")
@@ -156,7 +156,7 @@ var (
 // All returns the metrics that a Collector exports, in the order of the manual.
 func All() []*Metric {
 	return []*Metric{
-		leaderMetric, certificateMetric, networkPlayersMetric, channelDegradedMetric, rulesEnforcedMetric, peersMetric, drainsMetric,
+		leaderMetric, outageMetric, errorsMetric, certificateMetric, networkPlayersMetric, channelDegradedMetric, rulesEnforcedMetric, peersMetric, drainsMetric,
 		agentPanicsMetric, externalJoinableMetric, externalPlayersMetric, externalSeatsMetric,
 		proxyPlayersMetric, proxiesMetric, readyProxiesMetric,
 		playersMetric, waitingPlayersMetric, queueLengthMetric, freeSeatsMetric, playableSeatsMetric, spareSeatsMetric,

@@ -76,7 +76,7 @@ func (c *Collector) Collect(ch chan<- prometheus.Metric) {
 	}
 	ctx, cancel := context.WithTimeout(c.Context, scrapeTimeout)
 	defer cancel()
-	for _, collect := range []func(context.Context, output) error{c.collectServerGroups, c.collectProxyGroups, c.collectExternals, c.collectNetworks} {
+	for _, collect := range []func(context.Context, output) error{c.collectServerGroups, c.collectProxyGroups, c.collectExternals, c.collectNetworks, c.collectHealth} {
 		if err := collect(ctx, out); err != nil {
 			ch <- prometheus.NewInvalidMetric(leaderMetric.desc, err)
 			return

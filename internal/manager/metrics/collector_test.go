@@ -212,6 +212,7 @@ func TestNetworkProxiesAndManagerAreMeasured(t *testing.T) {
 		`spawnery_certificate_expiration_timestamp_seconds{certificate="serving"} 90`,
 		`spawnery_channel_peers{group="edge",namespace="minecraft",role="proxy",state="reporting"} 1`,
 		`spawnery_channel_peers{group="edge",namespace="minecraft",role="proxy",state="silent"} 1`,
+		`spawnery_errors{group="",kind="Network",namespace="minecraft"} 1`,
 		`spawnery_manager_leader{version="1.2.3"} 1`,
 		`spawnery_network_channel_degraded{namespace="minecraft",network="production"} 1`,
 		`spawnery_network_join_rules_enforced{namespace="minecraft",network="production"} 1`,
@@ -249,7 +250,7 @@ func TestWithheldServersHaveOneCause(t *testing.T) {
 
 // docs/reference/metrics.md gives these numbers.
 func TestNumberOfSeriesDependsOnlyOnGroups(t *testing.T) {
-	const want = 3 + 3 + 9 + 4 + 57 + 61 + 3 + 6 + 9 // the manager, the Network, edge, modded, hub, survival, its schedules, its backups and its sleep
+	const want = 3 + 5 + 11 + 6 + 62 + 66 + 3 + 6 + 9 // the manager, the Network, edge, modded, hub, survival, its schedules, its backups and its sleep
 	for _, servers := range []int{0, 1, 100} {
 		survival := withSchedules()
 		survival.Status.Worlds = worldsIn(v1alpha1.WorldAsleep)

@@ -108,7 +108,7 @@ func (s *Store) handleProxyReport(from *proxy, report *agentv1alpha1.ProxyReport
 		s.triggerForFreshness(from)
 	}
 	if hadDirectory != from.hasDirectory() || before.GetWithdrawn() != report.GetWithdrawn() ||
-		!proto.Equal(before.GetLuckPerms(), report.GetLuckPerms()) ||
+		!proto.Equal(before.GetLuckPerms(), report.GetLuckPerms()) || before.GetSessionServerFailing() != report.GetSessionServerFailing() ||
 		!slices.EqualFunc(before.GetConfigProblems(), report.GetConfigProblems(), sameProblem) {
 		s.triggers.add(ProxyGroup, from.pod.Pod.Namespace, from.pod.Group)
 	}

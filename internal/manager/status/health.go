@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/status/catalogue"
 )
 
 // Flux checks an object's health with the kstatus library. It reads Reconciling=True as in
@@ -24,21 +25,6 @@ func (s *Conditions) Reconciling(cause metav1.Condition) {
 // the reason and message of cause.
 func (s *Conditions) Stalled(cause metav1.Condition) {
 	s.True(v1alpha1.ConditionStalled, v1alpha1.ReasonActionRequired, cause.Reason+": "+cause.Message)
-}
-
-// passingReasons are the reasons of temporary problems, which set Reconciling instead of Stalled.
-// They often end without a user's action, for example when a Network is applied together with its
-// groups, an autoscaler adds a node, or storage is slow.
-var passingReasons = []string{
-	v1alpha1.ReasonNetworkNotFound, v1alpha1.ReasonNetworkNotAccepted, v1alpha1.ReasonNamespaceNotPrepared,
-	v1alpha1.ReasonUnschedulable, v1alpha1.ReasonClaimNotBound, v1alpha1.ReasonVolumesNotMounted, v1alpha1.ReasonServerNotAccepted,
-	v1alpha1.ReasonNodeNotReady, v1alpha1.ReasonUnreachable, v1alpha1.ReasonAddressNotResolved, v1alpha1.ReasonNoRoute,
-	v1alpha1.ReasonOutdatedStart, v1alpha1.ReasonSidecarNotRunning, v1alpha1.ReasonPodEvicted,
-}
-
-// IsHold reports whether a reason of the condition Progressing means that a change waits for a confirmation.
-func IsHold(reason string) bool {
-	return reason == v1alpha1.ReasonVersionHeld || reason == v1alpha1.ReasonAuthenticationHeld
 }
 
 // GroupProgress holds the facts about a group that its conditions do not show.
@@ -68,7 +54,7 @@ func (s *Conditions) SummarizeGroup(progress GroupProgress) {
 			degraded.Message += ". Cause: " + blocked.Message
 		}
 		s.Stalled(degraded)
-	case IsHold(progressing.Reason):
+	case catalogue.Lookup(progressing).Severity >= catalogue.Error:
 		s.Stalled(progressing)
 	case crashing.Status == metav1.ConditionTrue && progress.AwaitsRollout:
 		s.Stalled(crashing)
@@ -94,7 +80,7 @@ func (s *Conditions) summarizeStart(progress GroupProgress, blocked, progressing
 
 // SummarizeProblem sets Reconciling for a problem that often ends by itself, and Stalled for any other.
 func (s *Conditions) SummarizeProblem(problem metav1.Condition) {
-	if slices.Contains(passingReasons, problem.Reason) {
+	if catalogue.Lookup(problem).Temporary {
 		s.Reconciling(problem)
 		return
 	}

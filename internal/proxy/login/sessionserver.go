@@ -88,6 +88,7 @@ type SessionServer struct {
 	clock     clock.WithTicker
 	limits    SessionLimits
 	limiter   atomic.Pointer[rate.Limiter]
+	failures  failureStreak
 }
 
 // NewSessionServer returns a client of the session server at the given base URL.
@@ -137,6 +138,18 @@ func (s *SessionServer) SetRateLimit(burst, perMinute int) {
 // HasJoined returns the profile of the player who joined with this name and hash. It waits for the
 // rate limit and retries temporary failures. The error wraps one of the exported errors above.
 func (s *SessionServer) HasJoined(ctx context.Context, name, hash string) (protocol.Profile, error) {
+	profile, err := s.requestWithRetries(ctx, name, hash)
+	// A player who leaves says nothing about the session server.
+	if !errors.Is(ctx.Err(), context.Canceled) {
+		s.failures.record(err, s.clock.Now())
+	}
+	return profile, err
+}
+
+// Failing reports whether the last logins have all failed because of the session server.
+func (s *SessionServer) Failing() bool { return s.failures.lasts(s.clock.Now()) }
+
+func (s *SessionServer) requestWithRetries(ctx context.Context, name, hash string) (protocol.Profile, error) {
 	retryDeadline := s.clock.Now().Add(s.limits.RetryFor)
 	var lastErr error
 	for backoff := initialBackoff; ; backoff *= 2 {

@@ -82,6 +82,17 @@ var _ = Describe("Exposing a ProxyGroup", Label("proxygroup", "expose"), func() 
 		f.reconcileAndExpect(proxyGroupKind, "front", "ClientAddressHidden", "True ClusterAddresses")
 	})
 
+	It("reports that players cannot log in while the session server fails", func() {
+		f.createProxyGroup(1, exposeClusterIP())
+		f.runProxies()
+		proxy := f.get.proxyNames()[0]
+		f.proxies.send(proxy, &agentv1alpha1.ProxyReport{SessionServerFailing: true})
+		f.reconcileAndExpect(proxyGroupKind, "front", "Joinable", "False SessionServerFailing")
+		f.proxies.report(proxy, 0)
+		f.reconcileUntilStable(proxyGroupKind, "front")
+		Expect(get[v1alpha1.ProxyGroup]("front").Status.Conditions).NotTo(ContainElement(HaveField("Type", "Joinable")))
+	})
+
 	It("updates the Service in place when the type changes", func() {
 		f.createProxyGroup(1, exposeNodePort(30569))
 		uid := get[corev1.Service]("front-proxy").UID

@@ -12,17 +12,17 @@ import (
 func startsAndCrashes(kind string) []Entry {
 	return slices.Concat(
 		entries(kind, v1alpha1.ConditionBackingOff,
-			isTrue(v1alpha1.ReasonCrashLoopBackoff, "A server failed to start. The message gives the time of the next attempt."),
-			isTrue(v1alpha1.ReasonRepeatedCrashes, "The replacement of a crashed server has crashed too. The message gives the time of the next start."),
-			isFalse(v1alpha1.ReasonNoRecentFailures, "No failed start is delaying the next start."),
-			isFalse(v1alpha1.ReasonGaveUp, "Six starts in a row failed. Unless it sets slowRetrySeconds, the group does not retry until it is restarted, or its spec or the annotation spawnery.cloud/retry changes."),
+			isTrue(v1alpha1.ReasonCrashLoopBackoff, Warning, "A server failed to start. The message gives the time of the next attempt."),
+			isTrue(v1alpha1.ReasonRepeatedCrashes, Warning, "The replacement of a crashed server has crashed too. The message gives the time of the next start."),
+			isFalse(v1alpha1.ReasonNoRecentFailures, None, "No failed start is delaying the next start."),
+			isFalse(v1alpha1.ReasonGaveUp, None, "Six starts in a row failed. Unless it sets slowRetrySeconds, the group does not retry until it is restarted, or its spec or the annotation spawnery.cloud/retry changes."),
 		),
 		entries(kind, v1alpha1.ConditionCrashing,
-			isTrue(v1alpha1.ReasonRepeatedCrashes, "Servers with the current spec have crashed or frozen at least twice after they were Ready. The condition is removed after ten minutes without a crash."),
+			isTrue(v1alpha1.ReasonRepeatedCrashes, Error, "Servers with the current spec have crashed or frozen at least twice after they were Ready. The condition is removed after ten minutes without a crash."),
 		),
 		entries(kind, v1alpha1.ConditionDegraded,
-			isTrue(v1alpha1.ReasonCrashLoopBackoff, "Six starts in a row failed."),
-			isFalse(v1alpha1.ReasonNoRecentFailures, "The group has not reached the limit of failed starts."),
+			isTrue(v1alpha1.ReasonCrashLoopBackoff, Error, "Six starts in a row failed."),
+			isFalse(v1alpha1.ReasonNoRecentFailures, None, "The group has not reached the limit of failed starts."),
 		),
 	)
 }

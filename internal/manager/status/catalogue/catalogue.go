@@ -20,6 +20,11 @@ type Entry struct {
 	Status metav1.ConditionStatus
 	// Reason is the condition's reason.
 	Reason string
+	// Severity says how much attention the condition needs.
+	Severity Severity
+	// Temporary marks a problem that often ends without a user's action, for example when a Network is
+	// applied together with its groups, an autoscaler adds a node, or storage is slow.
+	Temporary bool
 	// Description explains the entry to users.
 	Description string
 }
@@ -29,7 +34,7 @@ func Conditions() []Entry {
 	var rows []Entry
 	for _, part := range [][]Entry{
 		networkConditions(), health("Network"),
-		proxyGroupConditions(), startBlocked("ProxyGroup"), health("ProxyGroup"),
+		proxyGroupConditions(), logins("ProxyGroup"), startBlocked("ProxyGroup"), health("ProxyGroup"),
 		serverGroupConditions(), joinable("ServerGroup"), serverStartBlocked("ServerGroup"), schedules("ServerGroup"), sleep("ServerGroup"), assignments("ServerGroup"), health("ServerGroup"),
 		serverConditions(),
 		externalServerConditions(), joinable("ExternalServer"), health("ExternalServer"),
@@ -47,136 +52,141 @@ func entries(kind, conditionType string, rows ...Entry) []Entry {
 	return rows
 }
 
-func isTrue(reason, description string) Entry {
-	return Entry{Status: metav1.ConditionTrue, Reason: reason, Description: description}
+func (e Entry) temporary() Entry {
+	e.Temporary = true
+	return e
 }
 
-func isFalse(reason, description string) Entry {
-	return Entry{Status: metav1.ConditionFalse, Reason: reason, Description: description}
+func isTrue(reason string, severity Severity, description string) Entry {
+	return Entry{Status: metav1.ConditionTrue, Reason: reason, Severity: severity, Description: description}
+}
+
+func isFalse(reason string, severity Severity, description string) Entry {
+	return Entry{Status: metav1.ConditionFalse, Reason: reason, Severity: severity, Description: description}
 }
 
 func networkConditions() []Entry {
 	const kind = "Network"
 	rows := entries(kind, v1alpha1.ConditionAccepted,
-		isTrue(v1alpha1.ReasonAccepted, "This is the accepted Network of its namespace."),
-		isFalse(v1alpha1.ReasonDuplicateNetwork, "An older Network in the namespace is accepted instead. The message names it."),
+		isTrue(v1alpha1.ReasonAccepted, None, "This is the accepted Network of its namespace."),
+		isFalse(v1alpha1.ReasonDuplicateNetwork, Error, "An older Network in the namespace is accepted instead. The message names it."),
 	)
 	rows = append(rows, entries(kind, v1alpha1.ConditionNamespacePrepared,
-		isTrue(v1alpha1.ReasonNamespacePrepared, "The ServiceAccounts and the channel ConfigMap exist in the namespace."),
-		isFalse(v1alpha1.ReasonNamespaceNotPrepared, "The ServiceAccounts, the channel ConfigMap or the Secret with the ticket key could not be created. The message gives the cause."),
+		isTrue(v1alpha1.ReasonNamespacePrepared, None, "The ServiceAccounts and the channel ConfigMap exist in the namespace."),
+		isFalse(v1alpha1.ReasonNamespaceNotPrepared, Error, "The ServiceAccounts, the channel ConfigMap or the Secret with the ticket key could not be created. The message gives the cause."),
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionForwardingSecretReady,
-		isTrue(v1alpha1.ReasonSecretPresent, "The forwarding secret was created or already existed."),
-		isFalse(v1alpha1.ReasonSecretMissing, "The forwarding secret could not be created. This reason is also used if pods have waited too long, "+
+		isTrue(v1alpha1.ReasonSecretPresent, None, "The forwarding secret was created or already existed."),
+		isFalse(v1alpha1.ReasonSecretMissing, Error, "The forwarding secret could not be created. This reason is also used if pods have waited too long, "+
 			"because the Secret in forwardingSecretRef may be missing."),
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionForwardingSecretRotating,
-		isTrue(v1alpha1.ReasonWaitingForProxies, "The forwarding Secret has changed, and a proxy does not have the new value yet. The message names the proxy."),
-		isTrue(v1alpha1.ReasonSecretMismatch, "A proxy cannot log in to some servers, because it lacks their secret. The message names them."),
-		isTrue(v1alpha1.ReasonSecretOutdated, "The servers with an earlier value of the secret are being replaced. The message names them."),
-		isFalse(v1alpha1.ReasonSecretInUse, "No server reports an earlier value of the secret."),
+		isTrue(v1alpha1.ReasonWaitingForProxies, None, "The forwarding Secret has changed, and a proxy does not have the new value yet. The message names the proxy."),
+		isTrue(v1alpha1.ReasonSecretMismatch, Error, "A proxy cannot log in to some servers, because it lacks their secret. The message names them."),
+		isTrue(v1alpha1.ReasonSecretOutdated, None, "The servers with an earlier value of the secret are being replaced. The message names them."),
+		isFalse(v1alpha1.ReasonSecretInUse, None, "No server reports an earlier value of the secret."),
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionTicketKeyEnforced,
-		isTrue(v1alpha1.ReasonKeyRequired, "The proxies accept only transfer tickets that are signed with the ticket key, which no server has."),
-		isFalse(v1alpha1.ReasonProxiesOutdated, "Some proxies lack the ticket key, so all proxies accept tickets that are signed with the forwarding secret. "+
+		isTrue(v1alpha1.ReasonKeyRequired, None, "The proxies accept only transfer tickets that are signed with the ticket key, which no server has."),
+		isFalse(v1alpha1.ReasonProxiesOutdated, Warning, "Some proxies lack the ticket key, so all proxies accept tickets that are signed with the forwarding secret. "+
 			"The message names them. Restart their ProxyGroup."),
-		isUnknown(v1alpha1.ReasonTicketsExpiring, "The last proxy without the ticket key is gone. Its tickets are accepted for one more minute."),
+		isUnknown(v1alpha1.ReasonTicketsExpiring, None, "The last proxy without the ticket key is gone. Its tickets are accepted for one more minute."),
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionOnlineModeSettled,
-		isTrue(v1alpha1.ReasonOnlineModeInForce, "The online mode in the spec is in effect."),
-		isFalse(v1alpha1.ReasonConfirmationRequired, "Changing the online mode would give the players of existing worlds different UUIDs. The message "+
+		isTrue(v1alpha1.ReasonOnlineModeInForce, None, "The online mode in the spec is in effect."),
+		isFalse(v1alpha1.ReasonConfirmationRequired, Error, "Changing the online mode would give the players of existing worlds different UUIDs. The message "+
 			"names the claims and the annotation that confirms the change."),
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionJoinRulesEnforced,
-		isTrue(v1alpha1.ReasonRulesSent, "All JoinRules are sent to the connected proxies. The condition is absent while the Network has no rules."),
-		isTrue(v1alpha1.ReasonBypassConfirmed, "All JoinRules are sent, but the direct players of a group with `expose.confirmBypass` pass none. The message names the group."),
-		isFalse(v1alpha1.ReasonProxiesOutdated, "Some proxies are too old to enforce JoinRules, or those of the type BanAddress. The message names them. Restart their ProxyGroup."),
-		isFalse(v1alpha1.ReasonTooManyRules, "The JoinRules exceed the limit of a network. The message names the rules that are not enforced."),
-		isFalse(v1alpha1.ReasonInvalidRule, "Some JoinRules have a field that is missing, is malformed or has no effect. The message names the rule and the field. All else is enforced."),
-		isFalse(v1alpha1.ReasonGroupNotFound, "Some JoinRules name a ServerGroup that is not in this Network. All other rules are enforced."),
-		isFalse(v1alpha1.ReasonRuleBypassed, "Some JoinRules do not reach the players of a game that logs them in. The message names the rules and the remedy."),
+		isTrue(v1alpha1.ReasonRulesSent, None, "All JoinRules are sent to the connected proxies. The condition is absent while the Network has no rules."),
+		isTrue(v1alpha1.ReasonBypassConfirmed, None, "All JoinRules are sent, but the direct players of a group with `expose.confirmBypass` pass none. The message names the group."),
+		isFalse(v1alpha1.ReasonProxiesOutdated, Error, "Some proxies are too old to enforce JoinRules, or those of the type BanAddress. The message names them. Restart their ProxyGroup."),
+		isFalse(v1alpha1.ReasonTooManyRules, Error, "The JoinRules exceed the limit of a network. The message names the rules that are not enforced."),
+		isFalse(v1alpha1.ReasonInvalidRule, Error, "Some JoinRules have a field that is missing, is malformed or has no effect. The message names the rule and the field. All else is enforced."),
+		isFalse(v1alpha1.ReasonGroupNotFound, Error, "Some JoinRules name a ServerGroup that is not in this Network. All other rules are enforced."),
+		isFalse(v1alpha1.ReasonRuleBypassed, Error, "Some JoinRules do not reach the players of a game that logs them in. The message names the rules and the remedy."),
 	)...)
 	return append(rows, entries(kind, v1alpha1.ConditionChannelDegraded,
-		isTrue(v1alpha1.ReasonAgentsSilent, "Most agents in ready pods have stopped reporting. Meanwhile, no servers are created, deleted or retired."),
-		isFalse(v1alpha1.ReasonAgentsReporting, "The agents are reporting."),
+		isTrue(v1alpha1.ReasonAgentsSilent, Error, "Most agents in ready pods have stopped reporting. Meanwhile, no servers are created, deleted or retired."),
+		isFalse(v1alpha1.ReasonAgentsReporting, None, "The agents are reporting."),
 	)...)
 }
 
 func proxyGroupConditions() []Entry {
 	const kind = "ProxyGroup"
 	rows := entries(kind, v1alpha1.ConditionAccepted,
-		isTrue(v1alpha1.ReasonAccepted, "The group is being reconciled. The message lists any groups in its routing that do not exist."),
-		isFalse(v1alpha1.ReasonNetworkNotFound, "The Network does not exist in the namespace. Running proxies are kept."),
-		isFalse(v1alpha1.ReasonNetworkNotAccepted, "The Network is not accepted."),
-		isFalse(v1alpha1.ReasonPodRefused, "The API server rejected a pod, or a value in the spec cannot be read. The message contains the error."),
-		isFalse(v1alpha1.ReasonPodEvicted, podEvicted),
-		isFalse(v1alpha1.ReasonQuotaExceeded, "A pod or the Service would exceed a ResourceQuota of the namespace."),
-		isFalse(v1alpha1.ReasonServiceRefused, "The name or port of the Service is already in use. The message gives the conflict."),
-		isFalse(v1alpha1.ReasonBudgetRefused, "The PodDisruptionBudget could not be created, so a node drain may disconnect players. The message gives the cause."),
-		isFalse(v1alpha1.ReasonNamespaceNotPrepared, "The ServiceAccounts and the channel ConfigMap do not exist in the namespace yet."),
-		isFalse(v1alpha1.ReasonNamespaceTerminating, "The namespace is being deleted, so no objects can be created in it."),
-		isFalse(v1alpha1.ReasonPermissionDenied, "The operator lacks a permission. The message contains the API server's error."),
+		isTrue(v1alpha1.ReasonAccepted, None, "The group is being reconciled. The message lists any groups in its routing that do not exist."),
+		isFalse(v1alpha1.ReasonNetworkNotFound, Error, "The Network does not exist in the namespace. Running proxies are kept.").temporary(),
+		isFalse(v1alpha1.ReasonNetworkNotAccepted, Error, "The Network is not accepted.").temporary(),
+		isFalse(v1alpha1.ReasonPodRefused, Error, "The API server rejected a pod, or a value in the spec cannot be read. The message contains the error."),
+		isFalse(v1alpha1.ReasonPodEvicted, Error, podEvicted).temporary(),
+		isFalse(v1alpha1.ReasonQuotaExceeded, Error, "A pod or the Service would exceed a ResourceQuota of the namespace."),
+		isFalse(v1alpha1.ReasonServiceRefused, Error, "The name or port of the Service is already in use. The message gives the conflict."),
+		isFalse(v1alpha1.ReasonBudgetRefused, Error, "The PodDisruptionBudget could not be created, so a node drain may disconnect players. The message gives the cause."),
+		isFalse(v1alpha1.ReasonNamespaceNotPrepared, Error, "The ServiceAccounts and the channel ConfigMap do not exist in the namespace yet.").temporary(),
+		isFalse(v1alpha1.ReasonNamespaceTerminating, Error, "The namespace is being deleted, so no objects can be created in it."),
+		isFalse(v1alpha1.ReasonPermissionDenied, Error, "The operator lacks a permission. The message contains the API server's error."),
 	)
 	rows = append(rows, entries(kind, v1alpha1.ConditionAvailable,
-		isTrue(v1alpha1.ReasonMinimumReplicasReady, "The desired number of proxies is ready. With spec.scaling, minReplicas are enough."),
-		isFalse(v1alpha1.ReasonMinimumReplicasUnready, "Fewer proxies are ready than desired. The message gives the numbers."),
+		isTrue(v1alpha1.ReasonMinimumReplicasReady, None, "The desired number of proxies is ready. With spec.scaling, minReplicas are enough."),
+		isFalse(v1alpha1.ReasonMinimumReplicasUnready, None, "Fewer proxies are ready than desired. The message gives the numbers."),
 	)...)
 	rows = append(rows, progressing(kind)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionProgressing,
-		isTrue(v1alpha1.ReasonRollingOut, "Proxies that are outdated or on draining nodes are being replaced one at a time. The message gives their number and the next step."),
-		isFalse(v1alpha1.ReasonNoNodeToSurge, "No node has a free host port for a replacement proxy. The message names the proxy that is removed first, or gives a remedy."),
+		isTrue(v1alpha1.ReasonRollingOut, None, "Proxies that are outdated or on draining nodes are being replaced one at a time. The message gives their number and the next step."),
+		isFalse(v1alpha1.ReasonNoNodeToSurge, Warning, "No node has a free host port for a replacement proxy. The message names the proxy that is removed first, or gives a remedy."),
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionDegraded,
-		isTrue(v1alpha1.ReasonCrashLoopBackoff, "A proxy has restarted at least three times, last ran for less than ten minutes, and is not ready. "+
+		isTrue(v1alpha1.ReasonCrashLoopBackoff, Error, "A proxy has restarted at least three times, last ran for less than ten minutes, and is not ready. "+
 			"The message shows how it exited and what to do."),
-		isTrue(v1alpha1.ReasonImagePullFailed, "A node cannot pull the proxy image. The message names the image."),
-		isFalse(v1alpha1.ReasonNoRecentFailures, "No proxy is failing to start."),
+		isTrue(v1alpha1.ReasonImagePullFailed, Error, "A node cannot pull the proxy image. The message names the image."),
+		isFalse(v1alpha1.ReasonNoRecentFailures, None, "No proxy is failing to start."),
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionNodeDraining,
-		isTrue(v1alpha1.ReasonNodeDraining, "Proxies run on nodes that are being drained. The message names the proxies and the nodes."),
-		isFalse(v1alpha1.ReasonNoNodesDraining, "No proxy runs on a node that is being drained."),
+		isTrue(v1alpha1.ReasonNodeDraining, Warning, "Proxies run on nodes that are being drained. The message names the proxies and the nodes."),
+		isFalse(v1alpha1.ReasonNoNodesDraining, None, "No proxy runs on a node that is being drained."),
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionConfigApplied,
-		isTrue(v1alpha1.ReasonConfigApplied, "The proxies have loaded all ConfigMaps that config refers to, if any."),
-		isFalse(v1alpha1.ReasonConfigMapInvalid, "The proxies ignore a missing or invalid part of a ConfigMap. The message gives the ConfigMap, the key, the cause and a remedy."),
-		isFalse(v1alpha1.ReasonUpstreamSecretShared, "The upstream secret is or was the Network's forwarding secret, so the proxies refuse the logins that it signs."),
+		isTrue(v1alpha1.ReasonConfigApplied, None, "The proxies have loaded all ConfigMaps that config refers to, if any."),
+		isFalse(v1alpha1.ReasonConfigMapInvalid, Warning, "The proxies ignore a missing or invalid part of a ConfigMap. The message gives the ConfigMap, the key, the cause and a remedy."),
+		isFalse(v1alpha1.ReasonUpstreamSecretShared, Outage, "The upstream secret is or was the Network's forwarding secret, so the proxies refuse the logins that it signs."),
 	)...)
 	rows = append(rows, proxyLimits(kind)...)
 	rows = append(rows, upstreamEntries(kind)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionLuckPermsConnected,
-		isTrue(v1alpha1.ReasonLuckPermsConnected, "The proxies get permissions and events from LuckPerms. The condition is absent unless the Network sets luckPerms."),
-		isFalse(v1alpha1.ReasonLuckPermsSecretInvalid, "The Secret in the Network's luckPerms is missing or invalid. Grants and denials from LuckPerms do not apply."),
-		isFalse(v1alpha1.ReasonLuckPermsUnreachable, "The REST API of LuckPerms does not answer. Its grants and denials do not apply."),
-		isFalse(v1alpha1.ReasonLuckPermsKeyRefused, "The REST API of LuckPerms refuses the key. Its grants and denials do not apply."),
-		isFalse(v1alpha1.ReasonLuckPermsNoEvents, "The REST API of LuckPerms answers, but its event stream does not work. Changes take up to ten seconds."),
-		isFalse(v1alpha1.ReasonLuckPermsUnsupported, "The proxies' image is too old for LuckPerms."),
+		isTrue(v1alpha1.ReasonLuckPermsConnected, None, "The proxies get permissions and events from LuckPerms. The condition is absent unless the Network sets luckPerms."),
+		isFalse(v1alpha1.ReasonLuckPermsSecretInvalid, Warning, "The Secret in the Network's luckPerms is missing or invalid. Grants and denials from LuckPerms do not apply."),
+		isFalse(v1alpha1.ReasonLuckPermsUnreachable, Warning, "The REST API of LuckPerms does not answer. Its grants and denials do not apply."),
+		isFalse(v1alpha1.ReasonLuckPermsKeyRefused, Warning, "The REST API of LuckPerms refuses the key. Its grants and denials do not apply."),
+		isFalse(v1alpha1.ReasonLuckPermsNoEvents, Warning, "The REST API of LuckPerms answers, but its event stream does not work. Changes take up to ten seconds."),
+		isFalse(v1alpha1.ReasonLuckPermsUnsupported, Warning, "The proxies' image is too old for LuckPerms."),
 	)...)
 	return append(rows, entries(kind, v1alpha1.ConditionClientAddressHidden,
-		isTrue(v1alpha1.ReasonClusterAddresses, "Servers see the IP address of a node or a load balancer instead of the player's, so an IP ban affects all players."),
-		isFalse(v1alpha1.ReasonPlayerAddresses, "Servers see the players' real IP addresses."),
+		isTrue(v1alpha1.ReasonClusterAddresses, Warning, "Servers see the IP address of a node or a load balancer instead of the player's, so an IP ban affects all players."),
+		isFalse(v1alpha1.ReasonPlayerAddresses, None, "Servers see the players' real IP addresses."),
 	)...)
 }
 
 func proxyLimits(kind string) []Entry {
 	rows := entries(kind, v1alpha1.ConditionScalingLimited,
-		isTrue(v1alpha1.ReasonMaxReplicasReached, "The players need more proxies than scaling.maxReplicas allows. No player is refused because of that."),
-		isFalse(v1alpha1.ReasonWithinLimits, "The desired size is within scaling.maxReplicas. The condition is absent unless the group sets scaling."),
+		isTrue(v1alpha1.ReasonMaxReplicasReached, Warning, "The players need more proxies than scaling.maxReplicas allows. No player is refused because of that."),
+		isFalse(v1alpha1.ReasonWithinLimits, None, "The desired size is within scaling.maxReplicas. The condition is absent unless the group sets scaling."),
 	)
 	return append(rows, entries(kind, v1alpha1.ConditionRoutesAllowed,
-		isTrue(v1alpha1.ReasonRoutesAllowed, "The allowed groups exist and include all routes. The condition is absent unless the group sets routing.allowedGroups or routing.refuseUnknownHosts."),
-		isFalse(v1alpha1.ReasonProxiesOutdated, "Some proxies are too old for routing.refuseUnknownHosts, and admit every host name. The message names them."),
-		isFalse(v1alpha1.ReasonBehindUpstream, "routing.refuseUnknownHosts has no effect, because the group has an upstream proxy."),
-		isFalse(v1alpha1.ReasonNoRoute, "No player can join, because routing.refuseUnknownHosts is set without a forced host."),
-		isFalse(v1alpha1.ReasonRouteNotAllowed, "A fallback group or a group of a forced host is not allowed, so the proxies skip it. The message names it."),
-		isFalse(v1alpha1.ReasonAllowedGroupNotFound, "An allowed group does not exist in the Network. The message names it."),
+		isTrue(v1alpha1.ReasonRoutesAllowed, None, "The allowed groups exist and include all routes. The condition is absent unless the group sets routing.allowedGroups or routing.refuseUnknownHosts."),
+		isFalse(v1alpha1.ReasonProxiesOutdated, Warning, "Some proxies are too old for routing.refuseUnknownHosts, and admit every host name. The message names them."),
+		isFalse(v1alpha1.ReasonBehindUpstream, Warning, "routing.refuseUnknownHosts has no effect, because the group has an upstream proxy."),
+		isFalse(v1alpha1.ReasonNoRoute, Outage, "No player can join, because routing.refuseUnknownHosts is set without a forced host."),
+		isFalse(v1alpha1.ReasonRouteNotAllowed, Warning, "A fallback group or a group of a forced host is not allowed, so the proxies skip it. The message names it."),
+		isFalse(v1alpha1.ReasonAllowedGroupNotFound, Warning, "An allowed group does not exist in the Network. The message names it."),
 	)...)
 }
 
 func progressing(kind string) []Entry {
 	return entries(kind, v1alpha1.ConditionProgressing,
-		isTrue(v1alpha1.ReasonScalingUp, "The group is scaling up. The message gives the ready and the desired number."),
-		isFalse(v1alpha1.ReasonSettled, "The group has its desired size."),
-		isFalse(v1alpha1.ReasonAgentOutdated, "Some pods run an agent or proxy that is more than two minor versions older than the operator, or an "+
+		isTrue(v1alpha1.ReasonScalingUp, None, "The group is scaling up. The message gives the ready and the desired number."),
+		isFalse(v1alpha1.ReasonSettled, None, "The group has its desired size."),
+		isFalse(v1alpha1.ReasonAgentOutdated, Warning, "Some pods run an agent or proxy that is more than two minor versions older than the operator, or an "+
 			"agent that lacks a feature that its group uses. The message names the pods and explains how to replace them."),
 	)
 }
@@ -186,39 +196,39 @@ const podEvicted = "Several pods in a row were evicted or rejected by their node
 func serverGroupConditions() []Entry {
 	const kind = "ServerGroup"
 	rows := entries(kind, v1alpha1.ConditionAccepted,
-		isTrue(v1alpha1.ReasonAccepted, "The group is being reconciled."),
-		isTrue(v1alpha1.ReasonNearSizeLimit, "The group is being reconciled, but the records of its worlds' backups may grow to 90% of what etcd stores in "+
+		isTrue(v1alpha1.ReasonAccepted, None, "The group is being reconciled."),
+		isTrue(v1alpha1.ReasonNearSizeLimit, Warning, "The group is being reconciled, but the records of its worlds' backups may grow to 90% of what etcd stores in "+
 			"one object. The message gives the remedy."),
-		isFalse(v1alpha1.ReasonNetworkNotFound, "The Network does not exist in the namespace. Running servers are kept."),
-		isFalse(v1alpha1.ReasonNetworkNotAccepted, "The Network is not accepted."),
-		isFalse(v1alpha1.ReasonPodRefused, "A value in the spec of the group or the Network cannot be read, or a variable has two sources. The message names the field. Running servers are kept."),
-		isFalse(v1alpha1.ReasonInvalidMount, "A mount is invalid, or the group uses the Secret with the ticket key. The message names the field."),
-		isFalse(v1alpha1.ReasonTemplateUnsupported, "A layer of server.template is an image, but this Kubernetes version cannot mount images. The "+
+		isFalse(v1alpha1.ReasonNetworkNotFound, Error, "The Network does not exist in the namespace. Running servers are kept.").temporary(),
+		isFalse(v1alpha1.ReasonNetworkNotAccepted, Error, "The Network is not accepted.").temporary(),
+		isFalse(v1alpha1.ReasonPodRefused, Error, "A value in the spec of the group or the Network cannot be read, or a variable has two sources. The message names the field. Running servers are kept."),
+		isFalse(v1alpha1.ReasonInvalidMount, Error, "A mount is invalid, or the group uses the Secret with the ticket key. The message names the field."),
+		isFalse(v1alpha1.ReasonTemplateUnsupported, Error, "A layer of server.template is an image, but this Kubernetes version cannot mount images. The "+
 			"message names the layer and the alternatives."),
-		isFalse(v1alpha1.ReasonVersionHeld, "A change of `VERSION` is held, and other settings of the pods have changed too. Running servers are kept, and no world starts."),
-		isFalse(v1alpha1.ReasonServerNameTaken, "A Server of another group already has the name that an ordinal needs. The message names that Server."),
-		isFalse(v1alpha1.ReasonBudgetRefused, "The PodDisruptionBudget could not be created, so a node drain may disconnect players. The message gives the cause."),
-		isFalse(v1alpha1.ReasonServiceRefused, "The Service of spec.service or spec.expose could not be written. The servers keep running. The message gives the cause."),
-		isFalse(v1alpha1.ReasonPolicyRefused, "The NetworkPolicy could not be created, so clients other than the proxies may reach the servers. The message gives the cause."),
-		isFalse(v1alpha1.ReasonQuotaExceeded, "A Server would exceed a ResourceQuota of the namespace."),
-		isFalse(v1alpha1.ReasonNamespaceTerminating, "The namespace is being deleted, so no objects can be created in it."),
-		isFalse(v1alpha1.ReasonPermissionDenied, "The operator lacks a permission. The message contains the API server's error."),
+		isFalse(v1alpha1.ReasonVersionHeld, Error, "A change of `VERSION` is held, and other settings of the pods have changed too. Running servers are kept, and no world starts."),
+		isFalse(v1alpha1.ReasonServerNameTaken, Error, "A Server of another group already has the name that an ordinal needs. The message names that Server."),
+		isFalse(v1alpha1.ReasonBudgetRefused, Error, "The PodDisruptionBudget could not be created, so a node drain may disconnect players. The message gives the cause."),
+		isFalse(v1alpha1.ReasonServiceRefused, Error, "The Service of spec.service or spec.expose could not be written. The servers keep running. The message gives the cause."),
+		isFalse(v1alpha1.ReasonPolicyRefused, Error, "The NetworkPolicy could not be created, so clients other than the proxies may reach the servers. The message gives the cause."),
+		isFalse(v1alpha1.ReasonQuotaExceeded, Error, "A Server would exceed a ResourceQuota of the namespace."),
+		isFalse(v1alpha1.ReasonNamespaceTerminating, Error, "The namespace is being deleted, so no objects can be created in it."),
+		isFalse(v1alpha1.ReasonPermissionDenied, Error, "The operator lacks a permission. The message contains the API server's error."),
 	)
 	rows = append(rows, entries(kind, v1alpha1.ConditionAvailable,
-		isTrue(v1alpha1.ReasonMinimumReplicasReady, "The group has at least its minimum number of ready servers."),
-		isFalse(v1alpha1.ReasonMinimumReplicasUnready, "The group has fewer ready servers than its minimum. The message gives the numbers."),
+		isTrue(v1alpha1.ReasonMinimumReplicasReady, None, "The group has at least its minimum number of ready servers."),
+		isFalse(v1alpha1.ReasonMinimumReplicasUnready, None, "The group has fewer ready servers than its minimum. The message gives the numbers."),
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionProgressing,
-		isTrue(v1alpha1.ReasonRollingOut, "Outdated servers are being replaced. The message gives the progress and the next step."),
-		isTrue(v1alpha1.ReasonUpdateDeferred, "`deferUpdate` lets the remaining old servers keep running. The message names them, and gives the latest time."),
-		isTrue(v1alpha1.ReasonVersionHeld, "`VERSION` was changed to a version that no proxy admits, or that is older than a world. The message names the annotation that confirms the change."),
-		isTrue(v1alpha1.ReasonRolloutQueued, "The rollout waits for its turn under the Network's `maxConcurrentRollouts`. The message names the groups ahead of it."),
+		isTrue(v1alpha1.ReasonRollingOut, None, "Outdated servers are being replaced. The message gives the progress and the next step."),
+		isTrue(v1alpha1.ReasonUpdateDeferred, None, "`deferUpdate` lets the remaining old servers keep running. The message names them, and gives the latest time."),
+		isTrue(v1alpha1.ReasonVersionHeld, Error, "`VERSION` was changed to a version that no proxy admits, or that is older than a world. The message names the annotation that confirms the change."),
+		isTrue(v1alpha1.ReasonRolloutQueued, None, "The rollout waits for its turn under the Network's `maxConcurrentRollouts`. The message names the groups ahead of it."),
 	)...)
 	rows = append(rows, progressing(kind)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionScalingLimited,
-		isTrue(v1alpha1.ReasonMaxReplicasReached, "The desired size exceeds maxReplicas. The message gives the desired size and its cause."),
-		isTrue(v1alpha1.ReasonPinned, "The desired size exceeds the size of an Exact boost. The message gives the boost and the desired size."),
-		isFalse(v1alpha1.ReasonWithinLimits, "The desired size is within the group's limits."),
+		isTrue(v1alpha1.ReasonMaxReplicasReached, Warning, "The desired size exceeds maxReplicas. The message gives the desired size and its cause."),
+		isTrue(v1alpha1.ReasonPinned, Warning, "The desired size exceeds the size of an Exact boost. The message gives the boost and the desired size."),
+		isFalse(v1alpha1.ReasonWithinLimits, None, "The desired size is within the group's limits."),
 	)...)
 	rows = append(rows, boostsScheduled(kind)...)
 	rows = append(rows, fieldsIgnored(kind)...)
@@ -226,102 +236,102 @@ func serverGroupConditions() []Entry {
 	rows = append(rows, gameAuthentication(kind)...)
 	rows = append(rows, startsAndCrashes(kind)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionNodeDraining,
-		isTrue(v1alpha1.ReasonNodeDraining, "Servers run on nodes that are being drained. The message names the servers and the nodes, and explains any delay."),
-		isFalse(v1alpha1.ReasonNoNodesDraining, "No server runs on a node that is being drained."),
+		isTrue(v1alpha1.ReasonNodeDraining, Warning, "Servers run on nodes that are being drained. The message names the servers and the nodes, and explains any delay."),
+		isFalse(v1alpha1.ReasonNoNodesDraining, None, "No server runs on a node that is being drained."),
 	)...)
 	return append(rows, entries(kind, v1alpha1.ConditionStorageResize,
-		isTrue(v1alpha1.ReasonStorageResized, "The claim of every Server requests at least the desired size. A sleeping or stopped world gets that size when it starts."),
-		isFalse(v1alpha1.ReasonStorageResizeRefused, "A claim could not be expanded. The message gives the claim, the error from the API server or the storage driver, and a remedy."),
-		isFalse(v1alpha1.ReasonDiskNearlyFull, "The disk of a running or sleeping world has become 90% full. The message names the worlds and the remedy."),
+		isTrue(v1alpha1.ReasonStorageResized, None, "The claim of every Server requests at least the desired size. A sleeping or stopped world gets that size when it starts."),
+		isFalse(v1alpha1.ReasonStorageResizeRefused, Warning, "A claim could not be expanded. The message gives the claim, the error from the API server or the storage driver, and a remedy."),
+		isFalse(v1alpha1.ReasonDiskNearlyFull, Warning, "The disk of a running or sleeping world has become 90% full. The message names the worlds and the remedy."),
 	)...)
 }
 
 func serverConditions() []Entry {
 	const kind = "Server"
 	rows := entries(kind, v1alpha1.ConditionAccepted,
-		isTrue(v1alpha1.ReasonAccepted, "The server is being reconciled."),
-		isFalse(v1alpha1.ReasonGroupNotFound, "The server's group does not exist."),
-		isFalse(v1alpha1.ReasonNetworkNotFound, "The Network does not exist in the namespace."),
-		isFalse(v1alpha1.ReasonPodNameTerminating, "A pod with the same name is still terminating. The message names it."),
-		isFalse(v1alpha1.ReasonPodNameConflict, "A pod with the same name exists and does not belong to this server. The message names it."),
-		isFalse(v1alpha1.ReasonClaimNotOurs, "The claim is not managed by the operator, or belongs to another group. The message names the labels that hand it over."),
-		isFalse(v1alpha1.ReasonClaimOfAnotherWorld, "The title on the claim is not that of the world's WorldAssignment, or the group has no `spec.privateWorlds`."),
-		isFalse(v1alpha1.ReasonWorldNotAssigned, "A private world has no WorldAssignment. It gets no claim and no pod."),
-		isFalse(v1alpha1.ReasonClaimTerminating, "The claim and its world are being deleted, so no new pod mounts it. The message explains why the "+
+		isTrue(v1alpha1.ReasonAccepted, None, "The server is being reconciled."),
+		isFalse(v1alpha1.ReasonGroupNotFound, Error, "The server's group does not exist."),
+		isFalse(v1alpha1.ReasonNetworkNotFound, Error, "The Network does not exist in the namespace.").temporary(),
+		isFalse(v1alpha1.ReasonPodNameTerminating, Warning, "A pod with the same name is still terminating. The message names it."),
+		isFalse(v1alpha1.ReasonPodNameConflict, Error, "A pod with the same name exists and does not belong to this server. The message names it."),
+		isFalse(v1alpha1.ReasonClaimNotOurs, Error, "The claim is not managed by the operator, or belongs to another group. The message names the labels that hand it over."),
+		isFalse(v1alpha1.ReasonClaimOfAnotherWorld, Error, "The title on the claim is not that of the world's WorldAssignment, or the group has no `spec.privateWorlds`."),
+		isFalse(v1alpha1.ReasonWorldNotAssigned, Error, "A private world has no WorldAssignment. It gets no claim and no pod."),
+		isFalse(v1alpha1.ReasonClaimTerminating, Error, "The claim and its world are being deleted, so no new pod mounts it. The message explains why the "+
 			"deletion is waiting and what happens next."),
-		isFalse(v1alpha1.ReasonClaimNotFound, "The claim in `storage.existingClaims` does not exist. The operator waits for it and never creates it."),
-		isFalse(v1alpha1.ReasonClaimNotRetained, "The claim in `storage.existingClaims` would be deleted with its owner or its Helm release, "+
+		isFalse(v1alpha1.ReasonClaimNotFound, Error, "The claim in `storage.existingClaims` does not exist. The operator waits for it and never creates it."),
+		isFalse(v1alpha1.ReasonClaimNotRetained, Error, "The claim in `storage.existingClaims` would be deleted with its owner or its Helm release, "+
 			"so no new pod mounts it. The message names the owner and the remedy."),
-		isFalse(v1alpha1.ReasonClaimNotUsable, "The claim in `storage.existingClaims` is Lost, has `volumeMode: Block`, or is not bound to the volume that it names."),
-		isFalse(v1alpha1.ReasonClaimInUse, "Another server uses the claim, or another pod can write to a claim in `storage.existingClaims`. The message names the pod."),
-		isFalse(v1alpha1.ReasonClaimBeingBackedUp, "A Backup is copying the world. The server starts when the copy has ended or the Backup is deleted."),
-		isFalse(v1alpha1.ReasonClaimNotRestored, "A Restore has created the claim and has not succeeded. The server starts when it has."),
-		isFalse(v1alpha1.ReasonVersionHeld, "The group has not allowed its new `VERSION` to start on a world, or the pod has found that it must not open this world."),
-		isFalse(v1alpha1.ReasonAuthenticationUnsupported, "The group's authentication conflicts with another field, so its world does not start."),
-		isFalse(v1alpha1.ReasonImageAwaitsBackup, "`backup.beforeImageChange` requires a backup of the world before the group's image or game version starts on it."),
-		isFalse(v1alpha1.ReasonDuplicateOrdinal, "Another Server has the same ordinal."),
-		isFalse(v1alpha1.ReasonNamespaceNotPrepared, "The ServiceAccounts and the channel ConfigMap do not exist in the namespace yet."),
-		isFalse(v1alpha1.ReasonPodRefused, "The API server rejected the pod, or a value in the spec of the group or the Network cannot be read. The message contains the error."),
-		isFalse(v1alpha1.ReasonPodEvicted, podEvicted),
-		isFalse(v1alpha1.ReasonQuotaExceeded, "The pod or the claim would exceed a ResourceQuota of the namespace."),
-		isFalse(v1alpha1.ReasonNamespaceTerminating, "The namespace is being deleted, so no objects can be created in it."),
-		isFalse(v1alpha1.ReasonPermissionDenied, "The operator lacks a permission. The message contains the API server's error."),
+		isFalse(v1alpha1.ReasonClaimNotUsable, Error, "The claim in `storage.existingClaims` is Lost, has `volumeMode: Block`, or is not bound to the volume that it names."),
+		isFalse(v1alpha1.ReasonClaimInUse, Error, "Another server uses the claim, or another pod can write to a claim in `storage.existingClaims`. The message names the pod."),
+		isFalse(v1alpha1.ReasonClaimBeingBackedUp, Warning, "A Backup is copying the world. The server starts when the copy has ended or the Backup is deleted."),
+		isFalse(v1alpha1.ReasonClaimNotRestored, Warning, "A Restore has created the claim and has not succeeded. The server starts when it has."),
+		isFalse(v1alpha1.ReasonVersionHeld, Error, "The group has not allowed its new `VERSION` to start on a world, or the pod has found that it must not open this world."),
+		isFalse(v1alpha1.ReasonAuthenticationUnsupported, Error, "The group's authentication conflicts with another field, so its world does not start."),
+		isFalse(v1alpha1.ReasonImageAwaitsBackup, Warning, "`backup.beforeImageChange` requires a backup of the world before the group's image or game version starts on it."),
+		isFalse(v1alpha1.ReasonDuplicateOrdinal, Error, "Another Server has the same ordinal."),
+		isFalse(v1alpha1.ReasonNamespaceNotPrepared, Error, "The ServiceAccounts and the channel ConfigMap do not exist in the namespace yet.").temporary(),
+		isFalse(v1alpha1.ReasonPodRefused, Error, "The API server rejected the pod, or a value in the spec of the group or the Network cannot be read. The message contains the error."),
+		isFalse(v1alpha1.ReasonPodEvicted, Error, podEvicted).temporary(),
+		isFalse(v1alpha1.ReasonQuotaExceeded, Error, "The pod or the claim would exceed a ResourceQuota of the namespace."),
+		isFalse(v1alpha1.ReasonNamespaceTerminating, Error, "The namespace is being deleted, so no objects can be created in it."),
+		isFalse(v1alpha1.ReasonPermissionDenied, Error, "The operator lacks a permission. The message contains the API server's error."),
 	)
 	rows = append(rows, serverReadiness(kind)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionForwardingActive,
-		isTrue(v1alpha1.ReasonForwarding, "The server uses the player identities that the proxies forward."),
-		isFalse(v1alpha1.ReasonNotForwarding, "The server does not use forwarding, so no players are sent to it. The message names the file and key to change."),
-		isFalse(v1alpha1.ReasonOnlineModeBackend, "The server is in online mode and authenticates players itself, so no players are sent to it."),
-		isFalse(v1alpha1.ReasonSecretMismatch, "A proxy lacks the forwarding secret that the server started with. The server's seats are not counted as free."),
-		isFalse(v1alpha1.ReasonSecretRejected, "The game refused a login because it has another forwarding secret. The server's seats are not counted as free."),
+		isTrue(v1alpha1.ReasonForwarding, None, "The server uses the player identities that the proxies forward."),
+		isFalse(v1alpha1.ReasonNotForwarding, Error, "The server does not use forwarding, so no players are sent to it. The message names the file and key to change."),
+		isFalse(v1alpha1.ReasonOnlineModeBackend, Error, "The server is in online mode and authenticates players itself, so no players are sent to it."),
+		isFalse(v1alpha1.ReasonSecretMismatch, Error, "A proxy lacks the forwarding secret that the server started with. The server's seats are not counted as free."),
+		isFalse(v1alpha1.ReasonSecretRejected, Error, "The game refused a login because it has another forwarding secret. The server's seats are not counted as free."),
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionForwardingSecretCurrent,
-		isTrue(v1alpha1.ReasonSecretInUse, "The server uses the value that the forwarding Secret holds."),
-		isFalse(v1alpha1.ReasonWaitingForProxies, "The forwarding Secret has changed. The server is replaced when every proxy has the new value."),
-		isFalse(v1alpha1.ReasonSecretOutdated, "The forwarding Secret has changed, so the group replaces the server in a rollout."),
-		isFalse(v1alpha1.ReasonSecretMissing, "The key `secret` of the forwarding Secret is missing or empty. The server keeps running."),
+		isTrue(v1alpha1.ReasonSecretInUse, None, "The server uses the value that the forwarding Secret holds."),
+		isFalse(v1alpha1.ReasonWaitingForProxies, None, "The forwarding Secret has changed. The server is replaced when every proxy has the new value."),
+		isFalse(v1alpha1.ReasonSecretOutdated, None, "The forwarding Secret has changed, so the group replaces the server in a rollout."),
+		isFalse(v1alpha1.ReasonSecretMissing, Warning, "The key `secret` of the forwarding Secret is missing or empty. The server keeps running."),
 	)...)
 	rows = append(rows, configMapsCurrent(kind)...)
 	rows = append(rows, templateCopied(kind)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionSidecarsRunning,
-		isTrue(v1alpha1.ReasonSidecarsRunning, "All containers of spec.sidecars are running. A server without sidecars does not have this condition."),
-		isFalse(v1alpha1.ReasonSidecarNotRunning, "A sidecar has exited or cannot start. The message names it. A running game keeps its players."),
+		isTrue(v1alpha1.ReasonSidecarsRunning, None, "All containers of spec.sidecars are running. A server without sidecars does not have this condition."),
+		isFalse(v1alpha1.ReasonSidecarNotRunning, Error, "A sidecar has exited or cannot start. The message names it. A running game keeps its players."),
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionCountsAgree,
-		isTrue(v1alpha1.ReasonCountsMatch, "The game and the proxies report the same player count."),
-		isFalse(v1alpha1.ReasonRosterDisagrees, "The game and the proxies have reported different player counts for 30 seconds. The higher count is "+
+		isTrue(v1alpha1.ReasonCountsMatch, None, "The game and the proxies report the same player count."),
+		isFalse(v1alpha1.ReasonRosterDisagrees, Warning, "The game and the proxies have reported different player counts for 30 seconds. The higher count is "+
 			"used. The message gives both counts and what to check."),
 	)...)
 	return append(rows, entries(kind, v1alpha1.ConditionDrainProgressing,
-		isTrue(v1alpha1.ReasonPlayersMoving, "Players are being moved to other servers."),
-		isTrue(v1alpha1.ReasonPlayersWarned, "The game logs its players in, so they cannot be moved. They are warned, and disconnected when the drain ends."),
-		isFalse(v1alpha1.ReasonNoFallbackSeat, "The drain is waiting, because the fallback groups are full or closed. The message gives the limit of each."),
+		isTrue(v1alpha1.ReasonPlayersMoving, None, "Players are being moved to other servers."),
+		isTrue(v1alpha1.ReasonPlayersWarned, None, "The game logs its players in, so they cannot be moved. They are warned, and disconnected when the drain ends."),
+		isFalse(v1alpha1.ReasonNoFallbackSeat, Warning, "The drain is waiting, because the fallback groups are full or closed. The message gives the limit of each."),
 	)...)
 }
 
 func configMapsCurrent(kind string) []Entry {
 	return entries(kind, v1alpha1.ConditionConfigMapsCurrent,
-		isTrue(v1alpha1.ReasonConfigMapsUnchanged, "The ConfigMaps have the content with which the server started. Only a group with `rolloutOnConfigMapChange` has this condition."),
-		isFalse(v1alpha1.ReasonConfigMapChanged, "A ConfigMap has changed, so the group replaces the server in a rollout. The message names it."),
-		isFalse(v1alpha1.ReasonConfigMapIncomplete, "A ConfigMap or a key that a new pod needs is missing. The server keeps running. The message names the ConfigMap."),
+		isTrue(v1alpha1.ReasonConfigMapsUnchanged, None, "The ConfigMaps have the content with which the server started. Only a group with `rolloutOnConfigMapChange` has this condition."),
+		isFalse(v1alpha1.ReasonConfigMapChanged, None, "A ConfigMap has changed, so the group replaces the server in a rollout. The message names it."),
+		isFalse(v1alpha1.ReasonConfigMapIncomplete, Warning, "A ConfigMap or a key that a new pod needs is missing. The server keeps running. The message names the ConfigMap."),
 	)
 }
 
 func serverReadiness(kind string) []Entry {
 	return entries(kind, v1alpha1.ConditionReady,
-		isTrue(v1alpha1.ReasonGameReady, "The server accepts players."),
-		isFalse(v1alpha1.ReasonGameNotReady, "The game is not accepting players."),
-		isFalse(v1alpha1.ReasonPrepareFailed, "The game's files could not be prepared. The message names the layer of server.template, the file and key, the variable of envFrom, or the init container."),
-		isFalse(v1alpha1.ReasonStartupTimeout, "The server did not become ready before its startup deadline."),
-		isFalse(v1alpha1.ReasonRecoveryTimeout, "The server lost readiness and did not recover before its startup deadline."),
-		isFalse(v1alpha1.ReasonNodeNotReady, "A persistent server waits, because its pod or its volume is on a node that is not ready. This is not a failure."),
-		isFalse(v1alpha1.ReasonFlapping, "An ephemeral server lost readiness three times."),
-		isFalse(v1alpha1.ReasonUnresponsive, "The game is running but does not respond. A frozen world is restarted."),
-		isFalse(v1alpha1.ReasonGameExited, "The game exited. The message contains the exit code."),
-		isFalse(v1alpha1.ReasonRoundEnded, "The game exited after its round ended. This is not a failure."),
-		isFalse(v1alpha1.ReasonOutOfMemory, "The game was killed because it ran out of memory."),
-		isFalse(v1alpha1.ReasonRetiring, "The server is retired and accepts no new players."),
-		isFalse(v1alpha1.ReasonDraining, "The server is being drained. The message says what happens to its players."),
-		isFalse(v1alpha1.ReasonSurplusOrdinal, "The group was scaled down and no longer needs this ordinal."),
+		isTrue(v1alpha1.ReasonGameReady, None, "The server accepts players."),
+		isFalse(v1alpha1.ReasonGameNotReady, None, "The game is not accepting players."),
+		isFalse(v1alpha1.ReasonPrepareFailed, Error, "The game's files could not be prepared. The message names the layer of server.template, the file and key, the variable of envFrom, or the init container."),
+		isFalse(v1alpha1.ReasonStartupTimeout, Error, "The server did not become ready before its startup deadline."),
+		isFalse(v1alpha1.ReasonRecoveryTimeout, Error, "The server lost readiness and did not recover before its startup deadline."),
+		isFalse(v1alpha1.ReasonNodeNotReady, Error, "A persistent server waits, because its pod or its volume is on a node that is not ready. This is not a failure."),
+		isFalse(v1alpha1.ReasonFlapping, Error, "An ephemeral server lost readiness three times."),
+		isFalse(v1alpha1.ReasonUnresponsive, Error, "The game is running but does not respond. A frozen world is restarted."),
+		isFalse(v1alpha1.ReasonGameExited, Error, "The game exited. The message contains the exit code."),
+		isFalse(v1alpha1.ReasonRoundEnded, None, "The game exited after its round ended. This is not a failure."),
+		isFalse(v1alpha1.ReasonOutOfMemory, Error, "The game was killed because it ran out of memory."),
+		isFalse(v1alpha1.ReasonRetiring, None, "The server is retired and accepts no new players."),
+		isFalse(v1alpha1.ReasonDraining, None, "The server is being drained. The message says what happens to its players."),
+		isFalse(v1alpha1.ReasonSurplusOrdinal, None, "The group was scaled down and no longer needs this ordinal."),
 	)
 }

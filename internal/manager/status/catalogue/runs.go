@@ -10,75 +10,75 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 )
 
-func isUnknown(reason, description string) Entry {
-	return Entry{Status: metav1.ConditionUnknown, Reason: reason, Description: description}
+func isUnknown(reason string, severity Severity, description string) Entry {
+	return Entry{Status: metav1.ConditionUnknown, Reason: reason, Severity: severity, Description: description}
 }
 
 func backupConditions() []Entry {
 	return entries("Backup", v1alpha1.ConditionSucceeded, slices.Concat([]Entry{
-		isTrue(v1alpha1.ReasonCompleted, "The snapshot is in the repository. The message may add a warning."),
-		isTrue(v1alpha1.ReasonSnapshotLost, "The backup succeeded, but a later backup, a check or a drill has found that its snapshot, or the receipt, is gone."),
-		isTrue(v1alpha1.ReasonSnapshotRemoved, "The backup succeeded, but a later one has removed its snapshot because neither `backup.keep` nor a daily, weekly or monthly rule kept it."),
-		isUnknown(v1alpha1.ReasonWaitingForServer, "The server on the claim is about to start, starting, not ready or stopping."),
-		isUnknown(v1alpha1.ReasonClaimInUse, "No server runs on the claim, and another pod can write to it. The message names the pod."),
+		isTrue(v1alpha1.ReasonCompleted, None, "The snapshot is in the repository. The message may add a warning."),
+		isTrue(v1alpha1.ReasonSnapshotLost, None, "The backup succeeded, but a later backup, a check or a drill has found that its snapshot, or the receipt, is gone."),
+		isTrue(v1alpha1.ReasonSnapshotRemoved, None, "The backup succeeded, but a later one has removed its snapshot because neither `backup.keep` nor a daily, weekly or monthly rule kept it."),
+		isUnknown(v1alpha1.ReasonWaitingForServer, None, "The server on the claim is about to start, starting, not ready or stopping."),
+		isUnknown(v1alpha1.ReasonClaimInUse, None, "No server runs on the claim, and another pod can write to it. The message names the pod."),
 	}, runWaits(), []Entry{
-		isFalse(v1alpha1.ReasonGroupNotFound, "The group does not exist or is not Persistent."),
-		isFalse(v1alpha1.ReasonClaimNotFound, "The claim of the world does not exist."),
-		isFalse(v1alpha1.ReasonClaimNotOurs, "The claim is not managed by the operator, or belongs to another group."),
-		isFalse(v1alpha1.ReasonClaimNotUsable, "The claim has no volume, is being deleted, is not completely restored, or cannot be mounted a second time while its server runs."),
-		isFalse(v1alpha1.ReasonCopiedObject, "The object is a copy of an earlier Backup, for example from a restored namespace. It does not run."),
-		isFalse(v1alpha1.ReasonAutosaveNotPaused, "The game's autosave could not be turned off or did not stay off until the copy had ended, or region files kept changing."),
-		isFalse(v1alpha1.ReasonWorldEmpty, "The claim has no files, so there is nothing to back up."),
-		isFalse(v1alpha1.ReasonWorldUnreadable, "Files of the world could not be read, the world is on another volume, or the snapshot lacks the main world."),
-		isFalse(v1alpha1.ReasonRepositoryFull, "The repository has no space left."),
+		isFalse(v1alpha1.ReasonGroupNotFound, Error, "The group does not exist or is not Persistent."),
+		isFalse(v1alpha1.ReasonClaimNotFound, Error, "The claim of the world does not exist."),
+		isFalse(v1alpha1.ReasonClaimNotOurs, Error, "The claim is not managed by the operator, or belongs to another group."),
+		isFalse(v1alpha1.ReasonClaimNotUsable, Error, "The claim has no volume, is being deleted, is not completely restored, or cannot be mounted a second time while its server runs."),
+		isFalse(v1alpha1.ReasonCopiedObject, Error, "The object is a copy of an earlier Backup, for example from a restored namespace. It does not run."),
+		isFalse(v1alpha1.ReasonAutosaveNotPaused, Error, "The game's autosave could not be turned off or did not stay off until the copy had ended, or region files kept changing."),
+		isFalse(v1alpha1.ReasonWorldEmpty, Error, "The claim has no files, so there is nothing to back up."),
+		isFalse(v1alpha1.ReasonWorldUnreadable, Error, "Files of the world could not be read, the world is on another volume, or the snapshot lacks the main world."),
+		isFalse(v1alpha1.ReasonRepositoryFull, Error, "The repository has no space left."),
 	}, runFailures())...)
 }
 
 func restoreConditions() []Entry {
 	return entries("Restore", v1alpha1.ConditionSucceeded, slices.Concat([]Entry{
-		isTrue(v1alpha1.ReasonCompleted, "The new claim holds the verified files. The message gives the entry for `storage.existingClaims`."),
-		isTrue(v1alpha1.ReasonDrillPassed, "The Restore is a drill. It has read the whole snapshot, which is intact, or has listed the worlds, or has checked the repository. It has restored nothing."),
-		isUnknown(v1alpha1.ReasonGroupNotFound, "The group does not exist, and the Restore lacks `repository` or `size`."),
-		isUnknown(v1alpha1.ReasonClaimInUse, "A pod or a group would mount the new claim before it is restored. The message names it."),
-		isUnknown(v1alpha1.ReasonPermissionDenied, "The files are verified, but the operator may not mark the claim as complete. The admission policy may be outdated."),
+		isTrue(v1alpha1.ReasonCompleted, None, "The new claim holds the verified files. The message gives the entry for `storage.existingClaims`."),
+		isTrue(v1alpha1.ReasonDrillPassed, None, "The Restore is a drill. It has read the whole snapshot, which is intact, or has listed the worlds, or has checked the repository. It has restored nothing."),
+		isUnknown(v1alpha1.ReasonGroupNotFound, None, "The group does not exist, and the Restore lacks `repository` or `size`."),
+		isUnknown(v1alpha1.ReasonClaimInUse, None, "A pod or a group would mount the new claim before it is restored. The message names it."),
+		isUnknown(v1alpha1.ReasonPermissionDenied, None, "The files are verified, but the operator may not mark the claim as complete. The admission policy may be outdated."),
 	}, runWaits(), []Entry{
-		isFalse(v1alpha1.ReasonClaimExists, "A claim with the name of the new claim exists. It was not changed."),
-		isFalse(v1alpha1.ReasonSnapshotNotFound, "The repository has no snapshot that matches `source`."),
-		isFalse(v1alpha1.ReasonClaimTooSmall, "The snapshot does not fit on the new claim, or on the claim that a Restore would create in place of this drill."),
-		isFalse(v1alpha1.ReasonClaimNotEmpty, "The volume of the new claim already holds files. They were not changed."),
-		isFalse(v1alpha1.ReasonVerificationFailed, "The restored files differ from the snapshot. Or a drill has found that the newest snapshot is gone, or is smaller than its backup recorded."),
+		isFalse(v1alpha1.ReasonClaimExists, Error, "A claim with the name of the new claim exists. It was not changed."),
+		isFalse(v1alpha1.ReasonSnapshotNotFound, Error, "The repository has no snapshot that matches `source`."),
+		isFalse(v1alpha1.ReasonClaimTooSmall, Error, "The snapshot does not fit on the new claim, or on the claim that a Restore would create in place of this drill."),
+		isFalse(v1alpha1.ReasonClaimNotEmpty, Error, "The volume of the new claim already holds files. They were not changed."),
+		isFalse(v1alpha1.ReasonVerificationFailed, Error, "The restored files differ from the snapshot. Or a drill has found that the newest snapshot is gone, or is smaller than its backup recorded."),
 	}, runFailures())...)
 }
 
 func runWaits() []Entry {
 	return []Entry{
-		isUnknown(v1alpha1.ReasonQueued, "Other Backups or Restores come first."),
-		isUnknown(v1alpha1.ReasonClaimNotFound, "The claim of the repository does not exist."),
-		isUnknown(v1alpha1.ReasonQuotaExceeded, "An object would exceed a ResourceQuota of the namespace."),
-		isUnknown(v1alpha1.ReasonPodRefused, "The API server rejected an object, or a value in the spec cannot be read. The message contains the error."),
-		isUnknown(v1alpha1.ReasonPodStarting, "The pod is starting."),
-		isUnknown(v1alpha1.ReasonUnschedulable, "No node can run the pod. The message quotes the scheduler."),
-		isUnknown(v1alpha1.ReasonClaimNotBound, "The pod has waited for a claim for more than a minute."),
-		isUnknown(v1alpha1.ReasonVolumesNotMounted, "The node has not mounted the pod's volumes for more than a minute."),
-		isUnknown(v1alpha1.ReasonImagePullFailed, "An image cannot be pulled."),
-		isUnknown(v1alpha1.ReasonContainerNotStarted, "A container cannot be created, usually because the Secret of the repository does not exist."),
-		isUnknown(v1alpha1.ReasonRunning, "restic is running."),
+		isUnknown(v1alpha1.ReasonQueued, None, "Other Backups or Restores come first."),
+		isUnknown(v1alpha1.ReasonClaimNotFound, None, "The claim of the repository does not exist."),
+		isUnknown(v1alpha1.ReasonQuotaExceeded, None, "An object would exceed a ResourceQuota of the namespace."),
+		isUnknown(v1alpha1.ReasonPodRefused, None, "The API server rejected an object, or a value in the spec cannot be read. The message contains the error."),
+		isUnknown(v1alpha1.ReasonPodStarting, None, "The pod is starting."),
+		isUnknown(v1alpha1.ReasonUnschedulable, None, "No node can run the pod. The message quotes the scheduler."),
+		isUnknown(v1alpha1.ReasonClaimNotBound, None, "The pod has waited for a claim for more than a minute."),
+		isUnknown(v1alpha1.ReasonVolumesNotMounted, None, "The node has not mounted the pod's volumes for more than a minute."),
+		isUnknown(v1alpha1.ReasonImagePullFailed, None, "An image cannot be pulled."),
+		isUnknown(v1alpha1.ReasonContainerNotStarted, None, "A container cannot be created, usually because the Secret of the repository does not exist."),
+		isUnknown(v1alpha1.ReasonRunning, None, "restic is running."),
 	}
 }
 
 func runFailures() []Entry {
 	return []Entry{
-		isFalse(v1alpha1.ReasonRepositoryNotConfigured, "No repository is set, its Secret lacks a key, or its claim holds a world."),
-		isFalse(v1alpha1.ReasonWrongPassword, "`RESTIC_PASSWORD` does not open the repository."),
-		isFalse(v1alpha1.ReasonRepositoryUnreachable, "The storage of the repository does not answer, or its certificate is not trusted."),
-		isFalse(v1alpha1.ReasonRepositoryAccessDenied, "The storage of the repository refuses the credentials or the user."),
-		isFalse(v1alpha1.ReasonRepositoryNotFound, "The repository does not exist."),
-		isFalse(v1alpha1.ReasonRepositoryLocked, "Another restic process holds a lock on the repository."),
-		isFalse(v1alpha1.ReasonRepositoryDamaged, "The repository has lost data, or its data is damaged. The message names the repair."),
-		isFalse(v1alpha1.ReasonStartTimeout, "restic did not start in time. The message gives the last cause."),
-		isFalse(v1alpha1.ReasonDeadlineExceeded, "The pod did not finish within 12 hours."),
-		isFalse(v1alpha1.ReasonInterrupted, "The pod was deleted, evicted or killed, or its server or claim changed. A drill also ends like this when it gives way to another run."),
-		isFalse(v1alpha1.ReasonOutOfMemory, "The pod ran out of memory."),
-		isFalse(v1alpha1.ReasonResticFailed, "The pod failed for another reason. The message quotes its output."),
+		isFalse(v1alpha1.ReasonRepositoryNotConfigured, Error, "No repository is set, its Secret lacks a key, or its claim holds a world."),
+		isFalse(v1alpha1.ReasonWrongPassword, Error, "`RESTIC_PASSWORD` does not open the repository."),
+		isFalse(v1alpha1.ReasonRepositoryUnreachable, Error, "The storage of the repository does not answer, or its certificate is not trusted."),
+		isFalse(v1alpha1.ReasonRepositoryAccessDenied, Error, "The storage of the repository refuses the credentials or the user."),
+		isFalse(v1alpha1.ReasonRepositoryNotFound, Error, "The repository does not exist."),
+		isFalse(v1alpha1.ReasonRepositoryLocked, Error, "Another restic process holds a lock on the repository."),
+		isFalse(v1alpha1.ReasonRepositoryDamaged, Error, "The repository has lost data, or its data is damaged. The message names the repair."),
+		isFalse(v1alpha1.ReasonStartTimeout, Error, "restic did not start in time. The message gives the last cause."),
+		isFalse(v1alpha1.ReasonDeadlineExceeded, Error, "The pod did not finish within 12 hours."),
+		isFalse(v1alpha1.ReasonInterrupted, Error, "The pod was deleted, evicted or killed, or its server or claim changed. A drill also ends like this when it gives way to another run."),
+		isFalse(v1alpha1.ReasonOutOfMemory, Error, "The pod ran out of memory."),
+		isFalse(v1alpha1.ReasonResticFailed, Error, "The pod failed for another reason. The message quotes its output."),
 	}
 }

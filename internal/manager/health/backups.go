@@ -1,46 +1,43 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package overview
+package health
 
 import (
 	"slices"
 	"time"
 
-	apimeta "k8s.io/apimachinery/pkg/api/meta"
-
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backups"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/cron"
-	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/manager/status/catalogue"
 )
 
-// reasonBackupMissed means that a scheduled time has passed, and no manager has reacted.
-const reasonBackupMissed = "BackupMissed"
+// ReasonBackupMissed means that a scheduled time has passed, and no manager has reacted.
+const ReasonBackupMissed = "BackupMissed"
 
 // scheduleGrace allows for a manager that restarts, and for a caller whose clock is ahead.
 const scheduleGrace = 5 * time.Minute
 
-// BackupProblems returns the problems of a group's backups. A problem is an Error once a world has had
+// Backups returns the problems of a group's backups. A problem is an Error once a world has had
 // no backup for two scheduled times in a row.
-func BackupProblems(group *v1alpha1.ServerGroup, now time.Time) []Problem {
+func Backups(group *v1alpha1.ServerGroup, now time.Time) []Problem {
 	var problems []Problem
 	schedule, err := cron.Parse(group.Spec.Backup.Schedule, group.Spec.Backup.TimeZone)
 	scheduled := err == nil && group.DeletionTimestamp == nil
-	if condition := apimeta.FindStatusCondition(group.Status.Conditions, v1alpha1.ConditionBackedUp); condition != nil && status.IsProblem(*condition) {
-		problem := ofCondition(condition)
+	if problem := ofCondition(conditionOf(group.Status.Conditions, v1alpha1.ConditionBackedUp)); problem.Severity != catalogue.None {
 		if scheduled && failedTwice(&group.Status.Backup, schedule, now) {
-			problem.Severity, problem.Message = Error, "A world has had no backup for two scheduled times in a row: "+problem.Message
+			problem.Severity, problem.Message = catalogue.Error, "A world has had no backup for two scheduled times in a row: "+problem.Message
 		}
 		problems = append(problems, problem)
 	}
 	if next := group.Status.Backup.NextScheduleTime; scheduled && next != nil && now.Sub(next.Time) > scheduleGrace {
 		problem := Problem{
-			Severity: Warning, Reason: reasonBackupMissed,
+			Severity: catalogue.Warning, Reason: ReasonBackupMissed,
 			Message: "No manager has started the backups that were due at " + model.FormatTime(next.Time) + ". Check that the manager runs.",
 		}
 		if now.Sub(schedule.Next(next.Time)) > scheduleGrace {
-			problem.Severity = Error
+			problem.Severity = catalogue.Error
 		}
 		problems = append(problems, problem)
 	}

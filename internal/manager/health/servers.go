@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package health
+
+import (
+	"slices"
+	"time"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/status/catalogue"
+	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
+)
+
+// serverGroup is a group with its Servers.
+type serverGroup struct {
+	*v1alpha1.ServerGroup
+	servers []*v1alpha1.Server
+	now     time.Time
+}
+
+// ofServer leaves out a server that is Terminating, because it keeps the conditions of its last phase.
+func ofServer(server *v1alpha1.Server) []Problem {
+	if server.Status.Phase == v1alpha1.ServerTerminating {
+		return nil
+	}
+	return ofConditions(server.Status.Conditions)
+}
+
+// assess returns the group's problems, and adjusts those that the report has for its Servers.
+func (g serverGroup) assess(report Report) []Problem {
+	problems := ofConditions(g.Status.Conditions)
+	g.softenStart(problems, report)
+	if authentication.IsExposed(g.ServerGroup) {
+		markRefusedService(problems, g.Status.ReadyReplicas, g.Status.Address)
+		if pending := find(problems, v1alpha1.ConditionAddressAssigned); pending != nil && g.awaitsLoadBalancer() {
+			pending.Severity = outageAfter(g.condition(pending.Condition).LastTransitionTime, g.now)
+		}
+	}
+	if symptom := g.lockout(problems); symptom != "" {
+		problems = withOutage(problems, symptom)
+	} else {
+		problems = withShortage(problems, g.condition(v1alpha1.ConditionAvailable))
+	}
+	for _, server := range g.servers {
+		for i := range report[server] {
+			g.relate(&report[server][i], server, problems)
+		}
+	}
+	return append(problems, Backups(g.ServerGroup, g.now)...)
+}
+
+// awaitsLoadBalancer tells the load balancer of spec.expose from that of spec.service.
+func (g serverGroup) awaitsLoadBalancer() bool {
+	return g.Spec.Expose.Type == v1alpha1.ServiceLoadBalancer && g.Status.Address == ""
+}
+
+// softenStart makes StartBlocked a Warning while the wait is part of normal operation.
+func (g serverGroup) softenStart(problems []Problem, report Report) {
+	if ptr.Deref(g.Status.ReadyReplicas, 0) > 0 || g.Sleeps() {
+		softenWait(problems, g.Status.Conditions, g.startupDeadline(), g.now)
+	}
+	refused := func(server *v1alpha1.Server) bool {
+		accepted := find(report[server], v1alpha1.ConditionAccepted)
+		return accepted != nil && accepted.IsError()
+	}
+	// This reason only repeats a Server's condition, which may be a planned wait for a backup.
+	blocked := find(problems, v1alpha1.ConditionStartBlocked)
+	if blocked != nil && blocked.Reason == v1alpha1.ReasonServerNotAccepted && !slices.ContainsFunc(g.servers, refused) {
+		blocked.Severity = catalogue.Warning
+	}
+}
+
+// relate adjusts a Server's problem to those of its group.
+func (g serverGroup) relate(problem *Problem, server *v1alpha1.Server, ofGroup []Problem) {
+	if g.IsEphemeral() && server.Status.Phase == v1alpha1.ServerFailed {
+		// It is only kept for diagnosis. The group reports it if no other server takes its place.
+		problem.Severity = catalogue.Warning
+	}
+	problem.Repeated = slices.ContainsFunc(ofGroup, func(other Problem) bool {
+		explainsFailure := problem.Condition == v1alpha1.ConditionReady && (other.Condition == v1alpha1.ConditionStartBlocked || other.Reason == ReasonUnavailable)
+		return other.quotes(*problem) || other.Severity >= problem.Severity && (other.Reason == problem.Reason || explainsFailure)
+	})
+}
