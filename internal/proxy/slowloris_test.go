@@ -57,6 +57,19 @@ func TestSlowlorisConnectionsTimeOut(t *testing.T) {
 	}
 }
 
+func TestASilentClientGetsThirtySecondsForItsFirstByte(t *testing.T) {
+	n, before := newNetwork(t), time.Now()
+	var first atomic.Pointer[time.Time]
+	expire := func(deadline time.Time) time.Time { first.CompareAndSwap(nil, &deadline); return before }
+	h := n.newRawClient(n.startProxy(withDeadlines(expire, func(deadline time.Time) time.Time { return deadline })))
+	if _, err := io.Copy(io.Discard, h.NetConn()); errors.Is(err, os.ErrDeadlineExceeded) {
+		t.Fatal("the connection was not closed at its deadline")
+	}
+	if setAt := first.Load().Add(-30 * time.Second); setAt.Before(before) || setAt.After(time.Now()) {
+		t.Errorf("the deadline is %s after the start of the test, want 30 s", first.Load().Sub(before))
+	}
+}
+
 // dribble announces a frame of 4096 bytes, and then sends two bytes per second. That takes longer
 // than testTimeout.
 func (h *rawClient) dribble() {

@@ -107,6 +107,9 @@ func (c *Conn) EnableEncryption(secret []byte) error {
 // next ReadFrame may block, so a caller that relays packets should flush its output first.
 func (c *Conn) Buffered() int { return c.in.Buffered() }
 
+// AwaitInput blocks until a byte has been received, and leaves it unread.
+func (c *Conn) AwaitInput() error { return c.in.fill() }
+
 // TakeBuffered returns a copy of the bytes that were received but not yet read, and discards them.
 func (c *Conn) TakeBuffered() []byte {
 	rest := slices.Clone(c.in.unread)

@@ -62,7 +62,7 @@ func (r *readBuffer) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// fill reads at least one byte. The buffer must be empty.
+// fill reads until the buffer has at least one byte.
 func (r *readBuffer) fill() error {
 	for len(r.unread) == 0 {
 		if err := r.err; err != nil {

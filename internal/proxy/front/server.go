@@ -34,7 +34,10 @@ import (
 )
 
 const (
-	// statusTimeout limits the handshake and a server list ping.
+	// firstByteTimeout allows for a client that stalls after it has connected. It is Velocity's default
+	// read-timeout (PaperMC/Velocity 040a6a3, default-velocity.toml).
+	firstByteTimeout = 30 * time.Second
+	// statusTimeout limits the handshake and a server list ping, from their first byte.
 	statusTimeout = 10 * time.Second
 	// headerTimeout limits the wait for a PROXY protocol header.
 	headerTimeout = 5 * time.Second
@@ -234,11 +237,8 @@ type incoming struct {
 // handleHandshake answers a server list ping, or logs the client in and returns the function that runs its
 // session.
 func (s *Server) handleHandshake(ctx context.Context, in *incoming) (func(), error) {
-	if err := in.conn.SetReadTimeout(statusTimeout); err != nil {
-		return nil, err
-	}
 	var err error
-	if in.handshake, err = login.ReadHandshake(in.packets); err != nil {
+	if in.handshake, err = readHandshake(in); err != nil {
 		return nil, err
 	}
 	if err = s.Identifier.checkHandshake(in.handshake); err != nil {
@@ -258,6 +258,19 @@ func (s *Server) handleHandshake(ctx context.Context, in *incoming) (func(), err
 		return run, err
 	}
 	return s.beginSession(ctx, in)
+}
+
+func readHandshake(in *incoming) (protocol.Handshake, error) {
+	if err := in.conn.SetReadTimeout(firstByteTimeout); err != nil {
+		return protocol.Handshake{}, err
+	}
+	if err := in.packets.AwaitInput(); err != nil {
+		return protocol.Handshake{}, fmt.Errorf("waiting for the handshake: %w", err)
+	}
+	if err := in.conn.SetReadTimeout(statusTimeout); err != nil {
+		return protocol.Handshake{}, err
+	}
+	return login.ReadHandshake(in.packets)
 }
 
 func (s *Server) serveStatus(ctx context.Context, in *incoming) error {
