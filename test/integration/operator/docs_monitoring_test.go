@@ -45,10 +45,14 @@ var _ = Describe(alertsPage, Label("docs"), func() {
 		Eventually(failures).Should(HaveSuffix(" 1"))
 		Expect(c.shell.run(page.block(why))).To(ContainSubstring("survival-1"))
 		Expect(c.shell.run(page.blockAfter(why, listOrphans))).To(Equal(noOrphans))
+		for _, command := range []string{"spawnery status -A", "spawnery status survival"} {
+			Eventually(func() string { return c.shell.run(page.block(command)) }).Should(ContainSubstring("Error: ServerGroup survival"))
+		}
+		Eventually(c.gaugeSeries).WithArguments("spawnery_outage").Should(ContainSubstring(`{group="survival",kind="ServerGroup",namespace="minecraft"} 1`))
 		c.shell.run(page.block(retry))
 		Eventually(failures).Should(HaveSuffix(" 0"), "a retry resets the count")
 		Expect(c.shell.run(page.block("why servergroup/"))).To(ContainSubstring("survival-1"))
-		Expect(c.shell.run(page.block("spawnery status"))).To(ContainSubstring("survival"))
+		Expect(c.shell.run(page.blockAfter(retry, "spawnery status"))).To(ContainSubstring("survival"))
 		Expect(c.shell.run(page.blockAfter(retry, listOrphans))).To(Equal(noOrphans))
 
 		By("running the commands for the other alerts")
