@@ -113,6 +113,17 @@ func (c *crowd) perServer() map[string]int {
 	return count
 }
 
+// outside names the bots that are on no server.
+func (c *crowd) outside() []string {
+	var names []string
+	for i := range c.bots {
+		if bot := c.bots[i].Load(); bot == nil || bot.Server() == "" {
+			names = append(names, botName(i+1))
+		}
+	}
+	return names
+}
+
 func (c *crowd) record(change func(*crowdCounts)) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

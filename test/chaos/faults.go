@@ -70,7 +70,8 @@ var faultKinds = []faultKind{
 	componentFault("kube-apiserver", harmless, controlPlane),
 	componentFault("etcd", harmless, controlPlane),
 	{name: "stall kube-apiserver", targets: controlPlane, inject: onNode("component", "pause", "kube-apiserver"), repair: onNode("component", "resume", "kube-apiserver")},
-	{name: "make the kubelet evict a server", effect: endsGame, targets: podsWithRole(naming.RoleServer), inject: provokeEviction},
+	// A world that sleeps would stop before the kubelet measures it, and that would count as an eviction.
+	{name: "make the kubelet evict a server", effect: endsGame, targets: serversOf(hub, survival, creative, vanilla), inject: provokeEviction},
 	{name: "kill the leader", targets: leader, inject: kill("manager")},
 	{name: "kill a proxy", effect: killsProxy, targets: podsWithRole(naming.RoleProxy), inject: kill("proxy")},
 	{name: "kill an agent", targets: podsWithRole(naming.RoleServer), inject: kill("agent")},

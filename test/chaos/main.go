@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Command chaos breaks a two-node test cluster at random while bots play on it. It fails if a bot is
-// disconnected without an explanation, if the network does not recover, or if a feature does not work
-// after a recovery.
+// disconnected without an explanation, if the network does not recover, if a feature does not work
+// after a recovery, or if status hides a lockout.
 // docs/development/chaos.md describes the method.
 package main
 
@@ -70,10 +70,14 @@ func run(ctx context.Context, bin string, minutes int, seed uint64) (err error) 
 	background.Go(func() { e.observer.run(ctx) })
 	background.Go(func() { bed.keepPodLogs(ctx) })
 	background.Go(func() { e.crowd.run(ctx, seed) })
+	hiddenLockout := make(chan error, 1)
+	go func() { hiddenLockout <- e.watchLockouts(ctx) }()
 
 	if err := e.waitForFirstPlayers(ctx); err != nil {
 		return err
 	}
 	err = e.runRounds(ctx, newSchedule(seed), time.Duration(minutes)*time.Minute)
-	return errors.Join(err, e.result().print(os.Stdout, seed))
+	err = errors.Join(err, e.result().print(os.Stdout, seed))
+	cancel()
+	return errors.Join(err, <-hiddenLockout)
 }

@@ -6,25 +6,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os/exec"
-	"path/filepath"
 	"slices"
-	"strings"
-	"time"
 
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
-// sendTimeout limits the plugin, which may wait for a node that is down.
-const sendTimeout = 30 * time.Second
-
 // sendParty runs kubectl spawnery send. It returns when the party has moved, or waits for a server.
 func (b *testbed) sendParty(ctx context.Context, members []string, group string) error {
-	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
-	defer cancel()
-	args := slices.Concat([]string{"send", "--kubeconfig", filepath.Join(b.Folder, "kubeconfig"), inNetwork}, members, []string{group})
-	if out, err := exec.CommandContext(ctx, filepath.Join(b.Bin, "kubectl-spawnery"), args...).CombinedOutput(); err != nil {
-		return fmt.Errorf("sending a party to %s: %w: %s", group, err, strings.TrimSpace(string(out)))
+	if _, err := b.spawnery(ctx, slices.Concat([]string{"send"}, members, []string{group})...); err != nil {
+		return fmt.Errorf("sending a party to %s: %w", group, err)
 	}
 	return nil
 }

@@ -4,8 +4,10 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"log"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"sync/atomic"
@@ -80,6 +82,23 @@ func (b *testbed) kubectlStep(args ...string) func(context.Context) error {
 func (b *testbed) apply(ctx context.Context, manifest string) error {
 	_, err := b.cluster.Kubectl(ctx, manifest, "apply", "-f", "-", inNetwork, "--request-timeout=10s")
 	return err
+}
+
+// pluginTimeout limits the plugin, which may wait for a node that is down.
+const pluginTimeout = 30 * time.Second
+
+// spawnery runs the kubectl plugin, and returns its standard output.
+func (b *testbed) spawnery(ctx context.Context, args ...string) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, pluginTimeout)
+	defer cancel()
+	command := exec.CommandContext(ctx, filepath.Join(b.Bin, "kubectl-spawnery"), append(args, "--kubeconfig", filepath.Join(b.Folder, "kubeconfig"), inNetwork)...)
+	var stderr strings.Builder
+	command.Stderr = &stderr
+	out, err := command.Output()
+	if err != nil {
+		return nil, fmt.Errorf("kubectl spawnery %s: %w: %s", args[0], err, strings.TrimSpace(string(out)+stderr.String()))
+	}
+	return out, nil
 }
 
 // evidenceFolder has the logs of all pods and the state after a failed round.
