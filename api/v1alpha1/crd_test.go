@@ -73,7 +73,7 @@ func TestKindsAreNamedAndListedAsDocumented(t *testing.T) {
 	want := map[string]listing{
 		"Network":         {[]string{"mcnet"}, []string{"Proxies", "Groups", "Players", "Accepted", "Age"}},
 		"ProxyGroup":      {[]string{"mcproxy"}, []string{"Phase", "Ready", "Address", "Players", "Age"}},
-		"ServerGroup":     {[]string{"mcgroup"}, []string{"Type", "Phase", "Ready", "Replicas", "Players", "Free Slots", "Boosted", "Age", "Sleeping"}},
+		"ServerGroup":     {[]string{"mcgroup"}, []string{"Type", "Phase", "Ready", "Replicas", "Players", "Free Slots", "Boosted", "Age", "Sleeping", "Backups", "Last Backup", "Unjoinable"}},
 		"Server":          {[]string{"mcsrv"}, []string{"Group", "Phase", "Players", "Slots", "Registered", "Age"}},
 		"ScaleBoost":      {[]string{"boost", "boosts"}, []string{"Group", "Mode", "Replicas", "Expires", "Age"}},
 		"JoinRule":        {nil, []string{"Type", "Players", "Names", "Addresses", "Group", "Expires", "Age"}},

@@ -296,6 +296,23 @@ type NetworkStatus struct {
 	// +kubebuilder:validation:Minimum=0
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Players online"
 	OnlinePlayers *int32 `json:"onlinePlayers,omitempty"`
+
+	// lastHeartbeatTime is when the manager last wrote this status. It does so at least once a minute.
+	// After three minutes without it, all statuses in the namespace are stale. It is unset unless the
+	// Network is accepted.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Last heartbeat"
+	LastHeartbeatTime *metav1.Time `json:"lastHeartbeatTime,omitempty"`
+
+	// observedJoinRules is an opaque digest of the JoinRules that this status is based on. Commands
+	// such as ban wait for it. It is unset if the Network has no JoinRules.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=64
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Observed JoinRules"
+	ObservedJoinRules string `json:"observedJoinRules,omitempty"`
 }
 
 // Network is a Minecraft network, which consists of proxies and the groups of servers behind them.

@@ -84,6 +84,13 @@ type ServerGroupStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Free seats"
 	FreeSlots *int32 `json:"freeSlots,omitempty"`
 
+	// queuedPlayers is the number of players in the group's queue. It is unset if there are none.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Queued players"
+	QueuedPlayers int32 `json:"queuedPlayers,omitempty"`
+
 	// boostedReplicas is the sum of the replicas of all active Add boosts, even if maxReplicas
 	// limits their effect. It is 0 while the group is pinned.
 	//

@@ -449,6 +449,9 @@ type ServerGroupSpec struct {
 // +kubebuilder:printcolumn:name="Boosted",type=integer,JSONPath=`.status.boostedReplicas`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:printcolumn:name="Sleeping",type=integer,JSONPath=`.status.sleepingReplicas`,priority=1
+// +kubebuilder:printcolumn:name="Backups",type=string,JSONPath=`.status.conditions[?(@.type=="BackedUp")].reason`,priority=1
+// +kubebuilder:printcolumn:name="Last Backup",type=date,JSONPath=`.status.backup.lastSuccessfulTime`,priority=1
+// +kubebuilder:printcolumn:name="Unjoinable",type=string,JSONPath=`.status.conditions[?(@.type=="Joinable")].reason`
 // +kubebuilder:validation:XValidation:rule="self.metadata.name.size() <= 40 && self.metadata.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')",message="the name must be a DNS label of at most 40 characters"
 // +kubebuilder:validation:XValidation:rule="self.spec.type != 'Persistent' || !has(self.spec.server.template) || !self.spec.server.template.exists(layer, has(layer.persistentVolumeClaim) && layer.persistentVolumeClaim.name.endsWith('-data') && layer.persistentVolumeClaim.name.startsWith(self.metadata.name + '-') && layer.persistentVolumeClaim.name.substring(self.metadata.name.size() + 1).matches('^[0-9]+-data$'))",message="a layer must not be a claim of the group's own worlds"
 // +kubebuilder:validation:XValidation:rule="self.spec.type != 'Persistent' || !has(self.spec.volumes) || !self.spec.volumes.exists(volume, has(volume.persistentVolumeClaim) && volume.persistentVolumeClaim.claimName.startsWith(self.metadata.name + '-') && volume.persistentVolumeClaim.claimName.substring(self.metadata.name.size() + 1).matches('^[0-9]+-data$'))",message="spec.volumes must not use a claim of the group's own worlds; mount the volume named data"

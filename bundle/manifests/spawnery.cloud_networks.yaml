@@ -1064,12 +1064,26 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              lastHeartbeatTime:
+                description: |-
+                  lastHeartbeatTime is when the manager last wrote this status. It does so at least once a minute.
+                  After three minutes without it, all statuses in the namespace are stale. It is unset unless the
+                  Network is accepted.
+                format: date-time
+                type: string
               observedGeneration:
                 description: observedGeneration is the generation of the spec that
                   this status is based on.
                 format: int64
                 minimum: 0
                 type: integer
+              observedJoinRules:
+                description: |-
+                  observedJoinRules is an opaque digest of the JoinRules that this status is based on. Commands
+                  such as ban wait for it. It is unset if the Network has no JoinRules.
+                maxLength: 64
+                minLength: 1
+                type: string
               onlineMode:
                 description: onlineMode is the online mode that is in effect. It is
                   unset until the Network is accepted.

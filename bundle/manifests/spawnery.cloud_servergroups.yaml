@@ -46,6 +46,17 @@ spec:
       name: Sleeping
       priority: 1
       type: integer
+    - jsonPath: .status.conditions[?(@.type=="BackedUp")].reason
+      name: Backups
+      priority: 1
+      type: string
+    - jsonPath: .status.backup.lastSuccessfulTime
+      name: Last Backup
+      priority: 1
+      type: date
+    - jsonPath: .status.conditions[?(@.type=="Joinable")].reason
+      name: Unjoinable
+      type: string
     name: v1alpha1
     schema:
       openAPIV3Schema:
@@ -3944,6 +3955,12 @@ spec:
                 - Current
                 - Outdated
                 type: string
+              queuedPlayers:
+                description: queuedPlayers is the number of players in the group's
+                  queue. It is unset if there are none.
+                format: int32
+                minimum: 1
+                type: integer
               readyReplicas:
                 description: readyReplicas is the number of servers that accept players.
                 format: int32

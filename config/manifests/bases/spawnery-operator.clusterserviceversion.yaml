@@ -340,10 +340,21 @@ spec:
         path: conditions
         x-descriptors:
         - urn:alm:descriptor:io.kubernetes.conditions
+      - description: |-
+          lastHeartbeatTime is when the manager last wrote this status. It does so at least once a minute.
+          After three minutes without it, all statuses in the namespace are stale. It is unset unless the
+          Network is accepted.
+        displayName: Last heartbeat
+        path: lastHeartbeatTime
       - description: observedGeneration is the generation of the spec that this status
           is based on.
         displayName: Observed generation
         path: observedGeneration
+      - description: |-
+          observedJoinRules is an opaque digest of the JoinRules that this status is based on. Commands
+          such as ban wait for it. It is unset if the Network has no JoinRules.
+        displayName: Observed JoinRules
+        path: observedJoinRules
       - description: onlineMode is the online mode that is in effect. It is unset
           until the Network is accepted.
         displayName: Effective online mode
@@ -1128,6 +1139,10 @@ spec:
           Otherwise it is unset.
         displayName: Preferred servers
         path: preferredServers
+      - description: queuedPlayers is the number of players in the group's queue.
+          It is unset if there are none.
+        displayName: Queued players
+        path: queuedPlayers
       - description: readyReplicas is the number of servers that accept players.
         displayName: Ready servers
         path: readyReplicas

@@ -1003,9 +1003,15 @@ var schemaYAML = typed.YAMLObject(`types:
           elementRelationship: associative
           keys:
           - type
+    - name: lastHeartbeatTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: observedGeneration
       type:
         scalar: numeric
+    - name: observedJoinRules
+      type:
+        scalar: string
     - name: onlineMode
       type:
         scalar: boolean
@@ -2026,6 +2032,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: preferredServers
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.ServerPreference
+    - name: queuedPlayers
+      type:
+        scalar: numeric
     - name: readyReplicas
       type:
         scalar: numeric

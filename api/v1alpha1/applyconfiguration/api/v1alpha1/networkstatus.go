@@ -5,6 +5,7 @@
 package v1alpha1
 
 import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	v1 "k8s.io/client-go/applyconfigurations/meta/v1"
 )
 
@@ -28,6 +29,13 @@ type NetworkStatusApplyConfiguration struct {
 	ServerGroups *int32 `json:"serverGroups,omitempty"`
 	// onlinePlayers is the total number of players on all servers.
 	OnlinePlayers *int32 `json:"onlinePlayers,omitempty"`
+	// lastHeartbeatTime is when the manager last wrote this status. It does so at least once a minute.
+	// After three minutes without it, all statuses in the namespace are stale. It is unset unless the
+	// Network is accepted.
+	LastHeartbeatTime *metav1.Time `json:"lastHeartbeatTime,omitempty"`
+	// observedJoinRules is an opaque digest of the JoinRules that this status is based on. Commands
+	// such as ban wait for it. It is unset if the Network has no JoinRules.
+	ObservedJoinRules *string `json:"observedJoinRules,omitempty"`
 }
 
 // NetworkStatusApplyConfiguration constructs a declarative configuration of the NetworkStatus type for use with
@@ -86,5 +94,21 @@ func (b *NetworkStatusApplyConfiguration) WithServerGroups(value int32) *Network
 // If called multiple times, the OnlinePlayers field is set to the value of the last call.
 func (b *NetworkStatusApplyConfiguration) WithOnlinePlayers(value int32) *NetworkStatusApplyConfiguration {
 	b.OnlinePlayers = &value
+	return b
+}
+
+// WithLastHeartbeatTime sets the LastHeartbeatTime field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the LastHeartbeatTime field is set to the value of the last call.
+func (b *NetworkStatusApplyConfiguration) WithLastHeartbeatTime(value metav1.Time) *NetworkStatusApplyConfiguration {
+	b.LastHeartbeatTime = &value
+	return b
+}
+
+// WithObservedJoinRules sets the ObservedJoinRules field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ObservedJoinRules field is set to the value of the last call.
+func (b *NetworkStatusApplyConfiguration) WithObservedJoinRules(value string) *NetworkStatusApplyConfiguration {
+	b.ObservedJoinRules = &value
 	return b
 }

@@ -39,6 +39,8 @@ type ServerGroupStatusApplyConfiguration struct {
 	// freeSlots is the number of free seats that the proxies can send players to. Autoscaling
 	// compares it with scaling.spareSlots.
 	FreeSlots *int32 `json:"freeSlots,omitempty"`
+	// queuedPlayers is the number of players in the group's queue. It is unset if there are none.
+	QueuedPlayers *int32 `json:"queuedPlayers,omitempty"`
 	// boostedReplicas is the sum of the replicas of all active Add boosts, even if maxReplicas
 	// limits their effect. It is 0 while the group is pinned.
 	BoostedReplicas *int32 `json:"boostedReplicas,omitempty"`
@@ -192,6 +194,14 @@ func (b *ServerGroupStatusApplyConfiguration) WithOnlinePlayers(value int32) *Se
 // If called multiple times, the FreeSlots field is set to the value of the last call.
 func (b *ServerGroupStatusApplyConfiguration) WithFreeSlots(value int32) *ServerGroupStatusApplyConfiguration {
 	b.FreeSlots = &value
+	return b
+}
+
+// WithQueuedPlayers sets the QueuedPlayers field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the QueuedPlayers field is set to the value of the last call.
+func (b *ServerGroupStatusApplyConfiguration) WithQueuedPlayers(value int32) *ServerGroupStatusApplyConfiguration {
+	b.QueuedPlayers = &value
 	return b
 }
 
