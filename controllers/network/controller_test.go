@@ -11,9 +11,12 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 )
 
 // fakeSessions is a fake session store that records the calls of DropDirectory.
@@ -49,5 +52,18 @@ func TestDirectoryOfDeletedNetworkIsDropped(t *testing.T) {
 	reconcileNetwork(ctx, gone)
 	if want := []types.NamespacedName{gone}; !slices.Equal(store.dropped, want) {
 		t.Errorf("dropped directories = %v, want %v", store.dropped, want)
+	}
+}
+
+func TestHeartbeatTriggersNoReconcile(t *testing.T) {
+	renewed := &v1alpha1.Network{Status: v1alpha1.NetworkStatus{LastHeartbeatTime: new(metav1.Now())}}
+	watches := predicate.Or(kube.SpecChanged(), kube.NetworkChanged(), notOnlyHeartbeat())
+	update := event.UpdateEvent{ObjectOld: &v1alpha1.Network{}, ObjectNew: renewed}
+	if watches.Update(update) {
+		t.Error("a watch accepts a heartbeat")
+	}
+	renewed.Status.OnlinePlayers = new(int32(1))
+	if !watches.Update(update) {
+		t.Error("no watch accepts another change of the status")
 	}
 }

@@ -29,6 +29,7 @@ func (r *Reconciler) observeRules(ctx context.Context, network *v1alpha1.Network
 	if err != nil {
 		return err
 	}
+	observed.rulesDigest = joinrules.Digest(rules, network.Name)
 	observed.rules = slices.DeleteFunc(rules, func(rule v1alpha1.JoinRule) bool { return !rule.InEffect(observed.now) })
 	slices.SortFunc(observed.rules, func(a, b v1alpha1.JoinRule) int {
 		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), strings.Compare(a.Name, b.Name))

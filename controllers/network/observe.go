@@ -37,6 +37,7 @@ type observation struct {
 	relays       []observedRelay
 	// rules are the Network's JoinRules that are in effect, oldest first.
 	rules         []v1alpha1.JoinRule
+	rulesDigest   string
 	privateWorlds []*agentv1alpha1.PrivateWorld
 	// proxiesWithoutRules are the connected proxies that are too old to enforce rules.
 	proxiesWithoutRules []string

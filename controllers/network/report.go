@@ -15,27 +15,18 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/objects/heartbeat"
 )
 
 // report writes the Network's status and records events for changed conditions. It may postpone a
-// write that changes only the player count. It returns the delay until the write should be tried
-// again, and the errors that need a retry.
+// write that changes only the player count. Every write renews the heartbeat. It returns the delay until
+// the next write is due, and the errors that need a retry.
 func (r *Reconciler) report(
 	ctx context.Context, network *v1alpha1.Network, observed observation, decided plan, acted actResult,
 ) (time.Duration, error) {
-	conditions := status.NewConditions(network.Status.Conditions, network.Generation, observed.now)
-	r.reportAccepted(conditions, network, decided)
-	if decided.accepted {
-		reportPrepared(conditions, acted)
-		reportSecret(conditions, network, observed, acted)
-		reportRotation(conditions, network, observed)
-		reportTickets(conditions, network, observed.signers, decided.tickets)
-		reportMode(conditions, decided)
-		reportRules(conditions, network, observed, acted)
-		reportChannel(conditions, decided)
-	}
-	reportHealth(conditions)
+	conditions := r.nextConditions(network, observed, decided, acted)
 	status := v1alpha1.NetworkStatus{
 		ObservedGeneration: new(network.Generation),
 		Conditions:         conditions.List(),
@@ -44,10 +35,18 @@ func (r *Reconciler) report(
 		ServerGroups:       new(int32(len(observed.serverGroups))),
 		OnlinePlayers:      new(onlinePlayers(observed)),
 	}
+	var untilHeartbeat time.Duration
+	if decided.accepted {
+		status.LastHeartbeatTime, status.ObservedJoinRules = network.Status.LastHeartbeatTime, observed.rulesDigest
+		untilHeartbeat = heartbeat.Wait(&status, observed.now)
+	}
 	changed := !equality.Semantic.DeepEqual(network.Status, status)
 	wait := r.pacer.Wait(network.UID, observed.now)
 	if wait > 0 && changed && onlyPlayersChanged(network.Status, status) {
 		return wait, acted.retryableErr()
+	}
+	if decided.accepted && (changed || untilHeartbeat == 0) {
+		status.LastHeartbeatTime, untilHeartbeat = model.ToAPITime(observed.now), heartbeat.Interval
 	}
 	err := kube.ApplyStatus(ctx, r.Client, fieldOwner, network, &network.Status, &status)
 	switch {
@@ -60,7 +59,23 @@ func (r *Reconciler) report(
 		r.pacer.RecordWrite(network.UID, observed.now)
 	}
 	conditions.RecordEvents(r.Events, network)
-	return 0, acted.retryableErr()
+	return untilHeartbeat, acted.retryableErr()
+}
+
+func (r *Reconciler) nextConditions(network *v1alpha1.Network, observed observation, decided plan, acted actResult) *status.Conditions {
+	conditions := status.NewConditions(network.Status.Conditions, network.Generation, observed.now)
+	r.reportAccepted(conditions, network, decided)
+	if decided.accepted {
+		reportPrepared(conditions, acted)
+		reportSecret(conditions, network, observed, acted)
+		reportRotation(conditions, network, observed)
+		reportTickets(conditions, network, observed.signers, decided.tickets)
+		reportMode(conditions, decided)
+		reportRules(conditions, network, observed, acted)
+		reportChannel(conditions, decided)
+	}
+	reportHealth(conditions)
+	return conditions
 }
 
 // onlyPlayersChanged reports whether two statuses differ only in the player count, whose writes are
@@ -72,7 +87,10 @@ func onlyPlayersChanged(before, after v1alpha1.NetworkStatus) bool {
 
 func (r *Reconciler) reportAccepted(conditions *status.Conditions, network *v1alpha1.Network, decided plan) {
 	if decided.accepted {
-		conditions.True(v1alpha1.ConditionAccepted, v1alpha1.ReasonAccepted, "this is the accepted Network of namespace "+network.Namespace)
+		// A manager without a heartbeat has a shorter message. After a rollback, it therefore applies its
+		// own status, which removes the heartbeat that it would never renew.
+		conditions.True(v1alpha1.ConditionAccepted, v1alpha1.ReasonAccepted,
+			"this is the accepted Network of namespace "+network.Namespace+"; status.lastHeartbeatTime shows whether its manager runs")
 		return
 	}
 	conditions.False(v1alpha1.ConditionAccepted, v1alpha1.ReasonDuplicateNetwork, fmt.Sprintf(

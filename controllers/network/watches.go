@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -42,7 +43,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 	own, all := kube.EnqueueNamed(networkOf), handler.EnqueueRequestsFromMapFunc(r.networksInNamespace)
 	err := ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.Network{}, builder.WithPredicates(kube.SpecChanged())).
-		Watches(&v1alpha1.Network{}, kube.RecheckStatus()).
+		Watches(&v1alpha1.Network{}, kube.RecheckStatus(), builder.WithPredicates(notOnlyHeartbeat())).
 		Watches(&v1alpha1.Network{}, all, builder.WithPredicates(kube.SpecChanged())).
 		Watches(&v1alpha1.ServerGroup{}, r.spacer.Handler(own, throttle.Prompt), builder.WithPredicates(predicate.Or(kube.SpecChanged(), directoryEntryChanged()))).
 		Watches(&v1alpha1.ProxyGroup{}, r.spacer.Handler(own, throttle.Prompt), builder.WithPredicates(kube.SpecChanged())).
@@ -60,6 +61,15 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 		Named("network").
 		Complete(r.spacer.Reconciler(r.ByName(mgr.GetClient())))
 	return kube.Wrap(err, "set up the network controller")
+}
+
+// notOnlyHeartbeat accepts the updates that change a Network's status apart from its heartbeat.
+func notOnlyHeartbeat() predicate.Predicate {
+	return kube.Changed(func(before, after *v1alpha1.Network) bool {
+		status := before.Status
+		status.LastHeartbeatTime = after.Status.LastHeartbeatTime
+		return !equality.Semantic.DeepEqual(status, after.Status)
+	})
 }
 
 // directoryEntryChanged accepts the ServerGroup updates that change the group's directory entry, such as a new

@@ -112,7 +112,7 @@ func checkBytesPerMove(ctx context.Context, t *testing.T, bed *testbed) {
 }
 
 // checkNoWrites waits for one window without a write. A window with a write is no failure, because
-// the manager postpones some writes, and counts can become stale on a busy machine.
+// the manager has a heartbeat and postpones some writes, and counts can become stale on a busy machine.
 func checkNoWrites(ctx context.Context, t *testing.T, bed *testbed) {
 	began := time.Now()
 	constant, err := bed.measure(ctx, func(ctx context.Context, _ *results.Phase) error {

@@ -23,6 +23,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/objects/heartbeat"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/test/scale/fleet"
 	"github.com/spawnery/spawnery-operator/test/scale/results"
@@ -59,8 +60,8 @@ func BenchmarkSleep(b *testing.B) {
 	fmt.Printf("\n%d sleeping worlds in %d groups, %d proxies, %.0f s\n%s", worlds, groups, s.size.Proxies(), asleep.Seconds, asleep.Costs())
 	fmt.Printf("  renewals of the Lease: %d\n", asleep.LeaseWrites)
 	must(b, errors.Join(err, saveProfiles()))
-	if len(asleep.Writes) > 0 {
-		b.Errorf("the manager wrote more than its Lease: %v", asleep.Writes)
+	if beats := asleep.Writes["patch networks/status"]; asleep.TotalWrites() > beats || beats > 1+int(asleep.Seconds/heartbeat.Interval.Seconds()) {
+		b.Errorf("the manager wrote more than its Lease and its heartbeat: %v", asleep.Writes)
 	}
 	wake, err := s.measure(ctx, s.wakeLast)
 	fmt.Printf("\none world wakes, and is Ready after %.2f s\n%s", wake.CompleteSeconds, wake.Costs())

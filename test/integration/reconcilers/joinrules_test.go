@@ -57,6 +57,7 @@ var _ = Describe("JoinRules", Label("network"), func() {
 		Expect(f.reconcile(networkKind, "production").RequeueAfter).To(BeNumerically("~", 2*time.Second, time.Second))
 		f.clock.Step(2 * time.Second)
 		Expect(condition()).To(BeEmpty())
+		Expect(get[v1alpha1.Network]("production").Status.ObservedJoinRules).To(Equal(joinrules.Digest([]v1alpha1.JoinRule{*get[v1alpha1.JoinRule]("eve")}, "production")))
 		Expect(next(ctx, proxy, hasRules).GetJoinRules().GetRules()).To(BeEmpty())
 
 		createRule("typo", v1alpha1.JoinRuleSpec{Type: v1alpha1.JoinRuleMaintenance, GroupRef: v1alpha1.GroupReference{Name: "loby"}})

@@ -10,10 +10,13 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/objects/heartbeat"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
@@ -27,11 +30,36 @@ var _ = Describe("A Network", Label("network"), func() {
 		f.reconcileAndExpect(networkKind, "staging", "Accepted", "False DuplicateNetwork: Network production ")
 		Expect(f.get.networkCondition("staging", "OnlineModeSettled")).To(BeEmpty())
 		Expect(f.isGone(&corev1.Secret{}, "staging-forwarding")).To(BeTrue())
+		Expect(get[v1alpha1.Network]("staging").Status.LastHeartbeatTime).To(BeNil())
 		Expect(f.takeEvents()).To(MatchRegexp("Warning DuplicateNetwork [^\n]*production"))
 		f.delete(get[v1alpha1.Network]("production"))
 		f.reconcile(networkKind, "staging")
 		Expect(f.get.networkCondition("staging", "Accepted")).To(HavePrefix("True Accepted"))
 		Expect(f.isGone(&corev1.Secret{}, "staging-forwarding")).To(BeFalse())
+	})
+
+	It("renews its heartbeat once a minute, and replaces one from the future", func() {
+		f.createNetwork()
+		first := get[v1alpha1.Network]("production")
+		f.clock.SetTime(first.Status.LastHeartbeatTime.Add(50 * time.Second))
+		Expect(f.reconcile(networkKind, "production").RequeueAfter).To(Equal(10 * time.Second))
+		Expect(get[v1alpha1.Network]("production").ResourceVersion).To(Equal(first.ResourceVersion))
+		for _, step := range []time.Duration{10 * time.Second, time.Minute, -time.Hour} {
+			f.clock.Step(step)
+			Expect(f.reconcile(networkKind, "production").RequeueAfter).To(Equal(time.Minute))
+			Expect(get[v1alpha1.Network]("production").Status.LastHeartbeatTime.Time).To(BeTemporally("==", f.clock.Now()))
+		}
+	})
+
+	It("loses its heartbeat to the first reconcile of version 0.5.0", func(ctx SpecContext) {
+		f.createNetwork()
+		network := get[v1alpha1.Network]("production")
+		// That version does not see the field, and writes only a status that differs.
+		network.Status.LastHeartbeatTime = nil
+		older := network.Status.DeepCopy()
+		apimeta.FindStatusCondition(older.Conditions, "Accepted").Message = "this is the accepted Network of namespace " + network.Namespace
+		Expect(kube.ApplyStatus(ctx, f.Client, "spawnery-network", network, &network.Status, older)).To(Succeed())
+		Expect(get[v1alpha1.Network]("production").Status.LastHeartbeatTime).To(BeNil())
 	})
 
 	It("creates the forwarding Secret once and does not poll it", func() {
@@ -53,7 +81,8 @@ var _ = Describe("A Network", Label("network"), func() {
 		f.delete(get[corev1.Secret]("production-forwarding"))
 		f.reconcileUntilStable(networkKind, "production")
 		f.clock.Step(namespaceCheckInterval)
-		Expect(f.reconcileUntilStable(networkKind, "production").RequeueAfter).To(BeZero(), "an unscheduled pod does not wait for a volume")
+		Expect(f.reconcileUntilStable(networkKind, "production").RequeueAfter).To(
+			Equal(heartbeat.Wait(&get[v1alpha1.Network]("production").Status, f.clock.Now())), "an unscheduled pod does not wait for a volume")
 		f.kubelet.schedule(get[corev1.Pod]("survival-0"))
 		f.clock.Step(namespaceCheckInterval)
 		result := f.reconcileUntilStable(networkKind, "production")
