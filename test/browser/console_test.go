@@ -52,6 +52,7 @@ func TestConsole(t *testing.T) {
 		{"each container and the previous run have a log", choosesLogs},
 		{"a log stays across a reconnect", keepsLog},
 		{"the page says that its tunnel has stalled, and recovers", noticesStall},
+		{"every page says that the manager is silent, and a ban waits for it", noticesSilence},
 		{"axe finds no violation on any page", everyPage},
 	} {
 		t.Run(test.name, func(t *testing.T) { test.run(scene{network{t, env, env.Namespace(t)}, browser.newTab(t), t}) })

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -18,6 +19,8 @@ import (
 const (
 	// PollInterval is the time between two polls.
 	PollInterval = 500 * time.Millisecond
+	// patience is how long a command waits for the manager before it says so.
+	patience = 3 * time.Second
 	// managerTimeout is how long the manager may take to react. It covers a change of the leader.
 	managerTimeout = 30 * time.Second
 )
@@ -40,13 +43,15 @@ func (c *Command) AddFlags(cmd *cobra.Command) {
 	cmd.Flags().DurationVar(&c.timeout, "timeout", 0, "stop waiting and fail after this time; 0 means no limit")
 }
 
-// Connect checks the flags and sets Client.
+// Connect checks the flags and sets Client. It warns if the manager is silent.
 func (c *Command) Connect(connection *cluster.Connection) error {
 	if c.timeout < 0 {
 		return fmt.Errorf("--timeout is %s; use a positive duration, or 0 for no limit", c.timeout)
 	}
 	var err error
-	c.Client, err = connection.Connect()
+	if c.Client, err = connection.Connect(); err == nil {
+		c.Client.WarnIfStale(c.Cmd, c.Client.Namespace)
+	}
 	return err
 }
 
@@ -75,18 +80,26 @@ func (c *Command) Follow(ctx context.Context, task Task) error {
 		limited, cancel = context.WithDeadline(ctx, task.Started.Add(c.timeout))
 		defer cancel()
 	}
+	sayWaiting := sync.OnceFunc(func() { c.Cmd.PrintErrln("  Waiting for the manager, which has not applied this yet.") })
 	for limited.Err() == nil {
 		if ended, err := task.Poll(limited); ended || err != nil {
 			return err
 		}
-		if !task.Reacted() && time.Since(since) >= managerTimeout {
-			break
+		if waited := time.Since(since); !task.Reacted() && waited >= patience {
+			if sayWaiting(); waited >= managerTimeout {
+				break
+			}
 		}
 		select {
 		case <-limited.Done():
 		case <-time.After(PollInterval):
 		}
 	}
+	return c.unfinished(ctx, task)
+}
+
+// unfinished returns why the wait has ended before the task.
+func (c *Command) unfinished(ctx context.Context, task Task) error {
 	switch {
 	case ctx.Err() != nil:
 		return fmt.Errorf("stopped waiting, but %s goes on; to follow it: %s", task.Name, task.Watch)

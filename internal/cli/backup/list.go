@@ -62,6 +62,7 @@ func (o *listOptions) run(cmd *cobra.Command, c *cluster.Client, args []string) 
 	if err := c.List(cmd.Context(), &list, client.InNamespace(namespace)); err != nil {
 		return fmt.Errorf("listing the backups: %w", cluster.NameRole(cluster.Explain(err), "spawnery-viewer"))
 	}
+	c.WarnIfStale(cmd, namespace)
 	if name := strings.Join(args, ""); name != "" {
 		scope += " of " + name
 		list.Items = slices.DeleteFunc(list.Items, func(b v1alpha1.Backup) bool { return b.Spec.GroupRef.Name != name && worldOf(&b.Spec) != name })
@@ -72,7 +73,7 @@ func (o *listOptions) run(cmd *cobra.Command, c *cluster.Client, args []string) 
 	}
 	arrange(&list)
 	return o.format.Print(cmd.OutOrStdout(), &list, func() string {
-		return cluster.HintsOf(cmd.Flags()).Complete(o.table(list.Items, time.Now()))
+		return cluster.HintsOf(cmd.Flags()).Complete(o.table(list.Items, c.Clock.Now()))
 	})
 }
 

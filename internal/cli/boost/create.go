@@ -16,6 +16,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
+	"github.com/spawnery/spawnery-operator/internal/cli/await"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
@@ -33,6 +34,7 @@ type Order struct {
 // createOptions holds the arguments and the flags of boost and pin.
 type createOptions struct {
 	Order
+	await.Command
 	dryRun bool
 	format terminal.Format
 }
@@ -68,6 +70,7 @@ func newCreateCommand(connection *cluster.Connection, mode v1alpha1.BoostMode, c
 	cmd.Flags().StringVar(&o.Duration, "for", DefaultDuration, "how long it lasts, such as 90m, 3h or 2d; at most 7d")
 	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "check the request and show its effect, but create nothing")
 	o.format.AddFlag(cmd)
+	o.AddFlags(cmd)
 	return cmd
 }
 
@@ -102,11 +105,13 @@ func (o *createOptions) run(cmd *cobra.Command, connection *cluster.Connection, 
 	if err != nil {
 		return err
 	}
-	c, err := connection.Connect()
-	if err != nil {
+	if err := o.Connect(connection); err != nil {
 		return err
 	}
-	boost, err := wanted.create(cmd.Context(), c, writerOf(c, o.dryRun), o.Group)
+	boost, err := wanted.create(cmd.Context(), o.Client, writerOf(o.Client, o.dryRun), o.Group)
+	if err == nil && !o.dryRun {
+		err = confirm(cmd.Context(), &o.Command, wanted.group.Name, await.Change{Name: "boost " + boost.Name, Undo: cluster.Hint(cmd, "unboost", boost.Name)})
+	}
 	if err != nil {
 		return err
 	}

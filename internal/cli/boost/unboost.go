@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/await"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 	"github.com/spawnery/spawnery-operator/internal/objects/gitops"
@@ -21,6 +22,7 @@ import (
 
 // unboostOptions holds the flags of unboost.
 type unboostOptions struct {
+	await.Command
 	force, dryRun bool
 	format        terminal.Format
 }
@@ -48,16 +50,20 @@ func NewUnboostCommand(connection *cluster.Connection) *cobra.Command {
 		Example:           "  kubectl spawnery unboost hub\n  kubectl spawnery unboost hub-friday",
 		Args:              cluster.Arguments("GROUP or BOOST"),
 		ValidArgsFunction: connection.CompleteNames(0, cluster.ServerGroup, cluster.ScaleBoost),
-		RunE:              connection.Run(o.run),
+		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd, connection, args) },
 	}
 	cmd.Flags().BoolVar(&o.force, "force", false, "also delete boosts that a GitOps tool tracks")
 	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "show the effect, but delete nothing")
 	o.format.AddFlag(cmd)
+	o.AddFlags(cmd)
 	return cmd
 }
 
-func (o *unboostOptions) run(cmd *cobra.Command, c *cluster.Client, args []string) error {
-	ctx, now := cmd.Context(), time.Now()
+func (o *unboostOptions) run(cmd *cobra.Command, connection *cluster.Connection, args []string) error {
+	if err := o.Connect(connection); err != nil {
+		return err
+	}
+	ctx, c, now := cmd.Context(), o.Client, time.Now()
 	object, err := c.Find(ctx, args[0], cluster.ServerGroup, cluster.ScaleBoost)
 	if err != nil {
 		return err
@@ -78,6 +84,11 @@ func (o *unboostOptions) run(cmd *cobra.Command, c *cluster.Client, args []strin
 	err = o.end(ctx, c, selected, &result)
 	if err != nil && len(result.Ended) == 0 {
 		return err
+	}
+	if len(result.Ended) > 0 && !o.dryRun {
+		if unconfirmed := confirm(ctx, &o.Command, result.Group, await.Change{Name: "the end of " + strings.Join(result.Ended, ", ")}); unconfirmed != nil {
+			return errors.Join(err, unconfirmed)
+		}
 	}
 	return errors.Join(err, o.format.Print(cmd.OutOrStdout(), result, func() string { return result.describe(now) }))
 }

@@ -68,6 +68,8 @@ type Client struct {
 	Kube kubernetes.Interface
 	// Config is for streams, such as exec.
 	Config *rest.Config
+	// Clock is for comparisons with the times in objects.
+	Clock *ServerClock
 }
 
 // Connect returns a client. It sends no request yet.
@@ -85,6 +87,8 @@ func (c *Connection) Connect() (*Client, error) {
 	}
 	// The API server's priority and fairness limits the requests instead.
 	config.QPS = -1
+	clock := &ServerClock{}
+	config.Wrap(clock.Transport)
 	config.Wrap(decoding.Transport)
 	namespace, _, err := c.flags.ToRawKubeConfigLoader().Namespace()
 	if err != nil {
@@ -103,7 +107,7 @@ func (c *Connection) Connect() (*Client, error) {
 	if err != nil {
 		return nil, fmt.Errorf("creating a client: %w", err)
 	}
-	return &Client{WithWatch: generic, Namespace: namespace, Kube: kube, Config: config}, nil
+	return &Client{WithWatch: generic, Namespace: namespace, Kube: kube, Config: config, Clock: clock}, nil
 }
 
 // Context returns the name of the kubeconfig's context that Connect uses, or "".

@@ -5,6 +5,10 @@ package doctor
 import "github.com/spawnery/spawnery-operator/internal/manager/health"
 
 func checkBackups(facts *Facts, namespace *Namespace, found *findings) {
+	if namespace.silentNetwork(facts.Now) != nil {
+		found.skip("the manager is silent, so the status of the backups is stale")
+		return
+	}
 	for i := range namespace.ServerGroups {
 		group := &namespace.ServerGroups[i]
 		for _, problem := range health.Backups(group, facts.Now) {

@@ -5,16 +5,21 @@ package doctor
 import (
 	"cmp"
 	"fmt"
+	"time"
 
+	"github.com/dustin/go-humanize/english"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/util/duration"
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/installation"
+	"github.com/spawnery/spawnery-operator/internal/objects/heartbeat"
 	"github.com/spawnery/spawnery-operator/internal/objects/leaderversion"
 	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
@@ -29,7 +34,23 @@ func (f *Facts) managersGap() installation.Gap {
 	return cmp.Or(f.Gap, "no manager is installed")
 }
 
+// silentNetwork returns the Network whose manager is silent, or nil.
+func (n *Namespace) silentNetwork(now time.Time) *v1alpha1.Network {
+	for i := range n.Networks {
+		if heartbeat.IsSilent(&n.Networks[i], now) {
+			return &n.Networks[i]
+		}
+	}
+	return nil
+}
+
 func checkManagers(facts *Facts, found *findings) {
+	for _, namespace := range facts.Namespaces {
+		if network := namespace.silentNetwork(facts.Now); network != nil {
+			found.fail(describe("Network", network), cluster.DescribeSilence(network),
+				"Check the manager's pod and its log, or ask the cluster's administrator to do so.")
+		}
+	}
 	if len(facts.Selected) == 0 {
 		if !found.skip(facts.Gap) {
 			found.fail(named("Deployment", installation.DefaultNamespace, "spawnery-manager"),
@@ -41,6 +62,7 @@ func checkManagers(facts *Facts, found *findings) {
 	for _, manager := range facts.Selected {
 		if checkReplicas(manager, found) {
 			checkLease(facts, manager, found)
+			checkRestarts(facts, manager, found)
 		}
 		checkChannelService(manager, found)
 	}
@@ -102,10 +124,36 @@ func problemOf(pod *corev1.Pod) (string, string) {
 		return fmt.Sprintf("cannot pull image %s (%s).", container.Image, container.State.Waiting.Reason), "Correct the image, or add a pull secret."
 	case !exited:
 		return "", ""
-	case exit.OutOfMemory():
-		return "ran out of memory.", `Raise the memory limit of its Deployment. See "Size the manager" in the manual.`
 	default:
-		return fmt.Sprintf("exited with code %d.", exit.ExitCode), fmt.Sprintf("Read its log: kubectl logs %s -n %s --previous", pod.Name, pod.Namespace)
+		return describeExit(exit)
+	}
+}
+
+// describeExit returns the end of a sentence, and a remedy.
+func describeExit(exit podstatus.Exit) (string, string) {
+	if exit.OutOfMemory() {
+		return "ran out of memory.", `Raise the memory limit of its Deployment. See "Size the manager" in the manual.`
+	}
+	return fmt.Sprintf("exited with code %d.", exit.ExitCode), fmt.Sprintf("Read its log: kubectl logs %s -n %s --previous", exit.Pod.Name, exit.Pod.Namespace)
+}
+
+// recentRestart is how long a restart of the manager is reported.
+const recentRestart = time.Hour
+
+// checkRestarts finds a manager that is ready between two crashes.
+func checkRestarts(facts *Facts, manager *Manager, found *findings) {
+	for i := range manager.Pods.Items {
+		pod := &manager.Pods.Items[i]
+		container := podstatus.Container(pod.Status.ContainerStatuses, installation.ManagerContainer)
+		exit, ended := podstatus.LastEnd(pod, container)
+		if !ended || !container.Ready || pod.DeletionTimestamp != nil {
+			continue
+		}
+		if age := facts.Now.Sub(exit.FinishedAt.Time); age < recentRestart {
+			cause, remedy := describeExit(exit)
+			found.warn(describe("Pod", pod), fmt.Sprintf("It is ready, but has restarted %s. The last time, %s ago, it %s",
+				english.Plural(int(container.RestartCount), "time", ""), duration.HumanDuration(max(0, age)), cause), remedy)
+		}
 	}
 }
 

@@ -74,7 +74,7 @@ func Find(ctx context.Context, c *cluster.Client) (*Installation, error) {
 	return found, ctx.Err()
 }
 
-// askServer sends its own request, because the discovery client hides the header with the time.
+// askServer reads the version and the time with one request, which is not retried.
 func (i *Installation) askServer(ctx context.Context, c *cluster.Client) error {
 	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
 	defer cancel()
@@ -99,10 +99,7 @@ func (i *Installation) askServer(ctx context.Context, c *cluster.Client) error {
 	if err := json.NewDecoder(response.Body).Decode(&info); err != nil {
 		return fmt.Errorf("decoding the API server's version: %w", err)
 	}
-	i.Kubernetes = info.GitVersion
-	if i.Now, err = http.ParseTime(response.Header.Get("Date")); err != nil {
-		i.Now = time.Now()
-	}
+	i.Kubernetes, i.Now = info.GitVersion, c.Clock.Now()
 	return nil
 }
 

@@ -146,6 +146,7 @@ func (o *operation) task(name string, check func(context.Context) (progress, err
 // follow waits for a request that stays in force while no manager runs, unless --wait is false.
 func (o *operation) follow(ctx context.Context, name string, check func(context.Context) (progress, error)) error {
 	if !o.Wait {
+		o.NoteUnconfirmed()
 		return nil
 	}
 	return o.FollowAccepted(ctx, o.task(name, check))

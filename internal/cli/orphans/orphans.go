@@ -62,6 +62,7 @@ func (o *options) run(cmd *cobra.Command, connection *cluster.Connection) error 
 	if err != nil {
 		return err
 	}
+	client.WarnIfStale(cmd, namespace)
 	text, err := o.render(&inventory, live.DescribeScope(namespace), cluster.HintsOf(cmd.Flags()), time.Now())
 	if err != nil {
 		return err

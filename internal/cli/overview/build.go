@@ -56,6 +56,7 @@ func Build(objects *Objects, now time.Time, hints cluster.Hints) Overview {
 	for i := range objects.JoinRules.Items {
 		b.addJoinRule(&objects.JoinRules.Items[i], now)
 	}
+	b.reportSilence(objects.Networks.Items, now)
 	networks := slices.AppendSeq([]*Network{}, maps.Values(b.networks))
 	slices.SortFunc(networks, func(a, b *Network) int {
 		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))

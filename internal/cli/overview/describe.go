@@ -21,7 +21,7 @@ import (
 // Describe returns the state of the Network in a few words.
 func (n *Network) Describe() string {
 	accepted := when(!n.Accepted && n.State != Missing && n.State != NoStatus, "not accepted")
-	return phrases(n.State.describe(), accepted, when(n.Maintenance, "under maintenance"), when(n.AllowlistOnly, "allowlist on"),
+	return phrases(when(n.SilentSince != nil, "stale data"), n.State.describe(), accepted, when(n.Maintenance, "under maintenance"), when(n.AllowlistOnly, "allowlist on"),
 		when(len(n.Bypassed) > 0, "direct players of "+strings.Join(n.Bypassed, " and ")+" pass no JoinRule"), n.describe())
 }
 

@@ -44,6 +44,8 @@ type Network struct {
 	Name      string `json:"name"`
 	State     State  `json:"state"`
 	Accepted  bool   `json:"accepted"`
+	// SilentSince is the last heartbeat of a manager that is silent. All statuses are then stale.
+	SilentSince *metav1.Time `json:"silentSince,omitempty"`
 	// Maintenance and AllowlistOnly are true while a JoinRule of that type closes the whole network.
 	Maintenance   bool `json:"maintenance,omitempty"`
 	AllowlistOnly bool `json:"allowlistOnly,omitempty"`

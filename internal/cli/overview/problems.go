@@ -54,7 +54,7 @@ const (
 
 // IsStale reports whether the problem is that no manager has reacted, so that any status may be out of date.
 func (p *Problem) IsStale() bool {
-	return slices.Contains([]string{ReasonNoStatus, reasonStatusOutdated, ReasonDeletionPending, health.ReasonBackupMissed}, p.Reason)
+	return slices.Contains([]string{ReasonManagerSilent, ReasonNoStatus, reasonStatusOutdated, ReasonDeletionPending, health.ReasonBackupMissed}, p.Reason)
 }
 
 // reactionTime is the time within which a running manager starts the drain of a deleted Server.

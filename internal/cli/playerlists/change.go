@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -16,8 +17,8 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
+	"github.com/spawnery/spawnery-operator/internal/cli/await"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
-	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/objects/joinrules"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
@@ -36,23 +37,26 @@ func (r *ruleChange) add(ctx context.Context) error {
 		return err
 	}
 	var err error
-	if r.current, err = readNetwork(ctx, r.api, r.network); err == nil && r.Kind == v1alpha1.JoinRuleBanAddress {
-		err = r.current.readForwarders(ctx, r.api)
+	if r.current, err = readNetwork(ctx, r.Client, r.network); err == nil && r.Kind == v1alpha1.JoinRuleBanAddress {
+		err = r.current.readForwarders(ctx, r.Client)
 	}
 	if err != nil {
 		return err
 	}
 	plan := r.current.PlanAddition(wanted)
-	r.current.warn(r.cmd, plan.Warnings)
+	r.current.warn(r.Cmd, plan.Warnings)
 	if err := r.carryOut(ctx, plan); err != nil {
 		return err
 	}
 	if r.current.unchecked != "" {
-		r.cmd.PrintErrln("note: " + r.current.uncheckedNote())
+		r.Cmd.PrintErrln("note: " + r.current.uncheckedNote())
 	}
-	r.say("The %s lasts %s (JoinRule %s). To undo: %s", r.describe(), endOf(plan.Rule), plan.Rule.Name, r.command(r.Undo()))
+	if err := r.confirm(ctx, "the "+r.describe(), r.command(r.Undo())); err != nil {
+		return err
+	}
+	r.Say("The %s lasts %s (JoinRule %s). To undo: %s", r.describe(), endOf(plan.Rule), plan.Rule.Name, r.command(r.Undo()))
 	for _, kept := range plan.Kept {
-		r.say("JoinRule %s also applies.", kept.Name)
+		r.Say("JoinRule %s also applies.", kept.Name)
 	}
 	return nil
 }
@@ -60,7 +64,7 @@ func (r *ruleChange) add(ctx context.Context) error {
 // remove deletes the subject's rules. It fails if another rule still applies to the subject.
 func (r *ruleChange) remove(ctx context.Context) error {
 	var err error
-	if r.current, err = readNetwork(ctx, r.api, r.network); err != nil {
+	if r.current, err = readNetwork(ctx, r.Client, r.network); err != nil {
 		return err
 	}
 	plan := r.current.PlanRemoval(r.Subject)
@@ -68,17 +72,37 @@ func (r *ruleChange) remove(ctx context.Context) error {
 		return err
 	}
 	for i := range plan.Delete {
-		r.say("Deleted JoinRule %s.", plan.Delete[i].Name)
+		r.Say("Deleted JoinRule %s.", plan.Delete[i].Name)
 	}
-	switch {
-	case len(plan.Kept) > 0:
+	if len(plan.Kept) > 0 {
 		return fmt.Errorf("the %s goes on because of %s", r.describe(), r.describeKept(plan.Kept))
-	case len(plan.Delete) == 0:
-		r.say("There is no %s.", r.describe())
-	default:
-		r.say("The %s has ended.", r.describe())
+	}
+	// Even without a rule, the proxies may still enforce one that an earlier command has deleted.
+	if err := r.confirm(ctx, "the end of the "+r.describe(), ""); err != nil {
+		return err
+	}
+	if len(plan.Delete) == 0 {
+		r.Say("There is no %s.", r.describe())
+	} else {
+		r.Say("The %s has ended.", r.describe())
 	}
 	return nil
+}
+
+// confirm waits until the manager has handled a set of rules that existed after the change.
+func (r *ruleChange) confirm(ctx context.Context, name, undo string) error {
+	var digests []string
+	applied := func(ctx context.Context, network *v1alpha1.Network) (bool, error) {
+		if !slices.Contains(digests, network.Status.ObservedJoinRules) {
+			var rules v1alpha1.JoinRuleList
+			if err := r.Client.List(ctx, &rules, client.InNamespace(network.Namespace)); err != nil {
+				return false, fmt.Errorf("listing the JoinRules: %w", err)
+			}
+			digests = append(digests, joinrules.Digest(rules.Items, network.Name))
+		}
+		return slices.Contains(digests, network.Status.ObservedJoinRules), nil
+	}
+	return r.Confirm(ctx, await.Change{Name: name, Undo: undo, Network: r.current.Network, Applied: applied})
 }
 
 // carryOut makes the changes of a plan, or returns its refusal.
@@ -88,13 +112,13 @@ func (r *ruleChange) carryOut(ctx context.Context, plan joinrules.Plan) error {
 		return errors.New(plan.Refusal.Explain(r.command))
 	case plan.Create:
 		// Without strict validation, an older CRD would drop the field names and keep the rest.
-		if err := r.api.Create(ctx, plan.Rule, client.FieldValidation(metav1.FieldValidationStrict)); err != nil {
+		if err := r.Client.Create(ctx, plan.Rule, client.FieldValidation(metav1.FieldValidationStrict)); err != nil {
 			return fmt.Errorf("creating the JoinRule: %w", cluster.NameRole(err, "spawnery-admin"))
 		}
 	}
 	for i := range plan.Delete {
 		rule := &plan.Delete[i]
-		if err := r.api.Delete(ctx, rule, client.Preconditions{UID: &rule.UID}); client.IgnoreNotFound(err) != nil {
+		if err := r.Client.Delete(ctx, rule, client.Preconditions{UID: &rule.UID}); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("deleting JoinRule %s: %w", rule.Name, cluster.NameRole(err, "spawnery-admin"))
 		}
 	}
@@ -131,9 +155,5 @@ func endOf(rule *v1alpha1.JoinRule) string {
 }
 
 func (r *ruleChange) command(args []string) string {
-	return commandLine(r.cmd, r.current.flags, args...)
-}
-
-func (r *ruleChange) say(format string, args ...any) {
-	_, _ = fmt.Fprintln(r.cmd.OutOrStdout(), terminal.Clean(fmt.Sprintf(format, args...)))
+	return commandLine(r.Cmd, r.current.flags, args...)
 }

@@ -115,6 +115,7 @@ func (o *options) run(cmd *cobra.Command, connection *cluster.Connection, paths 
 	if err != nil {
 		return err
 	}
+	c.WarnIfStale(cmd, c.Namespace)
 	return o.apply(cmd, c, &lists)
 }
 

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/await"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/objects/joinrules"
 )
@@ -22,8 +23,7 @@ type ruleChange struct {
 	joinrules.Subject
 	network, duration, reason, uuid string
 
-	cmd     *cobra.Command
-	api     *cluster.Client
+	await.Command
 	current *network
 }
 
@@ -78,10 +78,13 @@ func NewMaintenanceCommand(connection *cluster.Connection) *cobra.Command {
 
 func (r *ruleChange) bind(connection *cluster.Connection, run func(context.Context, []string) error, cmd *cobra.Command) *cobra.Command {
 	cmd.Flags().StringVar(&r.network, "network", "", "the Network of the rule; the default is the only one in the namespace")
-	cmd.RunE = connection.Run(func(cmd *cobra.Command, api *cluster.Client, args []string) error {
-		r.cmd, r.api = cmd, api
+	r.AddFlags(cmd)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if err := r.Connect(connection); err != nil {
+			return err
+		}
 		return run(cmd.Context(), args)
-	})
+	}
 	return cmd
 }
 
@@ -110,7 +113,7 @@ func (r *ruleChange) ban(ctx context.Context, args []string) error {
 		r.uuid = id.String()
 	}
 	if r.MistakesAddress() {
-		r.cmd.PrintErrln("Warning: this bans a player of that name, and no address. The command ban-ip bans an address.")
+		r.Cmd.PrintErrln("Warning: this bans a player of that name, and no address. The command ban-ip bans an address.")
 	}
 	return r.add(ctx)
 }
@@ -132,7 +135,7 @@ func (r *ruleChange) maintain(ctx context.Context, args []string) error {
 	case args[0] != "on":
 		return fmt.Errorf("the first argument is %q; use on, or use off without --for and --reason", args[0])
 	case r.Group != "":
-		group, err := r.api.Find(ctx, r.Group, cluster.ServerGroup, cluster.ExternalServer)
+		group, err := r.Client.Find(ctx, r.Group, cluster.ServerGroup, cluster.ExternalServer)
 		if err != nil {
 			return err
 		}

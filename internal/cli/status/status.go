@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -25,6 +24,7 @@ type options struct {
 	// namespace is empty for all namespaces.
 	namespace string
 	hints     cluster.Hints
+	clock     *cluster.ServerClock
 }
 
 // NewCommand returns the status command.
@@ -58,7 +58,7 @@ func (o *options) run(cmd *cobra.Command, client *cluster.Client, args []string)
 	if !o.allNamespaces {
 		o.namespace = client.Namespace
 	}
-	o.hints = cluster.HintsOf(cmd.Flags())
+	o.hints, o.clock = cluster.HintsOf(cmd.Flags()), client.Clock
 	if o.watch {
 		return o.follow(cmd.Context(), client, newScreen(cmd.OutOrStdout(), cmd.ErrOrStderr(), o.format))
 	}
@@ -74,7 +74,7 @@ func (o *options) run(cmd *cobra.Command, client *cluster.Client, args []string)
 }
 
 func (o *options) build(objects *overview.Objects) overview.Overview {
-	view := overview.Build(objects, time.Now(), o.hints)
+	view := overview.Build(objects, o.clock.Now(), o.hints)
 	if o.group != "" {
 		return view.OnlyGroup(o.group)
 	}
@@ -88,7 +88,7 @@ func (o *options) print(out io.Writer, view overview.Overview, colours terminal.
 		}
 		p := printer{colours: colours, allServers: o.allServers}
 		if !o.watch {
-			p.now = time.Now()
+			p.now = o.clock.Now()
 		}
 		return p.text(view)
 	})

@@ -17,6 +17,9 @@ import (
 // redrawInterval merges a burst of changes into one output.
 const redrawInterval = 250 * time.Millisecond
 
+// recheckInterval is for problems that begin without a change, such as a silent manager.
+const recheckInterval = 5 * time.Second
+
 // follow shows the overview after each change, until the context ends.
 func (o *options) follow(ctx context.Context, api client.WithWatch, screen *screen) error {
 	// The reflectors would log each retry over the picture.
@@ -28,6 +31,7 @@ func (o *options) follow(ctx context.Context, api client.WithWatch, screen *scre
 		case <-ctx.Done():
 			return nil
 		case <-copied.Changed():
+		case <-time.After(recheckInterval):
 		}
 		if err := o.show(copied, screen); err != nil && ctx.Err() == nil {
 			return err

@@ -171,7 +171,7 @@ var actions = map[string]action{
 	"ban": {
 		Label: "Ban", rule: v1alpha1.JoinRuleBan, Help: "Refuses the player's logins on the whole network.", Disrupts: true,
 		command: playerlists.NewBanCommand, words: "ban", needs: mayAddRules,
-		Fields: append([]field{{Name: "--uuid", Type: "hidden"}, ofNetwork}, terms...), effect: "If online, the player is disconnected at once.",
+		Fields: append([]field{{Name: "--uuid", Type: "hidden"}, ofNetwork}, terms...), effect: "If online, the player is disconnected.",
 	},
 	"unban": {
 		Label: "Unban", Help: "Lets the player join again.", command: playerlists.NewUnbanCommand, words: "unban", needs: mayEndRules, Fields: []field{ofNetwork},
@@ -179,7 +179,7 @@ var actions = map[string]action{
 	"ban-ip": {
 		Label: "Ban", rule: v1alpha1.JoinRuleBanAddress, Help: "Refuses all logins from an IP address or a range.", Disrupts: true,
 		command: playerlists.NewBanAddressCommand, words: "ban-ip", needs: mayAddRules, Fields: append([]field{ofNetwork}, terms...),
-		effect: "All players from that address are disconnected at once.",
+		effect: "All players from that address are disconnected.",
 	},
 	"unban-ip": {
 		Label: "Unban", Help: "Lets players join from the address again.",
@@ -327,7 +327,7 @@ func (r request) affected(s *snapshot) string {
 		return "No player is affected, because only proxies enforce this rule, and the network has none."
 	case r.Target.Kind == kindPlayer:
 		return "This affects 1 player. " + r.effect
-	case count == nil || s.failure != nil:
+	case count == nil || s.failure != nil || s.view.Silence() != nil:
 		return "This affects an unknown number of players. " + r.effect
 	case *count == 0:
 		return "No player is affected now."

@@ -118,7 +118,7 @@ func (c *console) followRuns(ctx context.Context) *mirror.Mirror {
 // follow takes a snapshot after each change.
 func (c *console) follow(ctx context.Context) {
 	for ctx.Err() == nil {
-		next := c.takeSnapshot(time.Now())
+		next := c.takeSnapshot(c.api.Clock.Now())
 		c.history.record(next)
 		c.mu.Lock()
 		c.latest = next

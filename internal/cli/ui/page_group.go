@@ -47,7 +47,7 @@ type subject struct {
 
 // explainObject fills in Why, Problems and Events. It returns more events than Events holds.
 func (c *console) explainObject(s *snapshot, about *subject, kind cluster.Kind, object client.Object) []why.Event {
-	if about.Why = why.Explain(&s.objects, kind, object, c.hints); about.Why != nil {
+	if about.Why = why.Explain(&s.objects, kind, object, s.now, c.hints); about.Why != nil {
 		about.Problems = problemsOf(about.Why.Problems)
 		c.addCrashLines(about)
 	}

@@ -46,10 +46,14 @@ type problem struct {
 	Link string
 }
 
+// problemsOf leaves out a silent manager, which the frame of every page shows.
 func problemsOf(all []overview.Problem) []problem {
 	paths := map[string]string{overview.KindServerGroup: "group", overview.KindProxyGroup: "proxies", overview.KindServer: "server", overview.KindExternalServer: "external"}
 	var problems []problem
 	for _, folded := range overview.Fold(all) {
+		if folded.Reason == overview.ReasonManagerSilent {
+			continue
+		}
 		p := problem{FoldedProblem: folded}
 		if path := paths[p.Kind]; path != "" {
 			p.Link = link(path, p.Name)

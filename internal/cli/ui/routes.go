@@ -68,6 +68,8 @@ type frame struct {
 	// Failure is set while a watch is down. Stale is true if the page then shows the last known state.
 	Failure string
 	Stale   bool
+	// Silence is nil during a Failure, because no heartbeat can arrive then.
+	Silence *overview.Problem
 }
 
 func (c *console) frame(s *snapshot, build pageBuilder, query url.Values) frame {
@@ -77,6 +79,8 @@ func (c *console) frame(s *snapshot, build pageBuilder, query url.Values) frame 
 	}
 	if s.failure != nil {
 		f.Failure, f.Stale = c.explain(s.failure.Error()), s.started
+	} else {
+		f.Silence = s.view.Silence()
 	}
 	return f
 }

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -66,6 +67,10 @@ func (c *console) serveDialog(w http.ResponseWriter, r *http.Request, wanted req
 		}
 	}
 	d.previewRule(s, c.hints)
+	// The other actions go straight to a pod.
+	if s.view.Silence() != nil && !slices.Equal(wanted.needs, mayAskPods) {
+		d.Warnings = append(d.Warnings, "the manager is silent, and this action has no effect without it")
+	}
 	respond(w, "dialog", d)
 }
 

@@ -44,6 +44,7 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 			if !ok || !HasUpstream(group) {
 				return fmt.Errorf("ProxyGroup %s has no spec.upstream, so it refuses Velocity; create a second ProxyGroup with that field", found.GetName())
 			}
+			c.WarnIfStale(cmd, c.Namespace)
 			target := Target{Group: group}
 			if host != "" && group.Spec.Expose.Type == v1alpha1.ExposeNodePort {
 				target.Service = &corev1.Service{}

@@ -24,6 +24,6 @@ func Placeholder(world cluster.World) client.Object { return withGroupAsOwner(wo
 
 // Explain explains an object, without its events. The kind is cluster.Worlds for a world that has no
 // Server. It returns nil if the object is not among the objects.
-func Explain(objects *overview.Objects, kind cluster.Kind, object client.Object, hints cluster.Hints) *Explanation {
-	return explain(objects, target{string(kind), object.GetNamespace(), object.GetName()}, time.Now(), hints)
+func Explain(objects *overview.Objects, kind cluster.Kind, object client.Object, now time.Time, hints cluster.Hints) *Explanation {
+	return explain(objects, target{string(kind), object.GetNamespace(), object.GetName()}, now, hints)
 }

@@ -83,7 +83,16 @@ func explain(objects *overview.Objects, about target, now time.Time, hints clust
 		return nil
 	}
 	e.explainCrashes()
+	e.explainSilence()
 	return &e.explanation
+}
+
+// explainSilence replaces the changes, because each of them needs the manager.
+func (e *explainer) explainSilence() {
+	if silence := e.view.Silence(); silence != nil {
+		e.Problems = slices.Insert(slices.DeleteFunc(e.Problems, func(problem overview.Problem) bool { return problem.IsStale() }), 0, *silence)
+		e.Changes = []change{{"The manager must run again first.", silence.Command}}
+	}
 }
 
 // named returns the object with the name, or nil.

@@ -7,7 +7,6 @@ package why
 import (
 	"context"
 	"fmt"
-	"time"
 
 	"github.com/spf13/cobra"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -73,7 +72,7 @@ func ask(ctx context.Context, client *cluster.Client, argument string, hints clu
 	if err != nil {
 		return nil, err
 	}
-	answer := explain(objects, target{kind, client.Namespace, object.GetName()}, time.Now(), hints)
+	answer := explain(objects, target{kind, client.Namespace, object.GetName()}, client.Clock.Now(), hints)
 	if answer == nil {
 		return nil, fmt.Errorf("%s %s has just been deleted", kind, object.GetName())
 	}
