@@ -34,7 +34,7 @@ func (a Adopter) FindFormerChildren(ctx context.Context, children map[client.Obj
 	for child, name := range children {
 		err := a.Client.Get(ctx, client.ObjectKey{Namespace: a.Owner.GetNamespace(), Name: name}, child, client.UnsafeDisableDeepCopy)
 		if client.IgnoreNotFound(err) != nil {
-			return nil, fmt.Errorf("read %T %s: %w", child, name, err)
+			return nil, fmt.Errorf("read %s %s: %w", kindOf(child), name, err)
 		}
 		if err == nil && podspec.FormerGroup(child) == a.Owner.GetName() {
 			found = append(found, child)
@@ -60,7 +60,7 @@ func (a Adopter) Adopt(ctx context.Context, children ...client.Object) result.Ou
 	}
 	outcome := result.Continue()
 	for _, child := range children {
-		logger := ctrl.LoggerFrom(ctx).WithValues("type", fmt.Sprintf("%T", child), "object", child.GetName())
+		logger := ctrl.LoggerFrom(ctx).WithValues("type", kindOf(child), "object", child.GetName())
 		switch err := a.addReference(ctx, child); {
 		case err == nil:
 			logger.Info("Adopted an object that had no owner")
@@ -68,7 +68,7 @@ func (a Adopter) Adopt(ctx context.Context, children ...client.Object) result.Ou
 			logger.Error(err, "Could not adopt an object that has no owner")
 			continue
 		case IgnoreStale(err) != nil:
-			outcome = result.Join(outcome, result.Retry(fmt.Errorf("adopt %T %s: %w", child, child.GetName(), err)))
+			outcome = result.Join(outcome, result.Retry(fmt.Errorf("adopt %s %s: %w", kindOf(child), child.GetName(), err)))
 		}
 		outcome = result.Join(outcome, waitForCache)
 	}

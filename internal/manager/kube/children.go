@@ -3,9 +3,11 @@
 package kube
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"reflect"
 	"strings"
 	"time"
 
@@ -77,10 +79,10 @@ func CreateChild(ctx context.Context, c client.Writer, live client.Reader, child
 		return Created, nil
 	}
 	if !apierrors.IsAlreadyExists(err) {
-		return NameTaken, fmt.Errorf("create %T %s: %w", child, client.ObjectKeyFromObject(child), err)
+		return NameTaken, fmt.Errorf("create %s %s: %w", kindOf(child), client.ObjectKeyFromObject(child), err)
 	}
 	if err := live.Get(ctx, client.ObjectKeyFromObject(child), child); err != nil {
-		return NameTaken, fmt.Errorf("read %T %s, whose name is taken: %w", child, client.ObjectKeyFromObject(child), err)
+		return NameTaken, fmt.Errorf("read %s %s, whose name is taken: %w", kindOf(child), client.ObjectKeyFromObject(child), err)
 	}
 	existingOwner := metav1.GetControllerOfNoCopy(child)
 	if owner != nil && existingOwner != nil && owner.UID == existingOwner.UID {
@@ -119,5 +121,10 @@ func DeleteChild(ctx context.Context, c client.Writer, child client.Object, opti
 	uid := child.GetUID()
 	options = append(options, client.Preconditions{UID: &uid})
 	err := c.Delete(ctx, child, options...)
-	return Wrap(IgnoreStale(err), "delete %T %s", child, client.ObjectKeyFromObject(child))
+	return Wrap(IgnoreStale(err), "delete %s %s", kindOf(child), client.ObjectKeyFromObject(child))
+}
+
+// kindOf returns the kind for a message, such as Pod. A typed object usually has an empty TypeMeta.
+func kindOf(object client.Object) string {
+	return cmp.Or(object.GetObjectKind().GroupVersionKind().Kind, reflect.TypeOf(object).Elem().Name())
 }

@@ -79,7 +79,7 @@ var _ = Describe("A Server", Label("server"), func() {
 		f.createPersistentGroup()
 		quota := f.admission.exhaustPodQuota()
 		f.reconcileUntilStable(serverKind, "survival-0")
-		Expect(f.get.serverCondition("survival-0", "Accepted")).To(And(HavePrefix("False QuotaExceeded"), ContainSubstring("exceeded quota: pods")))
+		Expect(f.get.serverCondition("survival-0", "Accepted")).To(And(HavePrefix("False QuotaExceeded"), MatchRegexp("create Pod .*exceeded quota: pods")))
 		Expect(f.get.serverStatus("survival-0").Phase).To(Equal(v1alpha1.ServerPending))
 		Expect(f.reconcileUntilStable(serverKind, "survival-0").RequeueAfter).To(Equal(30 * time.Second))
 		f.delete(quota)
