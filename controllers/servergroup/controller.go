@@ -51,6 +51,8 @@ type Sessions interface {
 	// CountPlayers counts each player who has a seat in a group, or waits for one, exactly once.
 	// The pods map contains the pod UID for each server name.
 	CountPlayers(group types.NamespacedName, pods map[string]types.UID) sessions.PlayerCounts
+	// QueueLength returns the number of players in the group's queue.
+	QueueLength(group types.NamespacedName) int
 	// AwaitedWorlds returns the names of the group's worlds that players wait for.
 	AwaitedWorlds(group types.NamespacedName) []string
 	// Proxy returns the state of the proxy in a pod.
@@ -188,6 +190,10 @@ func (r *Reconciler) reconcileBoosts(ctx context.Context, group *v1alpha1.Server
 // recheck returns the delay until the next timed reconcile.
 func recheck(observed observation, decided plan.Plan) time.Duration {
 	next := model.Earliest(decided.Recheck, observed.pending.ExpiresAt, findStartProblems(observed).recheck)
+	if observed.queued > 0 {
+		// A queue can shrink without a trigger, such as when a proxy stops reporting.
+		next = model.Earliest(next, observed.now.Add(sessions.MaxSampleAge))
+	}
 	return result.Soonest(result.Until(next, observed.now), observed.poll)
 }
 

@@ -71,6 +71,7 @@ type observation struct {
 	// boosts is set by reconcileBoosts.
 	boosts boosting.State
 	seats  seatCount
+	queued int
 	// isResync is true if this reconcile is a periodic resync.
 	isResync bool
 }
@@ -228,7 +229,7 @@ func (r *Reconciler) countPlayers(group client.ObjectKey, observed *observation)
 		pods[observed.objects[i].Name] = types.UID(observed.objects[i].Status.PodUID)
 	}
 	count := r.Sessions.CountPlayers(group, pods)
-	observed.seats = seatCount{pods, count}
+	observed.seats, observed.queued = seatCount{pods, count}, r.Sessions.QueueLength(group)
 	for i := range observed.servers {
 		observed.servers[i].Counts = observed.servers[i].Counts.WithSeated(count.Seated[observed.servers[i].Name])
 	}

@@ -92,6 +92,7 @@ func buildStatus(group *v1alpha1.ServerGroup, observed observation, decided plan
 		UpdatedReplicas:     new(int32(count.updated)),
 		OnlinePlayers:       new(int32(count.players)),
 		FreeSlots:           new(int32(count.free)),
+		QueuedPlayers:       int32(observed.queued),
 		ConsecutiveFailures: new(int32(max(decided.Failures.Streak.Failures, decided.Worlds.MostFailures))),
 		LastFailureAt:       model.ToAPITime(decided.Failures.Streak.LastFailureAt),
 		FirstRegisteredAt:   previous.FirstRegisteredAt,

@@ -65,10 +65,11 @@ func (l *writeLimits) forget(group types.UID) {
 	l.counts.Forget(group)
 }
 
-// onlyCountsChanged reports whether the changes are limited to the player count, the free seats and
+// onlyCountsChanged reports whether the changes are limited to the player counts, the free seats and
 // the last decision.
 func onlyCountsChanged(previous, current v1alpha1.ServerGroupStatus) bool {
 	previous.OnlinePlayers, previous.FreeSlots, previous.LastDecision = current.OnlinePlayers, current.FreeSlots, current.LastDecision
+	previous.QueuedPlayers = current.QueuedPlayers
 	return equality.Semantic.DeepEqual(previous, current)
 }
 

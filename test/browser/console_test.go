@@ -44,6 +44,7 @@ func TestConsole(t *testing.T) {
 		{"the allowlist and the bans of addresses can be edited", rulesCanBeEdited},
 		{"an update keeps the focus, typed text and open details", updatesKeepState},
 		{"pages show labels, titles and the players of one server", showsDetails},
+		{"a group shows its queue, and is not green with an Error", showsQueueAndErrors},
 		{"a viewer cannot act", viewerCannotAct},
 		{"markup is shown as text", markupStaysText},
 		{"another origin and a request without the token are refused", strangersAreRefused},
@@ -244,6 +245,17 @@ func showsDetails(s scene) {
 	s.see("#online", "waiting for bedwars at position 2")
 	s.open(c.url + "players?server=survival-")
 	s.see("#online", "No player is on this server.")
+}
+
+func showsQueueAndErrors(s scene) {
+	s.populate()
+	s.setStatus("ServerGroup", "hub", "queuedPlayers: 2, conditions: ["+condition("Accepted", "False", "QuotaExceeded", "A quota refuses the Server.")+"]")
+	c := s.startConsole("viewer")
+	for page, part := range map[string]string{"": "#group-hub", "group?name=hub": "#heading"} {
+		s.open(c.url + page)
+		s.see(part, "2 queued players")
+		s.see(part+" .pill.bad", "Ready, with errors")
+	}
 }
 
 func viewerCannotAct(s scene) {

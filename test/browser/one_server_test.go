@@ -51,6 +51,10 @@ func worksWithoutProxy(s scene) {
 	s.inspect("one-server")
 	s.setStatus("ServerGroup", "survival", "conditions: ["+condition("Joinable", "False", "SidecarNotRunning", "A sidecar has crashed.")+"]")
 	s.see("#group-survival .pill.bad", "Not joinable")
+	s.see("#tile-survival-0 .pill.bad", "Not joinable")
+	s.inspect("one-server-unjoinable")
+	s.open(c.url + "world?name=survival-0")
+	s.see("#problems", "A sidecar has crashed.")
 
 	s.open(c.url + "players")
 	s.see("#direct-survival-0", "1 online")

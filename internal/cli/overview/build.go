@@ -145,7 +145,7 @@ func (b *builder) addServerGroup(object *v1alpha1.ServerGroup) {
 	group.State, group.Type = stateOf(object, status.ObservedGeneration), object.Spec.Type
 	group.Phase, group.RollingOut, group.RolloutWait = status.Phase, rollingOut(status.Conditions), rolloutWait(status.Conditions)
 	group.Replicas, group.ReadyReplicas = status.Replicas, status.ReadyReplicas
-	group.Players, group.FreeSeats = status.OnlinePlayers, status.FreeSlots
+	group.Players, group.FreeSeats, group.QueuedPlayers = status.OnlinePlayers, status.FreeSlots, status.QueuedPlayers
 	group.GameVersion, group.Unjoinable = status.Game.Version, apimeta.IsStatusConditionFalse(status.Conditions, v1alpha1.ConditionJoinable)
 	group.Worlds, group.Exposed, group.Address = worldsOf(object), authentication.IsExposed(object), status.Address
 	group.Schedules = schedulesOf(object)

@@ -51,7 +51,8 @@ func (g *ServerGroup) Details() string {
 	}
 	return phrases(g.State.describe(), when(g.RollingOut, "rolling out"), rolloutWaits[g.RolloutWait], when(g.Maintenance, "under maintenance"),
 		when(g.Unjoinable, "not joinable"), describeReady(g.ReadyReplicas, g.Replicas, "servers"), g.describeWorlds(v1alpha1.WorldAsleep, "asleep"), g.describeWorlds(v1alpha1.WorldStopped, "stopped"),
-		g.describe(), describeCount(g.FreeSeats, "free seat"), when(g.GameVersion != "", "Minecraft "+g.GameVersion), when(g.Address != "", "address "+g.Address))
+		g.describe(), describeCount(g.FreeSeats, "free seat"), when(g.QueuedPlayers > 0, describeCount(&g.QueuedPlayers, "queued player")),
+		when(g.GameVersion != "", "Minecraft "+g.GameVersion), when(g.Address != "", "address "+g.Address))
 }
 
 // Describe returns the state of the server in a few words.

@@ -94,6 +94,8 @@ type ServerGroup struct {
 	FreeSeats *int32   `json:"freeSeats"`
 	Boosts    []Boost  `json:"boosts"`
 	Servers   []Server `json:"servers"`
+	// QueuedPlayers is the length of the group's queue.
+	QueuedPlayers int32 `json:"queuedPlayers,omitempty"`
 	// Worlds is empty unless the group has spec.sleep or spec.stoppedOrdinals.
 	Worlds []World `json:"worlds,omitempty"`
 	// Schedules has the entries of spec.scaling.schedules.

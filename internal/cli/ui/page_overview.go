@@ -82,7 +82,7 @@ func (c *console) networkData(s *snapshot, network *overview.Network) networkDat
 		data.Actions = toolbar{c.button(do, target{kindNetwork, network.Name}, s.networkFlag(network.Name)...)}
 	}
 	for _, group := range network.ProxyGroups {
-		data.Proxies = append(data.Proxies, proxiesTile(group, named(s.objects.ProxyGroups.Items, group.Name)))
+		data.Proxies = append(data.Proxies, s.proxiesTile(group, named(s.objects.ProxyGroups.Items, group.Name)))
 	}
 	for _, external := range network.ExternalServers {
 		data.Externals = append(data.Externals, externalTile(*external))
@@ -90,7 +90,7 @@ func (c *console) networkData(s *snapshot, network *overview.Network) networkDat
 	for _, group := range network.ServerGroups {
 		members := membersOf(group)
 		shown := min(len(members), maxTiles)
-		data.Groups = append(data.Groups, groupCard{groupTile(group), group, members[:shown], len(members) - shown})
+		data.Groups = append(data.Groups, groupCard{s.groupTile(group), group, members[:shown], len(members) - shown})
 		data.FreeSeats += int(ptr.Deref(group.FreeSeats, 0))
 		data.Ready += int(ptr.Deref(group.ReadyReplicas, 0))
 		data.Servers += int(ptr.Deref(group.Replicas, 0))

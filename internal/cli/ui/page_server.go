@@ -42,7 +42,7 @@ func (c *console) serverData(s *snapshot, name string) (serverData, bool) {
 	world, isWorld := s.world(name)
 	switch object := named(s.objects.Servers.Items, name); {
 	case object != nil:
-		data.tile, data.Kind, data.Parent = serverTile(*data.Server), "Server", object.Spec.GroupRef.Name
+		data.tile, data.Kind, data.Parent = serverTile(*data.Server, s.group(object.Spec.GroupRef.Name)), "Server", object.Spec.GroupRef.Name
 		c.explainObject(s, &data.subject, cluster.Server, object)
 	case isWorld && world.Exists() && !world.IsUnassigned():
 		status := world.Status()

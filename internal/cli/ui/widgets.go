@@ -121,9 +121,26 @@ func (t *tile) texts() []string {
 	return texts
 }
 
-func serverTile(server overview.Server) tile {
+var notJoinable = pill{"Not joinable", "bad"}
+
+// groupPill is never green while the group or one of its servers has an Error.
+func (s *snapshot) groupPill(name string, phase v1alpha1.GroupPhase, kinds ...string) pill {
+	state := phasePill(string(phase))
+	if state.Tone != "bad" && slices.ContainsFunc(s.view.Problems, func(p overview.Problem) bool {
+		return p.Severity == overview.Error && p.Group == name && slices.Contains(kinds, p.Kind)
+	}) {
+		return pill{state.Text + ", with errors", "bad"}
+	}
+	return state
+}
+
+func serverTile(server overview.Server, group *overview.ServerGroup) tile {
 	t := tile{Name: server.Name, Link: link("server", server.Name), Labels: server.Labels, health: server.Health()}
 	t.State = pill{string(server.Phase), tones[t.health]}
+	// In a larger group, the condition may be about another server.
+	if group.Unjoinable && len(group.Servers) == 1 && server.Phase == v1alpha1.ServerReady {
+		t.State = notJoinable
+	}
 	if server.Ordinal != nil {
 		t.Link = link("world", server.Name)
 	}
@@ -155,7 +172,7 @@ func membersOf(group *overview.ServerGroup) []tile {
 		titles[group.Worlds[i].Name] = group.Worlds[i].Title
 	}
 	for i := range group.Servers {
-		t := serverTile(group.Servers[i])
+		t := serverTile(group.Servers[i], group)
 		t.Title = titles[t.Name]
 		tiles = append(tiles, t)
 	}
@@ -166,21 +183,21 @@ func membersOf(group *overview.ServerGroup) []tile {
 	return tiles
 }
 
-func groupTile(group *overview.ServerGroup) tile {
+func (s *snapshot) groupTile(group *overview.ServerGroup) tile {
 	t := tile{
-		Name: group.Name, Link: link("group", group.Name), State: phasePill(string(group.Phase)),
+		Name: group.Name, Link: link("group", group.Name), State: s.groupPill(group.Name, group.Phase, overview.KindServerGroup, overview.KindServer),
 		Notes: group.Details(), Seats: new(seatsOf(group)),
 	}
 	if group.Unjoinable {
-		t.State = pill{"Not joinable", "bad"}
+		t.State = notJoinable
 	}
 	return t
 }
 
 // proxiesTile measures the players against the limit that the server list shows.
-func proxiesTile(group *overview.ProxyGroup, object *v1alpha1.ProxyGroup) tile {
+func (s *snapshot) proxiesTile(group *overview.ProxyGroup, object *v1alpha1.ProxyGroup) tile {
 	t := tile{
-		Name: group.Name, Link: link("proxies", group.Name), State: phasePill(string(group.Phase)),
+		Name: group.Name, Link: link("proxies", group.Name), State: s.groupPill(group.Name, group.Phase, overview.KindProxyGroup),
 		Notes: group.Details(), Seats: &bar{group.Players, &object.Spec.Config.PlayerLimit},
 	}
 	if group.Scaling != nil {

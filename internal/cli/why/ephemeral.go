@@ -80,6 +80,9 @@ func (g groupExplainer) explainDemand() {
 		g.reason("The group needs %s: %s.", freeSeats(d.MinFree()), english.OxfordWordSeries(parts, "and"))
 	}
 	has := "It has " + freeSeats(d.Provisional) + ", counting starting servers"
+	if g.hasOnlyFutureSeats() {
+		has = "It expects " + freeSeats(d.Provisional) + " from servers that have not started yet"
+	}
 	switch {
 	case d.PartiesWithoutRoom > 0:
 		g.reason("%s. Of %s, %d %s on no server, so demand asks for %s.", has, english.Plural(d.Parties, "waiting party", "waiting parties"),

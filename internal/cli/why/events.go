@@ -39,6 +39,8 @@ func ReadEvents(ctx context.Context, reader client.Reader, object client.Object,
 			found = append(found, slices.DeleteFunc(ofGroup, func(e corev1.Event) bool { return !mentions(e.Message, object.GetName()) })...)
 		}
 	}
+	// This event only ends the delay after a failed start, but reads as if no start had failed.
+	found = slices.DeleteFunc(found, func(e corev1.Event) bool { return e.Reason == v1alpha1.ReasonNoRecentFailures })
 	slices.SortFunc(found, func(a, b corev1.Event) int {
 		return cmp.Or(lastSeen(&a).Compare(lastSeen(&b)), cmp.Compare(a.Name, b.Name))
 	})

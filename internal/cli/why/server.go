@@ -46,6 +46,9 @@ func (e *explainer) explainServer(object *v1alpha1.Server) {
 	server := members[slices.IndexFunc(members, func(server overview.Server) bool { return server.Name == object.Name })]
 	e.Summary = server.Describe()
 	e.addProblemsOf(overview.KindServer, object.Name)
+	if group := e.serverGroup(object.Spec.GroupRef.Name); group.Unjoinable {
+		e.addProblemsOf(overview.KindServerGroup, group.Name)
+	}
 
 	s := serverExplainer{explainer: e, object: object, group: named(e.objects.ServerGroups.Items, object.Spec.GroupRef.Name)}
 	s.in = (&observe.Lifecycle{Now: e.now, Group: s.group}).Input(object)

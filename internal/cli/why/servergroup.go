@@ -74,12 +74,21 @@ func (g groupExplainer) explainDecision() {
 
 // explainSeats says what players meet, because a decision that changes nothing can hide it.
 func (g groupExplainer) explainSeats() {
-	switch none := new(int32(0)); {
-	case g.Decision != nil && g.Decision.Provisional > 0 && ptr.Equal(g.group.ReadyReplicas, none):
-		g.reason("No server is Ready, so no player can take those seats yet.")
-	case !g.object.IsEphemeral() && ptr.Equal(g.group.FreeSeats, none) && ptr.Deref(g.group.Players, 0) > 0 && !authentication.InEffect(g.object).GameAuthenticates():
-		g.reason("No seat is free, so players may be waiting. To list them, run: %s", g.hints.Command(g.Namespace, "spawnery players servergroup/"+g.Name))
+	if g.hasOnlyFutureSeats() {
+		g.reason("No server is Ready, so no player can take those seats yet. The decision is only about the number of servers.")
 	}
+	list := g.hints.Command(g.Namespace, "spawnery players servergroup/"+g.Name)
+	full := ptr.Equal(g.group.FreeSeats, new(int32(0))) && ptr.Deref(g.group.Players, 0) > 0
+	switch {
+	case g.group.QueuedPlayers > 0:
+		g.reason("%s in its queue. To list them, run: %s", english.Plural(int(g.group.QueuedPlayers), "player waits", "players wait"), list)
+	case full && !g.object.IsEphemeral() && !authentication.InEffect(g.object).GameAuthenticates():
+		g.reason("No seat is free, so players may be waiting. To list them, run: %s", list)
+	}
+}
+
+func (g groupExplainer) hasOnlyFutureSeats() bool {
+	return g.Decision != nil && g.Decision.Provisional > 0 && ptr.Equal(g.group.ReadyReplicas, new(int32(0)))
 }
 
 func (g groupExplainer) explainOrdinals() {

@@ -95,6 +95,11 @@ func TestServerGroup(t *testing.T) {
 		},
 		"only starting servers have seats": {
 			group: `status: {readyReplicas: 0, freeSlots: 0, onlinePlayers: 0}`, want: []string{"No server is Ready, so no player can take those seats"},
+			wantNot: []string{"It has 50 free seats"},
+		},
+		"players are queued": {
+			group: `spec: {type: Persistent, replicas: 1}, status: {freeSlots: 0, queuedPlayers: 2, lastDecision: nothing to do}`,
+			want:  []string{"0 free seats, 2 queued players", "2 players wait in its queue"}, wantNot: []string{"may be waiting"},
 		},
 		"a world is full": {
 			group: `spec: {type: Persistent, replicas: 1}, status: {freeSlots: 0, lastDecision: nothing to do}`,

@@ -75,14 +75,17 @@ networks:
 		namespace := statusNetwork(GinkgoTB(), env, 1, 1)
 		group := &v1alpha1.ServerGroup{}
 		Expect(env.Client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: "group0"}, group)).To(Succeed())
-		for _, message := range []string{"group0-s0, group0-s2: create 2", "group0-s01: create 1"} {
+		for message, reason := range map[string]string{
+			"group0-s0, group0-s2: create 2": v1alpha1.EventServerCreated, "group0-s01: create 1": v1alpha1.EventServerCreated,
+			"no server has failed to start recently; 2 of 6 attempts failed": v1alpha1.ReasonNoRecentFailures,
+		} {
 			Expect(env.Client.Create(ctx, &corev1.Event{
 				ObjectMeta:     metav1.ObjectMeta{Namespace: namespace, GenerateName: "created-"},
 				InvolvedObject: corev1.ObjectReference{Namespace: namespace, Name: group.Name, UID: group.UID},
-				Reason:         v1alpha1.EventServerCreated, Message: message, LastTimestamp: metav1.Now(),
+				Reason:         reason, Message: message, LastTimestamp: metav1.Now(),
 			})).To(Succeed())
 		}
-		Expect(spawnery(ctx, namespace, "why", "group0")).To(And(ContainSubstring("create 2"), ContainSubstring("create 1")))
+		Expect(spawnery(ctx, namespace, "why", "group0")).To(And(ContainSubstring("create 2"), ContainSubstring("create 1"), Not(ContainSubstring("no server has failed"))))
 		Expect(spawnery(ctx, namespace, "why", "group0-s0")).To(And(ContainSubstring("create 2"), Not(ContainSubstring("create 1"))))
 
 		viewer := statusViewer(ctx, namespace)
