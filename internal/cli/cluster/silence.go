@@ -7,15 +7,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/model"
+	"github.com/spawnery/spawnery-operator/internal/manager/health"
 	"github.com/spawnery/spawnery-operator/internal/objects/heartbeat"
 )
-
-// DescribeSilence is for a Network whose manager is silent. The text has no age, so it does not change.
-func DescribeSilence(network *v1alpha1.Network) string {
-	return "The manager has been silent since " + model.FormatTime(network.Status.LastHeartbeatTime.Time) + ", so the data of namespace " + network.Namespace +
-		" is stale. Until it returns, no change is applied, no server is replaced and no backup starts."
-}
 
 // WarnIfStale prints a warning for each Network whose manager is silent. An empty namespace selects all.
 // A caller who cannot list the Networks gets no warning.
@@ -26,7 +20,7 @@ func (c *Client) WarnIfStale(cmd *cobra.Command, namespace string) {
 	}
 	for i := range networks.Items {
 		if network := &networks.Items[i]; heartbeat.IsSilent(network, c.Clock.Now()) {
-			cmd.PrintErrf("Warning: %s To check it: %s\n", DescribeSilence(network), HintsOf(cmd.Flags()).Command(network.Namespace, "spawnery doctor"))
+			cmd.PrintErrf("Warning: %s To check it: %s\n", health.DescribeSilence(network), HintsOf(cmd.Flags()).Command(network.Namespace, "spawnery doctor"))
 		}
 	}
 }

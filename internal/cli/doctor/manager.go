@@ -17,8 +17,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/installation"
+	"github.com/spawnery/spawnery-operator/internal/manager/health"
 	"github.com/spawnery/spawnery-operator/internal/objects/heartbeat"
 	"github.com/spawnery/spawnery-operator/internal/objects/leaderversion"
 	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
@@ -47,7 +47,7 @@ func (n *Namespace) silentNetwork(now time.Time) *v1alpha1.Network {
 func checkManagers(facts *Facts, found *findings) {
 	for _, namespace := range facts.Namespaces {
 		if network := namespace.silentNetwork(facts.Now); network != nil {
-			found.fail(describe("Network", network), cluster.DescribeSilence(network),
+			found.fail(describe("Network", network), health.DescribeSilence(network),
 				"Check the manager's pod and its log, or ask the cluster's administrator to do so.")
 		}
 	}

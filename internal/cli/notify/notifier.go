@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/overview"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 )
@@ -69,13 +70,15 @@ func (n *Notifier) Run(ctx context.Context, config *rest.Config) error {
 	}
 	config = rest.CopyConfig(config)
 	config.Timeout = requestTimeout
+	clock := &cluster.ServerClock{}
+	config.Wrap(clock.Transport)
 	reader, err := client.New(config, client.Options{Scheme: scheme})
 	if err != nil {
 		return fmt.Errorf("creating a client: %w", err)
 	}
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
 		if objects := n.read(ctx, reader); ctx.Err() == nil {
-			n.handle(ctx, observe(objects, n.namespace, time.Now().UTC()))
+			n.handle(ctx, observe(objects, n.namespace, clock.Now().UTC()))
 		}
 	}, interval)
 	return nil

@@ -183,6 +183,13 @@ func TestAnOutageIsOneMessageEvenIfItsReasonChanges(t *testing.T) {
 	s.expect(time.Hour, "Error: ServerGroup hub: Lasting", "open errors: 2\nResolved: ServerGroup hub: Unreachable")
 }
 
+func TestASilentManagerIsPostedAndStopsTheHeartbeat(t *testing.T) {
+	s := newScene(t, "NTFY", "HEARTBEAT")
+	s.objects.Networks.Items[0].Status.LastHeartbeatTime = &metav1.Time{Time: start}
+	s.expect(time.Hour, "Test", "ManagerSilent (9 Jan 12:03 UTC)")
+	s.expectRequests("HEARTBEAT", 3)
+}
+
 func TestAFlappingErrorDoesNotFlood(t *testing.T) {
 	for period, want := range map[time.Duration]int{interval: 1, 3 * time.Minute: 3, 20 * time.Minute: 9} {
 		s := newScene(t, "NTFY")

@@ -7,14 +7,14 @@ import (
 	"time"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/manager/health"
 	"github.com/spawnery/spawnery-operator/internal/objects/heartbeat"
 )
 
 // ReasonManagerSilent means that the manager has stopped renewing the heartbeat of a Network.
-const ReasonManagerSilent = "ManagerSilent"
+const ReasonManagerSilent = health.ReasonManagerSilent
 
-// reportSilence replaces the other signs of a missing manager, so it must follow all other reports. It
+// reportSilence removes the other signs of a missing manager, so it must follow all other reports. It
 // applies to a whole namespace, because only the accepted Network has a heartbeat.
 func (b *builder) reportSilence(networks []v1alpha1.Network, now time.Time) {
 	for i := range networks {
@@ -23,8 +23,9 @@ func (b *builder) reportSilence(networks []v1alpha1.Network, now time.Time) {
 			continue
 		}
 		b.network(network.Namespace, network.Name).SilentSince = network.Status.LastHeartbeatTime
-		b.problems = slices.DeleteFunc(b.problems, func(problem Problem) bool { return problem.Namespace == network.Namespace && problem.IsStale() })
-		b.report(KindNetwork, network, "", []Problem{{Severity: Error, Reason: ReasonManagerSilent, Message: cluster.DescribeSilence(network)}})
+		b.problems = slices.DeleteFunc(b.problems, func(problem Problem) bool {
+			return problem.Namespace == network.Namespace && problem.IsStale() && problem.Reason != ReasonManagerSilent
+		})
 	}
 }
 

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package health decides what is wrong with a network: whether players can join, whether the worlds are
-// backed up, and what the conditions report. The plugin, the console, the notifier and the metrics all
-// take their Errors from here. It reads only objects that the spawnery-viewer role can list.
+// backed up, whether the status is current, and what the conditions report. The plugin, the console, the
+// notifier and the metrics all take their Errors from here.
+//
+// It reads only objects that the spawnery-viewer role can list.
 package health
 
 import (
@@ -14,6 +16,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/status/catalogue"
+	"github.com/spawnery/spawnery-operator/internal/objects/heartbeat"
 )
 
 // Objects holds the objects of any number of namespaces. Assess does not modify them.
@@ -44,7 +47,9 @@ type key struct{ namespace, name string }
 
 // network holds the members of one Network, which may not exist.
 type network struct {
+	// now stops at the last heartbeat of a silent manager, so that a stale status does not age into an outage.
 	now     time.Time
+	silent  bool
 	proxies int
 	// destinations has the names of the ServerGroups and ExternalServers.
 	destinations map[string]bool
@@ -65,8 +70,9 @@ func Assess(objects Objects, now time.Time) Report {
 	}
 	for i := range objects.ServerGroups {
 		group := &objects.ServerGroups[i]
-		members := serverGroup{ServerGroup: group, servers: servers[key{group.Namespace, group.Name}], now: now}
-		report[group] = networkOf(group, group.Spec.NetworkRef.Name).excuse(group, members.assess(report))
+		n := networkOf(group, group.Spec.NetworkRef.Name)
+		members := serverGroup{ServerGroup: group, servers: servers[key{group.Namespace, group.Name}], now: n.now}
+		report[group] = n.excuse(group, members.assess(report))
 	}
 	for i := range objects.ProxyGroups {
 		group := &objects.ProxyGroups[i]
@@ -75,7 +81,8 @@ func Assess(objects Objects, now time.Time) Report {
 	}
 	for i := range objects.Externals {
 		external := &objects.Externals[i]
-		report[external] = networkOf(external, external.Spec.NetworkRef.Name).excuse(external, ofExternal(external, now))
+		n := networkOf(external, external.Spec.NetworkRef.Name)
+		report[external] = n.excuse(external, ofExternal(external, n.now))
 	}
 	for i := range objects.Networks {
 		object := &objects.Networks[i]
@@ -94,6 +101,12 @@ func indexNetworks(objects Objects, now time.Time) func(metav1.Object, string) *
 			networks[id] = &network{now: now, destinations: map[string]bool{}, maintenance: map[string]bool{}}
 		}
 		return networks[id]
+	}
+	for i := range objects.Networks {
+		if object := &objects.Networks[i]; heartbeat.IsSilent(object, now) {
+			n := networkOf(object, object.Name)
+			n.silent, n.now = true, object.Status.LastHeartbeatTime.Time
+		}
 	}
 	for i := range objects.ServerGroups {
 		group := &objects.ServerGroups[i]

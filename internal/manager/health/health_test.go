@@ -182,7 +182,9 @@ func TestEachCauseIsReportedOnce(t *testing.T) {
 		"Outage net NoRoute":     lobby().server("Ready", 9).with(func(s *scene) { s.ProxyGroups = nil }),
 		"Outage old Unavailable": lobby().external(since(2, "Ready False AgentNotRunning")),
 		"Outage old Unreachable": lobby().external(since(0, "Reachable False Unreachable"), since(0, "Ready False GameNotReady")),
-		"Error old NameTaken":    lobby().external(since(9, "Accepted False NameTaken"), since(9, "Ready False AgentNotRunning")),
+		"Error net ManagerSilent": world().has(61, unavailable).server("Starting", 61).
+			with(func(s *scene) { s.Networks[0].Status.LastHeartbeatTime = ago(60) }),
+		"Error old NameTaken": lobby().external(since(9, "Accepted False NameTaken"), since(9, "Ready False AgentNotRunning")),
 	} {
 		if got := s.errors(); got != want {
 			t.Errorf("the Errors are %q, want %q", got, want)

@@ -26,6 +26,9 @@ func needsProxy(group *v1alpha1.ServerGroup, now time.Time) bool {
 
 func (n *network) ofNetwork(object *v1alpha1.Network) []Problem {
 	problems := ofConditions(object.Status.Conditions)
+	if n.silent {
+		problems = append(problems, Problem{Severity: catalogue.Error, Reason: ReasonManagerSilent, Message: DescribeSilence(object)})
+	}
 	if n.needsProxy && n.proxies == 0 {
 		problems = append(problems, Problem{
 			Severity: catalogue.Outage, Reason: v1alpha1.ReasonNoRoute,
