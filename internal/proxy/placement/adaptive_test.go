@@ -44,3 +44,30 @@ func TestUnknownStrategyMeansSpread(t *testing.T) {
 		t.Errorf("strategy = %d, want Spread", got)
 	}
 }
+
+func TestEveryStrategyFillsThePreferredServersOfARolloutFirst(t *testing.T) {
+	for strategy, name := range agentv1alpha1.RoutingStrategy_name {
+		for _, kind := range []routing.JoinKind{routing.ByChoice, routing.ByNeed} {
+			n := newNetwork(t)
+			n.add("lobby-old", 0, 4, 8).SecondChoice = true
+			n.add("lobby-new", 1, 4, 8)
+			n.store.SetSettings(&agentv1alpha1.ProxySettings{Strategy: agentv1alpha1.RoutingStrategy(strategy)})
+			n.store.Apply(&agentv1alpha1.Directory{
+				Revision: 1, Full: true, Servers: n.listed, Groups: []*agentv1alpha1.DirectoryGroup{{Name: "lobby", StayingServers: 2}},
+			})
+			finder := n.finder(clock.RealClock{})
+			var got []string
+			for range 4 {
+				place, err := finder.Find(t.Context(), n.request(kind, "lobby"))
+				if err != nil {
+					t.Fatal(err)
+				}
+				t.Cleanup(place.Close)
+				got = append(got, place.Server.GetName())
+			}
+			if diff := cmp.Diff([]string{"lobby-new", "lobby-new", "lobby-new", "lobby-old"}, got); diff != "" {
+				t.Errorf("%s, kind %d: servers (-want +got):\n%s", name, kind, diff)
+			}
+		}
+	}
+}

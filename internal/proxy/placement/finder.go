@@ -131,12 +131,16 @@ type alternative struct {
 	spread bool
 }
 
-// alternatives returns the other candidates in the group of the first candidate.
+// alternatives returns the other candidates in the group of the first candidate. Players are not spread
+// from a server that a rollout prefers to one that it does not.
 func (r Request) alternatives(view *directory.View, candidates []routing.Candidate) []alternative {
 	var list []alternative
+	preferred := !view.Server(candidates[0].Server).GetSecondChoice()
 	for _, other := range candidates[1:] {
 		if other.Group == candidates[0].Group {
-			list = append(list, alternative{server: view.Server(other.Server), spread: r.strategy == routing.Spread || other.Stays})
+			server := view.Server(other.Server)
+			outranked := preferred && server.GetSecondChoice()
+			list = append(list, alternative{server: server, spread: !outranked && (r.strategy == routing.Spread || other.Stays)})
 		}
 	}
 	return list

@@ -10,6 +10,8 @@ import (
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -108,6 +110,44 @@ var _ = Describe("A fleet", Label("servergroup", "rollout", "backoff"), func() {
 		Expect(nextStanding(old[0])).To(BeZero())
 		Expect(secondChoices()).NotTo(ContainElement(BeElementOf(old)))
 	})
+
+	DescribeTable("ranks the old servers last", func(trigger func(old []string)) {
+		group.Spec.Update.MinReadySeconds, group.Spec.RolloutOnConfigMapChange = new(int32(0)), new(true)
+		group.Spec.Mounts = []v1alpha1.Mount{{MountPath: "/files", ConfigMap: v1alpha1.LocalReference{Name: "files"}}}
+		old := f.startHub(group, 1, 1)
+		// Servers are created with the real time, so the edit of a ConfigMap must not be later than that.
+		f.clock.SetTime(get[v1alpha1.Server](old[0]).CreationTimestamp.Time)
+		trigger(old)
+		f.reconcileUntilStable(serverGroupKind, "hub")
+		f.startReplacement(old...)
+		Expect(f.get.groupStatus("hub").PreferredServers).To(Equal(v1alpha1.PreferCurrent))
+		Expect(secondChoices()).To(ConsistOf(old))
+	},
+		Entry("after an edit of the group", func([]string) { setImage(newImage) }),
+		Entry("after a restart", func([]string) {
+			edit("hub", func(g *v1alpha1.ServerGroup) { g.Annotations = map[string]string{v1alpha1.AnnotationRestartedAt: "now"} })
+		}),
+		Entry("after an edit of the Network", func([]string) {
+			requests := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("100m")}
+			edit("production", func(n *v1alpha1.Network) {
+				n.Spec.Defaults = &v1alpha1.NetworkDefaults{Resources: &corev1.ResourceRequirements{Requests: requests}}
+			})
+		}),
+		Entry("after a change of the forwarding secret", func(old []string) {
+			for _, name := range old {
+				reportServerSecrets(name, 1, firstDigest, secondDigest)
+			}
+		}),
+		Entry("after an edit of a ConfigMap", func(old []string) {
+			for _, name := range old {
+				f.agents.send(name, &agentv1alpha1.ServerReport{
+					GameState: agentv1alpha1.GameState_GAME_STATE_READY, Forwarding: agentv1alpha1.ForwardingState_FORWARDING_STATE_ACTIVE,
+					Online: 1, Slots: 50, JoinsOpen: true, ChangedConfigMaps: []string{"files"},
+				})
+				f.reconcileUntilStable(serverKind, name)
+			}
+		}),
+	)
 
 	It("tries again after a restart", func() {
 		f.createNetworkWith(group)
