@@ -169,7 +169,7 @@ func (p *Plan) planEphemeral(in Input) {
 	p.Retire = append(p.Retire, sizePlan.Retirements...)
 	p.Unretire = append(p.Unretire, sizePlan.Unretirements...)
 	if in.Channel == model.ChannelHealthy {
-		p.Remove = append(p.Remove, pruneFailed(in.Servers)...)
+		p.Remove = append(p.Remove, pruneFailed(in)...)
 	}
 	p.Limit, p.ConsolidationTimers = sizePlan.Limit, sizePlan.ConsolidationTimers
 	p.Summary, p.Kept = sizePlan.Summary, sizePlan.Kept
@@ -256,19 +256,25 @@ func pendingOrdinals(in Input) []int {
 
 // pruneFailed deletes all failed servers except the newest, which is kept for diagnosis. It applies
 // only to ephemeral groups. In a persistent group, a failed server keeps its ordinal until its
-// retention ends.
-func pruneFailed(servers []model.Server) []model.Action {
+// retention ends. A pod that hangs still counts against its node and the quota, so it is not kept once
+// its spec is replaced.
+func pruneFailed(in Input) []model.Action {
 	var failed []model.Server
-	for i := range servers {
-		if servers[i].Phase == v1alpha1.ServerFailed && servers[i].Deletion == model.DeletionNone {
-			failed = append(failed, servers[i])
+	var pruned []model.Action
+	hasValidSpec := in.PodHash != "" && in.InvalidSpec == ""
+	for i := range in.Servers {
+		switch s := &in.Servers[i]; {
+		case s.Phase != v1alpha1.ServerFailed || s.Deletion != model.DeletionNone:
+		case hasValidSpec && s.Spec == model.SpecOld && (s.MissedStartup || s.LastRun.Outcome == v1alpha1.RunFreeze):
+			pruned = append(pruned, model.Action{Name: s.Name, Note: s.Name + " hangs with an old spec, and its pod holds resources"})
+		default:
+			failed = append(failed, *s)
 		}
 	}
 	// Sort by name as well, because several servers can fail in the same second.
 	slices.SortFunc(failed, func(a, b model.Server) int {
 		return cmp.Or(b.FailedAt.Compare(a.FailedAt), cmp.Compare(a.Name, b.Name))
 	})
-	var pruned []model.Action
 	for i := 1; i < len(failed); i++ {
 		pruned = append(pruned, model.Action{Name: failed[i].Name, Note: "only the newest failed server is kept for diagnosis"})
 	}

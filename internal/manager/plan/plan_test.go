@@ -85,10 +85,32 @@ func TestOnlyNewestFailedServerIsKept(t *testing.T) {
 	deleting.Deletion = model.DeletionRequested
 	alive := model.Server{Name: "e", Phase: v1alpha1.ServerReady}
 	var got []string
-	for _, action := range pruneFailed([]model.Server{failedServer("a", 3*time.Minute), failedServer("b", time.Minute), failedServer("c", 2*time.Minute), deleting, alive}) {
+	for _, action := range pruneFailed(Input{Servers: []model.Server{failedServer("a", 3*time.Minute), failedServer("b", time.Minute), failedServer("c", 2*time.Minute), deleting, alive}}) {
 		got = append(got, action.Name)
 	}
 	if diff := cmp.Diff([]string{"c", "a"}, got); diff != "" {
 		t.Errorf("pruned (-want +got):\n%s", diff)
+	}
+}
+
+func TestHungServerIsNotKeptOnceItsSpecIsReplaced(t *testing.T) {
+	valid, hung := Input{PodHash: "new"}, model.Server{Spec: model.SpecOld, MissedStartup: true}
+	for name, row := range map[string]struct {
+		in          Input
+		server      model.Server
+		wantDeleted bool
+	}{
+		"a hung start":        {valid, hung, true},
+		"a frozen game":       {valid, model.Server{Spec: model.SpecOld, LastRun: model.LastRun{Outcome: v1alpha1.RunFreeze}}, true},
+		"a game that exited":  {valid, model.Server{Spec: model.SpecOld, LastRun: model.LastRun{Outcome: v1alpha1.RunCrash}}, false},
+		"the current spec":    {valid, model.Server{MissedStartup: true}, false},
+		"no accepted Network": {Input{}, hung, false},
+		"an invalid new spec": {Input{PodHash: "new", InvalidSpec: "no such claim"}, hung, false},
+	} {
+		row.server.Phase = v1alpha1.ServerFailed
+		row.in.Servers = []model.Server{row.server}
+		if got := pruneFailed(row.in); (len(got) == 1) != row.wantDeleted {
+			t.Errorf("%s: got %v, want a deletion: %t", name, got, row.wantDeleted)
+		}
 	}
 }

@@ -119,6 +119,24 @@ var _ = Describe("The record of a group's crashes", Label("server"), func() {
 		Expect(get[corev1.ConfigMap](crashes.ConfigMap).Data).To(HaveLen(5))
 	})
 
+	It("has the hung start of a build that was undone, whose pod is deleted", func() {
+		group := newEphemeralGroup()
+		good := f.startHub(group, 0)[0]
+		setHubImage(newImage)
+		hung := f.get.activeServersExcept(good)[0]
+		f.runServerPod(hung)
+		f.advanceHub(30*time.Minute, map[string]int32{good: 0})
+		f.reconcileUntilStable(serverKind, hung)
+		f.reconcileUntilStable(serverGroupKind, "hub")
+		Expect(f.get.serverStatus(hung).Phase).To(Equal(v1alpha1.ServerFailed))
+		Expect(f.get.terminatingServers()).To(BeEmpty())
+
+		setHubImage(group.Spec.Image)
+		f.reconcileUntilStable(serverKind, hung)
+		Expect(get[corev1.Pod](hung).DeletionTimestamp).NotTo(BeNil())
+		Expect(f.get.groupStatus("hub").RecentCrashes).To(ConsistOf(WithTransform(crashes.Describe, Equal(hung+" failed to start and did not exit"))))
+	})
+
 	DescribeTable("does not blame an accepted EULA", func(output, want string) {
 		group := newPersistentGroup(1)
 		group.Spec.Server.AcceptEULA = new(true)
