@@ -42,25 +42,55 @@ func (r *Reconciler) recordCrash(ctx context.Context, rs *reconcileState) result
 		// Without an exit, the time is final only when it is in the status.
 		run = rs.server.Status.LastRun
 	}
-	record, crashed := rs.observed.crashEvidence().Record(group, rs.server.Name, run)
-	earlier, _ := r.recordedCrashes.Get(rs.server.UID)
-	if !crashed || !record.Improves(earlier) || crashes.Index(crashes.Add(group.Status.RecentCrashes, record.Crash), record.Crash) < 0 {
-		return result.Continue()
+	var err error
+	if crashes.StartedLate(run, rs.server.Status.ReadySince) {
+		err = r.unlistCrash(ctx, group, v1alpha1.Crash{Time: *run.EndedAt, Server: rs.server.Name})
+	} else {
+		err = r.recordRun(ctx, rs, run)
 	}
-	if err := r.writeCrash(ctx, group, record, earlier); err != nil {
+	if err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "Could not record a crash")
 		rs.recheckIn(kube.RejectedRetryDelay)
-		return result.Continue()
+	}
+	return result.Continue()
+}
+
+func (r *Reconciler) recordRun(ctx context.Context, rs *reconcileState, run v1alpha1.GameRun) error {
+	group := rs.observed.group
+	record, crashed := rs.observed.crashEvidence().Record(group, rs.server.Name, run)
+	if !crashed || record.MayBeSlow && rs.decision.Next != v1alpha1.ServerTerminating {
+		return nil
+	}
+	earlier, _ := r.recordedCrashes.Get(rs.server.UID)
+	if !record.Improves(earlier) || crashes.Index(crashes.Add(group.Status.RecentCrashes, record.Crash), record.Crash) < 0 {
+		return nil
+	}
+	if err := r.writeCrash(ctx, group, record, earlier); err != nil {
+		return err
 	}
 	r.recordedCrashes.Set(rs.server.UID, record)
-	return result.Continue()
+	return nil
+}
+
+// unlistCrash removes an entry and its text.
+func (r *Reconciler) unlistCrash(ctx context.Context, group *v1alpha1.ServerGroup, crash v1alpha1.Crash) error {
+	if crashes.Index(group.Status.RecentCrashes, crash) < 0 {
+		return nil
+	}
+	stored := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: group.Namespace, Name: crashes.ConfigMap}}
+	err := r.Client.Patch(ctx, stored, kube.MergePatch{"data": map[string]any{crashes.Key(group.Name, crash): nil}}, fieldOwner)
+	if client.IgnoreNotFound(err) != nil {
+		return kube.Wrap(err, "write config map %s", crashes.ConfigMap)
+	}
+	err = r.editCrashes(ctx, group, func(recent []v1alpha1.Crash) []v1alpha1.Crash { return crashes.Remove(recent, crash) })
+	return kube.Wrap(client.IgnoreNotFound(err), "write the status of group %s", group.Name)
 }
 
 // writeCrash runs for one server at a time. Servers often crash together, and their writes would conflict.
 func (r *Reconciler) writeCrash(ctx context.Context, group *v1alpha1.ServerGroup, record, earlier crashes.Record) error {
 	r.crashWrites.Lock()
 	defer r.crashWrites.Unlock()
-	err := retry.RetryOnConflict(retry.DefaultRetry, func() error { return r.listCrash(ctx, group, record.Crash) })
+	err := r.listCrash(ctx, group, record.Crash)
 	if err != nil || record.Line == "" {
 		return kube.Wrap(client.IgnoreNotFound(err), "write the status of group %s", group.Name)
 	}
@@ -68,24 +98,34 @@ func (r *Reconciler) writeCrash(ctx context.Context, group *v1alpha1.ServerGroup
 }
 
 // listCrash adds a crash to status.recentCrashes, and records an event if it is new there.
-func (r *Reconciler) listCrash(ctx context.Context, cached *v1alpha1.ServerGroup, crash v1alpha1.Crash) error {
-	var group v1alpha1.ServerGroup
-	if err := r.Live.Get(ctx, client.ObjectKeyFromObject(cached), &group); err != nil {
-		return err
-	}
-	recent, isNew := crashes.Add(group.Status.RecentCrashes, crash), crashes.Index(group.Status.RecentCrashes, crash) < 0
-	if group.UID != cached.UID || equality.Semantic.DeepEqual(recent, group.Status.RecentCrashes) {
-		return nil
-	}
-	patch := kube.MergePatch{"metadata": map[string]any{"resourceVersion": group.ResourceVersion}, "status": map[string]any{"recentCrashes": recent}}
-	if err := r.Client.Status().Patch(ctx, &group, patch, fieldOwner); err != nil {
-		return err
-	}
-	if isNew {
+func (r *Reconciler) listCrash(ctx context.Context, group *v1alpha1.ServerGroup, crash v1alpha1.Crash) error {
+	isNew := false
+	err := r.editCrashes(ctx, group, func(before []v1alpha1.Crash) []v1alpha1.Crash {
+		after := crashes.Add(before, crash)
+		isNew = crashes.Index(before, crash) < 0 && crashes.Index(after, crash) >= 0
+		return after
+	})
+	if err == nil && isNew {
 		server := &corev1.ObjectReference{APIVersion: v1alpha1.GroupVersion.String(), Kind: "Server", Namespace: group.Namespace, Name: crash.Server}
-		r.Events.Eventf(&group, server, corev1.EventTypeWarning, v1alpha1.EventServerCrashed, v1alpha1.EventActionRecord, "%s", crashes.Describe(crash))
+		r.Events.Eventf(group, server, corev1.EventTypeWarning, v1alpha1.EventServerCrashed, v1alpha1.EventActionRecord, "%s", crashes.Describe(crash))
 	}
-	return nil
+	return err
+}
+
+// editCrashes changes status.recentCrashes. edit must not modify its argument.
+func (r *Reconciler) editCrashes(ctx context.Context, cached *v1alpha1.ServerGroup, edit func([]v1alpha1.Crash) []v1alpha1.Crash) error {
+	return retry.RetryOnConflict(retry.DefaultRetry, func() error {
+		var group v1alpha1.ServerGroup
+		if err := r.Live.Get(ctx, client.ObjectKeyFromObject(cached), &group); err != nil || group.UID != cached.UID {
+			return err
+		}
+		recent := edit(group.Status.RecentCrashes)
+		if equality.Semantic.DeepEqual(recent, group.Status.RecentCrashes) {
+			return nil
+		}
+		patch := kube.MergePatch{"metadata": map[string]any{"resourceVersion": group.ResourceVersion}, "status": map[string]any{"recentCrashes": recent}}
+		return r.Client.Status().Patch(ctx, &group, patch, fieldOwner)
+	})
 }
 
 // storeCrashLine writes the game's line, and removes the lines that have expired.

@@ -11,6 +11,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protojson"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
@@ -38,6 +39,9 @@ type Evidence struct {
 type Record struct {
 	v1alpha1.Crash
 	Line string
+	// MayBeSlow is true for a start that has missed its deadline without a crash report or a known cause.
+	// It is no crash until its server is given up.
+	MayBeSlow bool
 	// weight is higher for a better source of the line.
 	weight int
 }
@@ -72,7 +76,17 @@ func (e Evidence) Record(group *v1alpha1.ServerGroup, server string, run v1alpha
 	case !ruledOut(cause, group, run):
 		record.Cause = cause
 	}
+	record.MayBeSlow = missedDeadline(run) && found.report == nil && record.Cause == ""
 	return record, true
+}
+
+// StartedLate reports whether a run missed its startup deadline, and then became Ready.
+func StartedLate(run v1alpha1.GameRun, readySince *metav1.Time) bool {
+	return missedDeadline(run) && readySince != nil && !readySince.Before(run.EndedAt)
+}
+
+func missedDeadline(run v1alpha1.GameRun) bool {
+	return run.Outcome == v1alpha1.RunFailedStart && run.ExitCode == nil && run.EndedAt != nil
 }
 
 // ruledOut reports whether the spec or the run contradicts a cause.

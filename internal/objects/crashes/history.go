@@ -45,6 +45,14 @@ func Add(recent []v1alpha1.Crash, crash v1alpha1.Crash) []v1alpha1.Crash {
 	return recent[:min(len(recent), v1alpha1.MaxRecentCrashes)]
 }
 
+// Remove returns the other crashes, or nil if there are none.
+func Remove(recent []v1alpha1.Crash, crash v1alpha1.Crash) []v1alpha1.Crash {
+	if i := Index(recent, crash); i >= 0 {
+		return slices.Concat(recent[:i], recent[i+1:])
+	}
+	return recent
+}
+
 // ExpiredKeys returns the keys to remove from the ConfigMap, given the groups of its namespace. It does
 // not depend on their statuses, so an outdated copy of one cannot cost a line.
 func ExpiredKeys(lines map[string]string, groups []v1alpha1.ServerGroup) []string {

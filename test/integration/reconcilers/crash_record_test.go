@@ -137,6 +137,29 @@ var _ = Describe("The record of a group's crashes", Label("server"), func() {
 		Expect(f.get.groupStatus("hub").RecentCrashes).To(ConsistOf(WithTransform(crashes.Describe, Equal(hung+" failed to start and did not exit"))))
 	})
 
+	DescribeTable("has no slow start that succeeds", func(logged string, wantMeanwhile int) {
+		f.createNetworkWith(newPersistentGroup(1))
+		f.runServerPod(world)
+		f.clock.Step(30 * time.Minute)
+		found := &agentv1alpha1.GameError{WrittenAt: timestamppb.New(f.clock.Now()), Line: logged}
+		f.agents.send(world, &agentv1alpha1.ServerReport{GameErrors: &agentv1alpha1.GameErrors{Log: found}})
+		f.reconcileUntilStable(serverKind, world)
+		Expect(f.get.serverStatus(world).Phase).To(Equal(v1alpha1.ServerFailed))
+		Expect(recorded("survival")).To(HaveLen(wantMeanwhile))
+
+		f.reportAndReconcile(world, 0)
+		Expect(f.get.serverStatus(world).Phase).To(Equal(v1alpha1.ServerReady))
+		Expect(recorded("survival")).To(BeEmpty())
+		f.deleteServer(world)
+		f.clock.Step(time.Minute)
+		f.reportAndReconcile(world, 0)
+		Expect(recorded("survival")).To(BeEmpty())
+		Expect(strings.Count(f.takeEvents(), "ServerCrashed")).To(Equal(wantMeanwhile))
+	},
+		Entry("with a harmless error", line, 0),
+		Entry("with an error that is usually fatal", "java.lang.UnsupportedClassVersionError", 1),
+	)
+
 	DescribeTable("does not blame an accepted EULA", func(output, want string) {
 		group := newPersistentGroup(1)
 		group.Spec.Server.AcceptEULA = new(true)
