@@ -26,6 +26,16 @@ const (
 	CrashDiskFull CrashCause = "DiskFull"
 	// CrashEULANotAccepted means that the game asked for the EULA, and the spec does not accept it.
 	CrashEULANotAccepted CrashCause = "EULANotAccepted"
+	// CrashBrokenDataPack means that the game could not load the data packs or the settings of its world.
+	CrashBrokenDataPack CrashCause = "BrokenDataPack"
+	// CrashPortUnavailable means that the game could not open its port.
+	CrashPortUnavailable CrashCause = "PortUnavailable"
+	// CrashWatchdog means that the game ended itself, because one tick took too long.
+	CrashWatchdog CrashCause = "Watchdog"
+	// CrashTickingEntity means that the game crashed while it updated an entity or a block entity.
+	CrashTickingEntity CrashCause = "TickingEntity"
+	// CrashSuspectedMod means that the fatal error passed through a mod or plugin, which may not be at fault.
+	CrashSuspectedMod CrashCause = "SuspectedMod"
 )
 
 // Crash is a run of a game that did not end as intended. It holds no text of the game.
@@ -52,7 +62,8 @@ type Crash struct {
 	// +optional
 	ExitCode *int32 `json:"exitCode,omitempty"`
 
-	// cause is OutOfMemory, WrongJava, BrokenMod, DownloadFailed, DiskFull or EULANotAccepted. It is
+	// cause is OutOfMemory, WrongJava, BrokenMod, DownloadFailed, DiskFull, EULANotAccepted,
+	// BrokenDataPack, PortUnavailable, Watchdog, TickingEntity or SuspectedMod. It is
 	// unset if the cause is not known.
 	//
 	// +optional

@@ -229,8 +229,8 @@ type ServerGroupSpec struct {
 
 	// failedRetentionSeconds is the number of seconds for which a failed server is kept for
 	// diagnosis. In a Persistent group, the server is not replaced during this time, unless its spec
-	// is corrected or its game is frozen. An Ephemeral group keeps only the server that failed last.
-	// Defaults to 3600.
+	// is corrected or its game is frozen. An Ephemeral group keeps only the server that failed last,
+	// unless it hangs with an old spec. Defaults to 3600.
 	//
 	// +optional
 	// +default=3600

@@ -361,7 +361,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.6.0
-    createdAt: "2027-01-01T18:10:15Z"
+    createdAt: "2027-01-01T22:39:04Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -1152,8 +1152,8 @@ spec:
       - description: |-
           failedRetentionSeconds is the number of seconds for which a failed server is kept for
           diagnosis. In a Persistent group, the server is not replaced during this time, unless its spec
-          is corrected or its game is frozen. An Ephemeral group keeps only the server that failed last.
-          Defaults to 3600.
+          is corrected or its game is frozen. An Ephemeral group keeps only the server that failed last,
+          unless it hangs with an old spec. Defaults to 3600.
         displayName: Retention of failed servers in seconds
         path: failedRetentionSeconds
         x-descriptors:

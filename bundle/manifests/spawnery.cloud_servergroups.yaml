@@ -763,8 +763,8 @@ spec:
                 description: |-
                   failedRetentionSeconds is the number of seconds for which a failed server is kept for
                   diagnosis. In a Persistent group, the server is not replaced during this time, unless its spec
-                  is corrected or its game is frozen. An Ephemeral group keeps only the server that failed last.
-                  Defaults to 3600.
+                  is corrected or its game is frozen. An Ephemeral group keeps only the server that failed last,
+                  unless it hangs with an old spec. Defaults to 3600.
                 format: int32
                 maximum: 604800
                 minimum: 0
@@ -3976,7 +3976,8 @@ spec:
                   properties:
                     cause:
                       description: |-
-                        cause is OutOfMemory, WrongJava, BrokenMod, DownloadFailed, DiskFull or EULANotAccepted. It is
+                        cause is OutOfMemory, WrongJava, BrokenMod, DownloadFailed, DiskFull, EULANotAccepted,
+                        BrokenDataPack, PortUnavailable, Watchdog, TickingEntity or SuspectedMod. It is
                         unset if the cause is not known.
                       maxLength: 63
                       minLength: 1

@@ -9041,8 +9041,8 @@ type GameError struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The time at which the file was last written, by the pod's clock.
 	WrittenAt *timestamppb.Timestamp `protobuf:"bytes,1,opt,name=written_at,json=writtenAt,proto3" json:"written_at,omitempty"`
-	// The game's own text, of at most 512 bytes. It may be empty. It can contain a password, so it must not
-	// get into a log, a status or an event.
+	// An excerpt of the game's own text, of at most 10 lines and 900 bytes. An older agent sends one line.
+	// It may be empty. It can contain a password, so it must not get into a log, a status or an event.
 	Line          string `protobuf:"bytes,2,opt,name=line,proto3" json:"line,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -17,14 +17,17 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/gamelog"
 )
 
 const (
 	reportsDir = "crash-reports"
 	logPath    = "logs/latest.log"
-	// maxRead is how much is read of the start of a report, and of the end of the log.
-	maxRead = 64 << 10
+	// shortRead is how much is read of the end of the log. longRead applies to a log with a thread dump,
+	// and to the start of a report, in which one stack frame of Forge can take kilobytes.
+	shortRead = 64 << 10
+	longRead  = 512 << 10
 	// maxReports limits the names that are kept in memory.
 	maxReports = 20_000
 )
@@ -32,6 +35,8 @@ const (
 // Reader follows the files of one game. It is not safe for concurrent use.
 type Reader struct {
 	dataDir string
+	// gameDir is the folder in dataDir in which the game runs.
+	gameDir string
 	// reports holds the names in reportsDir at the last scan. newest is the path of the last new one.
 	reports map[string]bool
 	newest  string
@@ -46,7 +51,6 @@ type Reader struct {
 func NewReader(dataDir string, now time.Time) *Reader {
 	r := &Reader{dataDir: dataDir}
 	r.Scan(now)
-	r.found = nil
 	return r
 }
 
@@ -59,14 +63,15 @@ func (r *Reader) Scan(now time.Time) *agentv1alpha1.GameErrors {
 		return r.found
 	}
 	defer func() { _ = root.Close() }()
+	r.followGame(root)
 	r.listReports(root)
-	if text, info := readChanged(root, r.newest, r.report, head); info != nil {
+	if text, info := readChanged(root, r.newest, r.report, readReport); info != nil {
 		// An empty report still shows a crash, for example on a full disk.
 		text, _, _ = strings.Cut(text, "-- System Details --")
 		report := r.dated(cmp.Or(gamelog.ErrorLine(text), gamelog.LastLine(text)), info, now)
 		r.report, r.found = info, &agentv1alpha1.GameErrors{CrashReport: report, Log: r.found.GetLog()}
 	}
-	if text, info := readChanged(root, logPath, r.log, tail); info != nil {
+	if text, info := readChanged(root, path.Join(r.gameDir, logPath), r.log, readLog); info != nil {
 		r.log = info
 		if line := gamelog.ErrorLine(text); line != "" || r.found.GetLog() != nil {
 			r.found = &agentv1alpha1.GameErrors{CrashReport: r.found.GetCrashReport(), Log: r.dated(line, info, now)}
@@ -77,6 +82,19 @@ func (r *Reader) Scan(now time.Time) *agentv1alpha1.GameErrors {
 	}
 	r.scannedAt = now
 	return r.found
+}
+
+// followGame finds the game's folder, which changes when the image installs a server pack. The files that
+// are already there come from the pack's author or from an earlier pod.
+func (r *Reader) followGame(root *os.Root) {
+	dir := datadir.GameDir(root.FS())
+	if dir == r.gameDir {
+		return
+	}
+	r.gameDir = dir
+	r.listReports(root)
+	r.newest = ""
+	r.log, _ = root.Stat(path.Join(dir, logPath))
 }
 
 // dated keeps the time of a change between the two scans, because a file server has its own clock.
@@ -91,7 +109,7 @@ func (r *Reader) dated(line string, file fs.FileInfo, now time.Time) *agentv1alp
 }
 
 func (r *Reader) listReports(root *os.Root) {
-	dir, err := open(root, reportsDir)
+	dir, err := open(root, path.Join(r.gameDir, reportsDir))
 	if err != nil {
 		return
 	}
@@ -109,7 +127,7 @@ func (r *Reader) listReports(root *os.Root) {
 		}
 	}
 	if r.reports = reports; added != "" {
-		r.newest, r.report = path.Join(reportsDir, added), nil
+		r.newest, r.report = path.Join(r.gameDir, reportsDir, added), nil
 	}
 }
 
@@ -118,11 +136,32 @@ func open(root *os.Root, name string) (*os.File, error) {
 	return root.OpenFile(name, os.O_RDONLY|syscall.O_NONBLOCK, 0)
 }
 
-func head(int64) int64      { return 0 }
-func tail(size int64) int64 { return max(0, size-maxRead) }
+func readReport(file *os.File, size int64) (string, error) {
+	return readPart(file, 0, min(size, longRead))
+}
+
+func readLog(file *os.File, size int64) (string, error) {
+	text, err := readPart(file, max(0, size-shortRead), size)
+	if gamelog.HasThreadDump(text) {
+		return readPart(file, max(0, size-longRead), size)
+	}
+	return text, err
+}
+
+func readPart(file *os.File, from, to int64) (string, error) {
+	var content strings.Builder
+	content.Grow(int(to - from))
+	_, err := io.Copy(&content, io.NewSectionReader(file, from, to-from))
+	text := content.String()
+	if from > 0 {
+		// The first line has lost its level, so it could be chat.
+		_, text, _ = strings.Cut(text, "\n")
+	}
+	return text, err
+}
 
 // readChanged reads a part of a regular file. The FileInfo is nil if the file is as before.
-func readChanged(root *os.Root, name string, before fs.FileInfo, offsetFor func(size int64) int64) (string, fs.FileInfo) {
+func readChanged(root *os.Root, name string, before fs.FileInfo, read func(*os.File, int64) (string, error)) (string, fs.FileInfo) {
 	file, err := open(root, name)
 	if err != nil {
 		return "", nil
@@ -132,15 +171,9 @@ func readChanged(root *os.Root, name string, before fs.FileInfo, offsetFor func(
 	if err != nil || !info.Mode().IsRegular() || before != nil && info.Size() == before.Size() && info.ModTime().Equal(before.ModTime()) {
 		return "", nil
 	}
-	offset := offsetFor(info.Size())
-	content, err := io.ReadAll(io.NewSectionReader(file, offset, maxRead))
+	text, err := read(file, info.Size())
 	if err != nil {
 		return "", nil
-	}
-	text := string(content)
-	if offset > 0 {
-		// The first line has lost its level, so it could be chat.
-		_, text, _ = strings.Cut(text, "\n")
 	}
 	return text, info
 }

@@ -74,3 +74,30 @@ func TestPipesAndLinksOutOfTheDirectoryAreNotRead(t *testing.T) {
 		t.Errorf("got %v, want nothing", got)
 	}
 }
+
+func TestServerPackIsReadInItsOwnFolder(t *testing.T) {
+	dir, now := t.TempDir(), time.Now()
+	reader, pack := NewReader(dir, now), filepath.Join(dir, "FeedTheBeast", "pack")
+	write(t, pack, "server.properties", "")
+	write(t, pack, "crash-reports/crash-2020-server.txt", "java.lang.Error: old")
+	write(t, pack, logPath, "java.lang.Error: old")
+	if got := reader.Scan(now); got != nil {
+		t.Fatalf("got %v from the files that came with the pack", got)
+	}
+	write(t, pack, report, null)
+	write(t, pack, logPath, null)
+	if got := reader.Scan(now); got.GetCrashReport().GetLine() != null || got.GetLog().GetLine() != null {
+		t.Errorf("got %v, want %q from both files", got, null)
+	}
+}
+
+func TestReasonBeforeALongThreadDumpIsFound(t *testing.T) {
+	const prefix = "[20:00:00] [Paper Watchdog Thread/ERROR]: "
+	const want = prefix + "The server has stopped responding!"
+	dir := t.TempDir()
+	reader := NewReader(dir, time.Now())
+	write(t, dir, logPath, want+strings.Repeat("\n"+prefix+"\t\tjava.lang.Thread.run(Thread.java:1)", 2000))
+	if got := reader.Scan(time.Now()).GetLog().GetLine(); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -21,7 +21,7 @@ import (
 type crash struct {
 	v1alpha1.Crash
 	Summary string `json:"summary"`
-	// Line is the game's own text. It is empty if there is none, or if the caller may not read it.
+	// Line is an excerpt of the game's own text. It is empty if there is none, or if the caller may not read it.
 	Line string `json:"line,omitempty"`
 	// Remedy is set for the newest crash with each cause.
 	Remedy string `json:"remedy,omitempty"`
@@ -62,6 +62,6 @@ func (e *explanation) AddCrashLines(lines map[string]string, err error) {
 		e.Omitted = append(e.Omitted, fmt.Sprintf("The games' error lines are left out: %v", err))
 	}
 	for i := range e.Crashes {
-		e.Crashes[i].Line = gamelog.Clean(lines[e.Crashes[i].key])
+		e.Crashes[i].Line = gamelog.CleanExcerpt(lines[e.Crashes[i].key])
 	}
 }

@@ -200,8 +200,8 @@ func (e *explanation) text(colours terminal.Colours) string {
 	title("Recent crashes", len(e.Crashes))
 	for _, crash := range e.Crashes {
 		line("  ", crash.when+": "+crash.Summary)
-		if crash.Line != "" {
-			line("    > ", crash.Line)
+		for quoted := range strings.Lines(crash.Line) {
+			line("    > ", strings.TrimSpace(quoted))
 		}
 		if crash.Remedy != "" {
 			line("    ", crash.Remedy)

@@ -10,7 +10,7 @@ import (
 // Cause is a common reason for a crash. The values are those of the API's CrashCause.
 type Cause string
 
-// The causes that a line can show.
+// The causes that an excerpt can show.
 const (
 	DiskFull        Cause = "DiskFull"
 	OutOfMemory     Cause = "OutOfMemory"
@@ -18,6 +18,21 @@ const (
 	BrokenMod       Cause = "BrokenMod"
 	DownloadFailed  Cause = "DownloadFailed"
 	EULANotAccepted Cause = "EULANotAccepted"
+	BrokenDataPack  Cause = "BrokenDataPack"
+	PortUnavailable Cause = "PortUnavailable"
+	Watchdog        Cause = "Watchdog"
+	TickingEntity   Cause = "TickingEntity"
+	SuspectedMod    Cause = "SuspectedMod"
+)
+
+const (
+	fullHeap = "*java.lang.OutOfMemoryError*"
+	// PaperMC/Paper 6c8d413, WatchdogThread. A game can survive the warning, so that has no cause.
+	paperWatchdog = "*ERROR]: The server has stopped responding!*"
+	paperWarning  = "*ERROR]: The server has not responded for *"
+	// The game's own lines, from public logs.
+	vanillaWatchdog = "*]: A single server tick took *"
+	bindFailure     = "*]: * FAILED TO BIND TO PORT!"
 )
 
 // eulaNotice is the only fatal line that the game logs at the level INFO.
@@ -38,7 +53,7 @@ var forms = []form{
 	{DiskFull, "*isk quota exceeded*"},
 
 	// MultiMC/Launcher, issue 1446, and itzg/docker-minecraft-server, issue 327.
-	{OutOfMemory, "*java.lang.OutOfMemoryError*"},
+	{OutOfMemory, fullHeap},
 	{OutOfMemory, "Could not reserve enough space for *object heap*"},
 	{OutOfMemory, "# There is insufficient memory for the Java Runtime*"},
 
@@ -50,9 +65,16 @@ var forms = []form{
 	// Fabric treats Java as a mod.
 	{WrongJava, "- * requires * (java), but only the wrong version*"},
 
+	{PortUnavailable, bindFailure},
+
+	{Watchdog, "java.lang.Error: *Watchdog*"},
+	{Watchdog, vanillaWatchdog},
+	{Watchdog, paperWatchdog},
+
 	// FabricMC/fabric-loader a16c6d69.
 	{BrokenMod, "- * requires *, which is missing!"},
 	{BrokenMod, "- * requires *, but only the wrong version*"},
+	{BrokenMod, "- * is incompatible with *"},
 	{BrokenMod, "*Could not execute entrypoint stage *"},
 	{BrokenMod, "*RuntimeException: Error analyzing *"},
 	{BrokenMod, "*ModResolutionException: *"},
@@ -74,9 +96,14 @@ var forms = []form{
 	{BrokenMod, "*.InjectionError: *"},
 	{BrokenMod, "*.MixinTransformerError: *"},
 
-	// itzg/docker-minecraft-server f61f7219 with its issues 1625, 2331 and 2463, and Paperclip.
+	// From the same logs. The game logs this fatal error as a warning.
+	{BrokenDataPack, "*]: Failed to load datapacks, can't proceed with server load*"},
+
+	// itzg/docker-minecraft-server f61f7219 with its issues 1625, 2331, 2463, 3132 and 3699, and Paperclip.
 	{DownloadFailed, "*ReactiveException: java.net.UnknownHostException*"},
 	{DownloadFailed, "*ReactiveException: io.netty.channel.ConnectTimeoutException*"},
+	{DownloadFailed, "[mc-image-helper]*Invalid parameter provided for 'install-*"},
+	{DownloadFailed, "[mc-image-helper]*Invalid parameter provided for 'curseforge-files'*"},
 	{DownloadFailed, "[init]*ERROR*Failed to download*"},
 	{DownloadFailed, "[init]*ERROR*Failed to retrieve*"},
 	{DownloadFailed, "[init]*ERROR*Failed to *install*"},
@@ -90,12 +117,38 @@ var forms = []form{
 	{EULANotAccepted, "[init]*Please accept the Minecraft EULA*"},
 }
 
+// tickingErrors are the descriptions of a crash in an entity, as a report and a log have them.
+var tickingErrors = []string{"*: Ticking entity", "*: Ticking block entity", "*: Ticking player"}
+
 // CauseOf returns the cause that a result of ErrorLine shows, or "".
-func CauseOf(line string) Cause {
-	if i := slices.IndexFunc(forms, func(f form) bool { return matches(f.pattern, line) }); i >= 0 {
+func CauseOf(excerpt string) Cause {
+	lines := strings.Split(excerpt, "\n")
+	has := func(patterns ...string) bool {
+		return slices.ContainsFunc(lines, func(line string) bool { return matchesAny(patterns, line) })
+	}
+	if i := slices.IndexFunc(forms, func(f form) bool { return has(f.pattern) }); i >= 0 {
 		return forms[i].cause
 	}
+	switch {
+	case !isFatal(excerpt):
+		// Mods and plugins log many exceptions that the game survives.
+	case has(tickingErrors...):
+		return TickingEntity
+	case has(suspectedMod), slices.ContainsFunc(lines, func(line string) bool { return ownerOf(line) != "" }):
+		return SuspectedMod
+	}
 	return ""
+}
+
+func isFatal(excerpt string) bool {
+	first, _, _ := strings.Cut(excerpt, "\n")
+	return matches(description, first) || isAnnouncement(first)
+}
+
+// LedTo reports whether a crash report shows only the consequence of the error in a log. Both are excerpts.
+func LedTo(logged, reported string) bool {
+	cause := CauseOf(logged)
+	return cause == PortUnavailable || CauseOf(reported) == Watchdog && cause != Watchdog && isFatal(logged)
 }
 
 // matches reports whether a line has a pattern. Regular expressions would cost memory in every agent.

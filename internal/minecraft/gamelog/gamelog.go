@@ -1,13 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package gamelog finds the line of a game's log or crash report that says why the game ended, and
-// names common causes. Its input is untrusted, and a line that it returns can contain a password.
+// Package gamelog finds the lines of a game's log or crash report that say why the game ended, and
+// names common causes. Its input is untrusted, and an excerpt that it returns can contain a password.
 package gamelog
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
+)
+
+const (
+	reportTitle = "---- Minecraft Crash Report ----"
+	// maxEntries limits the memory that a text of very short lines takes.
+	maxEntries = 5000
 )
 
 var (
@@ -19,9 +26,14 @@ var (
 	// signsOfLife show that the game has survived all earlier errors.
 	signsOfLife = []string{"*: Done (*)! For help*", "* joined the game", "[init]* Starting the Minecraft server*"}
 	// announcements come right before the error that ends the game.
-	announcements = []string{"*: Encountered an unexpected exception", "*: Failed to start the minecraft server", "---- Minecraft Crash Report ----"}
-	// noise is stack frames, and what the game and itzg/mc-server-runner print after every crash.
-	noise = []string{"", "at *", "*]: at *", "... * more", "* mc-server-runner *", "*This crash report has been saved to*"}
+	announcements = []string{"*: Encountered an unexpected exception", "*: Failed to start the minecraft server", reportTitle, bindFailure}
+	// watchdogs announce the end of a game that hangs.
+	watchdogs = []string{vanillaWatchdog, paperWatchdog}
+	// noise is what Java, the game, Forge and itzg/mc-server-runner print around every crash.
+	noise = []string{
+		"", "... * more", "* mc-server-runner *", "*This crash report has been saved to*", "*]: -----*",
+		"Error: Could not create the Java Virtual Machine.", "Error: A fatal exception has occurred.*", "Mod Version: *", "Mod version: *",
+	}
 )
 
 // entry is a line that may describe an error.
@@ -29,71 +41,128 @@ type entry struct {
 	text string
 	// level is that of the line, or of the last line before it that has one.
 	level string
+	// continues is true if the line has no level, and directly follows the previous entry.
+	continues bool
+	frame     bool
 }
 
-// ErrorLine returns the line that best explains the end of a game, or "" if the text has no error. It
-// prefers a line with a known cause, then a Java exception, and then the last line of the level ERROR.
+// entries are the lines of a text. Their methods find lines, and return their positions.
+type entries []entry
+
+// ErrorLine returns an excerpt around the line that best explains the end of a game, or "" if the text has
+// no error. It prefers a line with a known cause, then a Java exception, and then the last line of the level ERROR.
 func ErrorLine(text string) string {
-	entries, announced := lastEntries(text)
+	l := lastEntries(text)
 	for _, form := range forms {
-		if i := slices.IndexFunc(entries, func(e entry) bool { return matches(form.pattern, e.text) }); i >= 0 {
-			return lineAt(entries, i)
+		if found := l.all(0, form.pattern); len(found) > 0 {
+			return l.excerptAt(found[0], found[1:])
 		}
 	}
-	switch roots := rootExceptions(entries); {
-	case len(roots) > 0 && announced:
+	switch roots := l.rootErrors(); {
+	case len(roots) > 0 && l.announced():
 		// Later exceptions come from the shutdown.
-		return roots[0]
+		return l.excerptAt(roots[0], nil)
 	case len(roots) > 0:
-		return roots[len(roots)-1]
+		return l.excerptAt(roots[len(roots)-1], nil)
 	}
-	for _, e := range slices.Backward(entries) {
+	for i, e := range slices.Backward(l) {
 		if level := levelOf(e.text); level == "ERROR" || level == "FATAL" {
+			return l.excerptAt(i, nil)
+		}
+	}
+	return ""
+}
+
+// LastLine returns the last line that is not routine, or "". It stands in for an error of unknown form.
+func LastLine(text string) string {
+	for _, e := range slices.Backward(lastEntries(text)) {
+		if !e.frame {
 			return e.text
 		}
 	}
 	return ""
 }
 
-// lineAt adds the first item to a line that opens a list, because Forge names the mod there.
-func lineAt(entries []entry, i int) string {
-	if strings.HasSuffix(entries[i].text, ": [") && i+1 < len(entries) {
-		return Clean(entries[i].text + entries[i+1].text)
-	}
-	return entries[i].text
-}
-
-// LastLine returns the last line that is not routine, or "". It stands in for an error of unknown form.
-func LastLine(text string) string {
-	entries, _ := lastEntries(text)
-	if len(entries) == 0 {
-		return ""
-	}
-	return entries[len(entries)-1].text
-}
+// HasThreadDump reports whether a part of a log has lines of Paper's watchdog. Its dump of all threads is
+// long, and the reason comes first.
+func HasThreadDump(text string) bool { return strings.Contains(text, " Watchdog Thread/ERROR]: \t") }
 
 // lastEntries returns the lines after the last sign of life. If a fatal error was announced since, it
-// returns the lines from there, and true.
-func lastEntries(text string) ([]entry, bool) {
-	var entries []entry
-	level, announced := "", false
-	for raw := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == '\n' || r == '\r' }) {
+// returns the lines from there.
+func lastEntries(text string) entries {
+	var l entries
+	level, adjacent, ended := "", false, false
+	for raw := range strings.Lines(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text)) {
 		line := Clean(raw)
 		own := levelOf(line)
 		if own != "" || strings.HasPrefix(line, "Exception in thread ") {
-			level = own
+			level, adjacent = own, false
 		}
 		switch {
 		case matchesAny(signsOfLife, line):
-			entries, announced = nil, false
-		case isRoutine(own, line):
-		case !announced && matchesAny(announcements, line):
-			entries, announced = []entry{{line, level}}, true
+			l, adjacent, ended = nil, false, false
+		case ended || isRoutine(own, line):
+			adjacent = false
+		case matchesAny(watchdogs, line) && l.announced():
+			// The watchdog has only ended the shutdown after a crash.
+			ended = true
 		default:
-			entries = append(entries, entry{line, level})
+			frame := frameOf(line)
+			l, adjacent = l.with(entry{text: cmp.Or(frame, line), level: level, continues: adjacent, frame: frame != ""}), true
 		}
 	}
-	return entries, announced
+	return l
+}
+
+// with adds an entry. The first announcement drops the earlier errors, except a full heap that has stalled the game.
+func (l entries) with(e entry) entries {
+	switch announced := l.announced(); {
+	case announced && len(l) == maxEntries:
+		return l
+	case announced || !isAnnouncement(e.text):
+		return append(l[max(0, len(l)+1-maxEntries):], e)
+	}
+	if i := l.index(0, fullHeap); i >= 0 && matchesAny(watchdogs, e.text) {
+		return entries{e, l[i]}
+	}
+	return entries{e}
+}
+
+func isAnnouncement(line string) bool {
+	return matchesAny(announcements, line) || matchesAny(watchdogs, line)
+}
+
+func isCause(line string) bool { return strings.HasPrefix(line, "Caused by: ") }
+
+func (l entries) announced() bool { return len(l) > 0 && isAnnouncement(l[0].text) }
+
+// all finds the lines with a pattern, from a position on.
+func (l entries) all(from int, pattern string) []int {
+	var found []int
+	for i := from; i < len(l); i++ {
+		if !l[i].frame && matches(pattern, l[i].text) {
+			found = append(found, i)
+		}
+	}
+	return found
+}
+
+// index returns the first result of all, or -1.
+func (l entries) index(from int, pattern string) int {
+	if found := l.all(from, pattern); len(found) > 0 {
+		return found[0]
+	}
+	return -1
+}
+
+func (l entries) firstOfEach(from int, patterns []string) []int {
+	var found []int
+	for _, pattern := range patterns {
+		if i := l.index(from, pattern); i >= 0 {
+			found = append(found, i)
+		}
+	}
+	return found
 }
 
 func levelOf(line string) string {
@@ -113,16 +182,19 @@ func isRoutine(level, line string) bool {
 	return matchesAny(noise, line)
 }
 
-// rootExceptions returns the innermost cause of each stack trace that is not part of a warning or of debug output.
-func rootExceptions(entries []entry) []string {
-	var roots []string
-	for _, e := range entries {
+// rootErrors finds Paper's warnings of a hang, and the innermost cause of each stack trace that is not
+// part of a warning or of debug output.
+func (l entries) rootErrors() []int {
+	var roots []int
+	for i, e := range l {
 		switch {
-		case e.level == "WARN" || e.level == "DEBUG" || strings.HasPrefix(e.text, "Suppressed: ") || !exception.MatchString(e.text):
-		case len(roots) > 0 && strings.HasPrefix(e.text, "Caused by: "):
-			roots[len(roots)-1] = e.text
+		case matches(paperWarning, e.text):
+			roots = append(roots, i)
+		case e.frame || e.level == "WARN" || e.level == "DEBUG" || strings.HasPrefix(e.text, "Suppressed: ") || !exception.MatchString(e.text):
+		case len(roots) > 0 && isCause(e.text):
+			roots[len(roots)-1] = i
 		default:
-			roots = append(roots, e.text)
+			roots = append(roots, i)
 		}
 	}
 	return roots

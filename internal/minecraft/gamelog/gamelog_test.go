@@ -10,13 +10,13 @@ import (
 )
 
 const (
-	frames = "\n\tat org.example.Arena.reset(Arena.java:7)\n\t... 4 more\n"
+	frames = "\n\tat net.minecraft.Level.tick(Level.java:7)\n\t... 4 more\n"
 	runner = "2026-03-06T20:00:00.000Z\tWARN\tmc-server-runner\tMinecraft server failed.\t{\"exitCode\": 1}\n"
 	done   = "[20:00:00 INFO]: Done (3.1s)! For help, type \"help\"\n"
 	null   = "java.lang.NullPointerException: arena is null"
 )
 
-// logs holds texts around the line that must be found.
+// logs holds texts around the line with which the excerpt must end.
 var logs = map[string]struct {
 	before, line, after string
 	cause               Cause
@@ -50,19 +50,20 @@ var logs = map[string]struct {
 	},
 }
 
+var spellings = map[string]func(string) string{
+	"plain":         func(text string) string { return text },
+	"CRLF":          strings.NewReplacer("\n", "\r\n").Replace,
+	"CR":            strings.NewReplacer("\n", "\r").Replace,
+	"BOM":           func(text string) string { return "\uFEFF" + text },
+	"colours":       strings.NewReplacer("\n", "\x1b[m\n\x1b[31;1m", " ", " §c").Replace,
+	"invalid UTF-8": func(text string) string { return "M\xfcller\x00\n" + text },
+	"a huge line":   func(text string) string { return strings.Repeat("ü", 1<<16) + "\n" + text },
+}
+
 func TestErrorLineFindsTheErrorInEverySpelling(t *testing.T) {
-	spellings := map[string]func(string) string{
-		"plain":         func(text string) string { return text },
-		"CRLF":          strings.NewReplacer("\n", "\r\n").Replace,
-		"CR":            strings.NewReplacer("\n", "\r").Replace,
-		"BOM":           func(text string) string { return "\uFEFF" + text },
-		"colours":       strings.NewReplacer("\n", "\x1b[m\n\x1b[31;1m", " ", " §c").Replace,
-		"invalid UTF-8": func(text string) string { return "M\xfcller\x00\n" + text },
-		"a huge line":   func(text string) string { return strings.Repeat("ü", 1<<16) + "\n" + text },
-	}
 	for name, row := range logs {
 		for spelling, spell := range spellings {
-			if got := ErrorLine(spell(row.before + row.line + row.after)); got != row.line || CauseOf(got) != row.cause {
+			if got := ErrorLine(spell(row.before + row.line + row.after)); got[strings.LastIndex(got, "\n")+1:] != row.line || CauseOf(got) != row.cause {
 				t.Errorf("%s, %s: got %q (%s), want %q (%s)", name, spelling, got, CauseOf(got), row.line, row.cause)
 			}
 		}
@@ -81,12 +82,5 @@ func TestLineIsShortPlainText(t *testing.T) {
 	hidden := strings.ContainsFunc(got, func(r rune) bool { return !unicode.IsPrint(r) })
 	if len(got) > MaxLine || !utf8.ValidString(got) || hidden || CauseOf(got) != OutOfMemory || Clean(got) != got {
 		t.Errorf("got %.600q, want the start of the error as plain text", got)
-	}
-}
-
-func TestLineThatOpensAListGetsItsFirstItem(t *testing.T) {
-	const opening = "net.minecraftforge.fml.LoadingFailedException: Loading errors encountered: ["
-	if got := ErrorLine(opening + "\n\tArena has failed\n]"); got != opening+"Arena has failed" {
-		t.Errorf("got %q, want the name of the mod", got)
 	}
 }

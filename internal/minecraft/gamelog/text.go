@@ -10,8 +10,15 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
-// MaxLine is the most bytes that Clean returns.
-const MaxLine = 512
+const (
+	// MaxLine is the most bytes that Clean returns.
+	MaxLine = 512
+	// MaxExcerpt is the most bytes of an excerpt. Two must fit into the agent's termination message, and
+	// a thousand into a ConfigMap.
+	MaxExcerpt = 900
+	// maxExcerptLines is the most lines of an excerpt.
+	maxExcerptLines = 10
+)
 
 // formatting matches a terminal's control sequences (CSI and OSC) and Minecraft's formatting codes.
 var formatting = regexp.MustCompile(`\x1b\[[0-?]*[ -/]*[@-~]|\x1b\][^\a\x1b\n]*(\a|\x1b\\)|§(#[[:xdigit:]]{6}|[0-9a-fk-orxA-FK-ORX])`)
@@ -26,15 +33,28 @@ func StripFormatting(text string) string {
 
 // Clean returns a text as one short line of valid UTF-8, without formatting or invisible characters.
 func Clean(text string) string {
-	const ellipsis = "…"
 	text = strings.Map(func(r rune) rune {
 		if unicode.IsGraphic(r) || unicode.IsSpace(r) {
 			return r
 		}
 		return -1
 	}, StripFormatting(text))
-	if text = strings.Join(strings.Fields(text), " "); len(text) > MaxLine {
-		return shorten.Bytes(text, MaxLine-len(ellipsis)) + ellipsis
+	return abbreviate(strings.Join(strings.Fields(text), " "), MaxLine)
+}
+
+// CleanExcerpt cleans each line of a text, and drops the lines that exceed the limits of an excerpt.
+func CleanExcerpt(text string) string {
+	var kept excerpt
+	for line := range strings.Lines(text) {
+		kept.add(len(kept), Clean(line))
+	}
+	return kept.String()
+}
+
+func abbreviate(text string, limit int) string {
+	const ellipsis = "…"
+	if len(text) > limit {
+		return shorten.Bytes(text, limit-len(ellipsis)) + ellipsis
 	}
 	return text
 }

@@ -101,9 +101,31 @@ func TestRunWithoutAnExitIsRecordedIfTheGameFailed(t *testing.T) {
 	}
 }
 
+func TestLogReplacesAReportThatShowsOnlyTheConsequence(t *testing.T) {
+	const watchdog, ticking = "java.lang.Error: Watchdog", "net.minecraft.ReportedException: Ticking entity"
+	for name, row := range map[string]struct {
+		reported, logged string
+		want             v1alpha1.CrashCause
+	}{
+		"a port":                     {"java.lang.IllegalStateException", "[20:00:00 WARN]: **** FAILED TO BIND TO PORT!", v1alpha1.CrashPortUnavailable},
+		"a shutdown that hangs":      {watchdog, "[20:00:00 ERROR]: Encountered an unexpected exception\n" + ticking, v1alpha1.CrashTickingEntity},
+		"an error that was survived": {watchdog, ticking, v1alpha1.CrashWatchdog},
+	} {
+		evidence := evidenceOf(corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{FinishedAt: end}})
+		evidence.Report = reportAt(end.Time)
+		found := evidence.Report.GetGameErrors()
+		found.CrashReport.Line, found.Log = row.reported, &agentv1alpha1.GameError{WrittenAt: timestamppb.New(end.Time), Line: row.logged}
+		got, _ := evidence.Record(&v1alpha1.ServerGroup{}, "hub-a", v1alpha1.GameRun{Outcome: v1alpha1.RunCrash, EndedAt: &end, ExitCode: new(int32(1))})
+		if got.Cause != row.want {
+			t.Errorf("%s: got %+v, want the cause %s", name, got, row.want)
+		}
+	}
+}
+
 func TestEveryCauseHasARemedy(t *testing.T) {
 	for _, cause := range []gamelog.Cause{
 		gamelog.DiskFull, gamelog.OutOfMemory, gamelog.WrongJava, gamelog.BrokenMod, gamelog.DownloadFailed, gamelog.EULANotAccepted,
+		gamelog.BrokenDataPack, gamelog.PortUnavailable, gamelog.Watchdog, gamelog.TickingEntity, gamelog.SuspectedMod,
 	} {
 		if Remedy(v1alpha1.CrashCause(cause), &v1alpha1.ServerGroup{}) == "" {
 			t.Errorf("%s has no remedy", cause)

@@ -35,7 +35,7 @@ type Evidence struct {
 	Report *agentv1alpha1.ServerReport
 }
 
-// Record is one crash with the game's own line, which may be empty.
+// Record is one crash with an excerpt of the game's own text, which may be empty.
 type Record struct {
 	v1alpha1.Crash
 	Line string
@@ -92,7 +92,7 @@ func missedDeadline(run v1alpha1.GameRun) bool {
 // ruledOut reports whether the spec or the run contradicts a cause.
 func ruledOut(cause v1alpha1.CrashCause, group *v1alpha1.ServerGroup, run v1alpha1.GameRun) bool {
 	started := run.Outcome != v1alpha1.RunFailedStart
-	return cause == v1alpha1.CrashDownloadFailed && started ||
+	return (cause == v1alpha1.CrashDownloadFailed || cause == v1alpha1.CrashBrokenDataPack) && started ||
 		cause == v1alpha1.CrashEULANotAccepted && (started || ptr.Deref(group.Spec.Server.AcceptEULA, false))
 }
 
@@ -120,7 +120,7 @@ func (t traces) showsCrash(run v1alpha1.GameRun) bool {
 	return false
 }
 
-// bestLine returns the line from the best source, and the weight of that source.
+// bestLine returns the excerpt from the best source, and the weight of that source.
 func (t traces) bestLine() (string, int) {
 	withCause := func(line string) string {
 		if gamelog.CauseOf(line) == "" {
@@ -128,8 +128,11 @@ func (t traces) bestLine() (string, int) {
 		}
 		return line
 	}
-	logged, printed := gamelog.Clean(t.log.GetLine()), gamelog.ErrorLine(t.output)
-	lines := []string{gamelog.Clean(t.report.GetLine()), withCause(logged), withCause(printed), printed, logged, gamelog.LastLine(t.output)}
+	reported, logged, printed := gamelog.CleanExcerpt(t.report.GetLine()), gamelog.CleanExcerpt(t.log.GetLine()), gamelog.ErrorLine(t.output)
+	if gamelog.LedTo(logged, reported) {
+		reported = logged
+	}
+	lines := []string{reported, withCause(logged), withCause(printed), printed, logged, gamelog.LastLine(t.output)}
 	for i, line := range lines {
 		if line != "" {
 			return line, len(lines) - i

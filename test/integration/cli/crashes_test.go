@@ -61,10 +61,10 @@ var _ = Describe("A group's recent crashes", func() {
 	})
 
 	It("are shown to spawnery-admin with the game's line, as text", func(ctx SpecContext) {
-		Expect(n.as(ctx, "admin", "why", "hub")).To(And(facts, ContainSubstring("> <b>hunter2</b> end\n")))
-		Expect(n.as(ctx, "admin", "why", "hub", "-o", "yaml")).To(ContainSubstring("line: <b>hunter2</b> end"))
+		Expect(n.as(ctx, "admin", "why", "hub")).To(And(facts, ContainSubstring("> <b>hunter2</b>\n    > end\n")))
+		Expect(n.as(ctx, "admin", "why", "hub", "-o", "yaml")).To(MatchRegexp(`line: \|-\s+<b>hunter2</b>\s+end`))
 		Expect(n.as(ctx, "admin", "why", "survival")).NotTo(ContainSubstring("Recent crashes"))
-		Eventually(n.consolePage(ctx, "admin", "group?name=hub"), actionTimeout).Should(And(facts, ContainSubstring("&lt;b&gt;hunter2&lt;/b&gt; end")))
+		Eventually(n.consolePage(ctx, "admin", "group?name=hub"), actionTimeout).Should(And(facts, ContainSubstring("&lt;b&gt;hunter2&lt;/b&gt;\nend")))
 	})
 
 	DescribeTable("are shown without the game's line", func(ctx SpecContext, role string) {

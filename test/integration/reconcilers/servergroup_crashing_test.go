@@ -125,7 +125,9 @@ var _ = Describe("A fleet", Label("servergroup", "rollout", "backoff"), func() {
 	},
 		Entry("after an edit of the group", func([]string) { setImage(newImage) }),
 		Entry("after a restart", func([]string) {
-			edit("hub", func(g *v1alpha1.ServerGroup) { g.Annotations = map[string]string{v1alpha1.AnnotationRestartedAt: "now"} })
+			edit("hub", func(g *v1alpha1.ServerGroup) {
+				g.Annotations = map[string]string{v1alpha1.AnnotationRestartedAt: "now"}
+			})
 		}),
 		Entry("after an edit of the Network", func([]string) {
 			requests := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("100m")}

@@ -22,7 +22,8 @@ type CrashApplyConfiguration struct {
 	Outcome *apiv1alpha1.RunOutcome `json:"outcome,omitempty"`
 	// exitCode is the exit code of the game's container. It is unset if the game had not exited.
 	ExitCode *int32 `json:"exitCode,omitempty"`
-	// cause is OutOfMemory, WrongJava, BrokenMod, DownloadFailed, DiskFull or EULANotAccepted. It is
+	// cause is OutOfMemory, WrongJava, BrokenMod, DownloadFailed, DiskFull, EULANotAccepted,
+	// BrokenDataPack, PortUnavailable, Watchdog, TickingEntity or SuspectedMod. It is
 	// unset if the cause is not known.
 	Cause *apiv1alpha1.CrashCause `json:"cause,omitempty"`
 }

@@ -87,8 +87,8 @@ type ServerGroupSpecApplyConfiguration struct {
 	TerminationGracePeriodSeconds *int32 `json:"terminationGracePeriodSeconds,omitempty"`
 	// failedRetentionSeconds is the number of seconds for which a failed server is kept for
 	// diagnosis. In a Persistent group, the server is not replaced during this time, unless its spec
-	// is corrected or its game is frozen. An Ephemeral group keeps only the server that failed last.
-	// Defaults to 3600.
+	// is corrected or its game is frozen. An Ephemeral group keeps only the server that failed last,
+	// unless it hangs with an old spec. Defaults to 3600.
 	FailedRetentionSeconds *int32 `json:"failedRetentionSeconds,omitempty"`
 	// slowRetrySeconds makes the group try again after six starts in a row have failed. It waits this
 	// many seconds after each further failure, and stays Degraded until a start succeeds. If unset,
