@@ -40,7 +40,7 @@ func NewDrillCommand(connection *cluster.Connection) *cobra.Command {
 }
 
 func (o *drillOptions) run(ctx context.Context, connection *cluster.Connection, args []string) error {
-	if err := o.connect(connection); err != nil {
+	if err := o.connect(connection); err != nil { //nolint:contextcheck // It gets ctx from cobra.
 		return err
 	}
 	drills, err := o.build(ctx, args)

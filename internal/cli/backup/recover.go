@@ -71,7 +71,7 @@ func (o *recoverOptions) run(ctx context.Context, connection *cluster.Connection
 	if o.source.Before, err = parseBefore(o.before, time.Now()); err != nil {
 		return err
 	}
-	if err := o.connect(connection); err != nil {
+	if err := o.connect(connection); err != nil { //nolint:contextcheck // It gets ctx from cobra.
 		return err
 	}
 	group, err := o.hold(ctx, name)

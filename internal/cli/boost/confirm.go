@@ -11,6 +11,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/await"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
 )
@@ -38,7 +39,7 @@ func confirm(ctx context.Context, command *await.Command, name string, change aw
 
 func shows(status *v1alpha1.ServerGroupStatus, effect boosts.Effect) bool {
 	if effect.Pin.Active() {
-		return ptr.Equal(status.PinnedReplicas, new(int32(effect.Pin.Replicas)))
+		return ptr.Equal(status.PinnedReplicas, new(int32(effect.Pin.Replicas))) && model.FromAPITime(status.PinnedUntil).Equal(effect.Pin.Until)
 	}
 	return status.PinnedReplicas == nil && int(ptr.Deref(status.BoostedReplicas, 0)) == effect.Added
 }

@@ -50,7 +50,7 @@ var _ = Describe("Without a manager", func() {
 	}
 	output := func(ctx context.Context, role, line string) string {
 		out, ended := start(ctx, role, line)
-		<-ended
+		Expect(<-ended).To(Or(Succeed(), MatchError("a check failed")), line)
 		return string(out.Contents())
 	}
 	BeforeEach(func(ctx SpecContext) {
@@ -113,7 +113,10 @@ var _ = Describe("Without a manager", func() {
 		}{
 			{"admin", "ban Eve", "lasts until", applyBan},
 			{"booster", "boost hub 1", "rises from", func() { setStatus(ctx, hub, "boostedReplicas", 1) }},
-			{"booster", "pin hub 0", "is pinned", func() { setStatus(ctx, hub, "pinnedReplicas", 0) }},
+			{"booster", "pin hub 0", "is pinned", func() {
+				setStatus(ctx, hub, "pinnedReplicas", 0)
+				setStatus(ctx, hub, "pinnedUntil", n.boosts(ctx)[1].Spec.ExpiresAt)
+			}},
 		} {
 			out, ended := start(ctx, step.role, step.line)
 			Eventually(out, statusTimeout).Should(gbytes.Say("Waiting for the manager"))
@@ -122,7 +125,7 @@ var _ = Describe("Without a manager", func() {
 			Expect(<-ended).To(Succeed())
 			Expect(out).To(gbytes.Say(step.claim))
 		}
-		for _, line := range []string{"unban Eve", "unban Eve", "maintenance on", "unboost hub"} {
+		for _, line := range []string{"unban Eve", "unban Eve", "maintenance on", "pin hub 0 --for=2h", "unboost hub"} {
 			Expect(n.refusal(ctx, "admin", strings.Fields(line+" --timeout=300ms")...)).To(ContainSubstring("is stored, but"), line)
 		}
 		Expect(output(ctx, "admin", "restart hub --wait=false")).To(ContainSubstring("has not confirmed"))

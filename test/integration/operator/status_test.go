@@ -46,3 +46,16 @@ var _ = Describe("A status that changes after the last reconcile", func() {
 		Eventually(observedGenerations).Should(correct)
 	})
 })
+
+// The specs of the plugin write the status themselves. This one shows that the manager agrees with them.
+var _ = Describe("The commands for boosts and JoinRules", func() {
+	It("are confirmed by the manager", func() {
+		c := startDocsCluster()
+		c.shell.installPlugin()
+		c.shell.applySamples("network.yaml", "servergroup_hub.yaml")
+		c.shell.waitForRow(getHub, row{"PHASE": "Ready"})
+		for _, command := range []string{"ban Eve --for 1h", "ban Eve", "unban Eve", "boost hub 1", "pin hub 2", "pin hub 2 --for 2h", "unboost hub"} {
+			Expect(c.shell.run("kubectl spawnery "+command+" -n minecraft 2>&1")).NotTo(ContainSubstring("not confirmed"), command)
+		}
+	})
+})
