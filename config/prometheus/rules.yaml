@@ -9,7 +9,7 @@ spec:
   groups:
   - name: spawnery
     rules:
-    # These two cover every Error of kubectl spawnery status. Each gives way to a more specific alert.
+    # These two cover every Error of kubectl spawnery status. They omit the cases that a more specific alert covers.
     - alert: SpawneryOutage
       expr: |
         max by (namespace, kind, group) (spawnery_outage) == 1

@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/status/catalogue"
 	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
@@ -58,7 +59,6 @@ func checkService(namespace *Namespace, name, remedy string, found *findings) bo
 	return false
 }
 
-// checkExternals only warns, because the rest of the network works without such a server.
 func checkExternals(namespace *Namespace, found *findings) {
 	for i := range namespace.Externals {
 		external := &namespace.Externals[i]
@@ -68,7 +68,7 @@ func checkExternals(namespace *Namespace, found *findings) {
 		}
 		for _, kind := range []string{v1alpha1.ConditionAccepted, v1alpha1.ConditionReachable, v1alpha1.ConditionForwardingActive, v1alpha1.ConditionReady} {
 			if problem := apimeta.FindStatusCondition(conditions, kind); problem != nil && problem.Status == metav1.ConditionFalse {
-				found.warn(object, "The manager reports that "+sentence(problem.Message),
+				found.reporterFor(catalogue.Lookup(*problem).Severity)(object, "The manager reports that "+sentence(problem.Message),
 					fmt.Sprintf("For more, run: kubectl spawnery why externalserver/%s -n %s", external.Name, external.Namespace))
 				break
 			}

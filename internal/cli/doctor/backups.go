@@ -12,11 +12,7 @@ func checkBackups(facts *Facts, namespace *Namespace, found *findings) {
 	for i := range namespace.ServerGroups {
 		group := &namespace.ServerGroups[i]
 		for _, problem := range health.Backups(group, facts.Now) {
-			report := found.warn
-			if problem.IsError() {
-				report = found.fail
-			}
-			report(describe("ServerGroup", group), problem.Reason+": "+sentence(problem.Message),
+			found.reporterFor(problem.Severity)(describe("ServerGroup", group), problem.Reason+": "+sentence(problem.Message),
 				"To list its backups, run: kubectl spawnery backups "+group.Name+" -n "+group.Namespace)
 		}
 	}

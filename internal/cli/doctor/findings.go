@@ -11,6 +11,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/cli/installation"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+	"github.com/spawnery/spawnery-operator/internal/manager/status/catalogue"
 	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
@@ -54,6 +55,14 @@ func (f *findings) fail(object, message, remedy string) {
 
 func (f *findings) warn(object, message, remedy string) {
 	f.add(Finding{Result: Warning, Object: object, Message: message, Remedy: remedy})
+}
+
+// reporterFor returns fail for an Error, and otherwise warn.
+func (f *findings) reporterFor(severity catalogue.Severity) func(object, message, remedy string) {
+	if severity >= catalogue.Error {
+		return f.fail
+	}
+	return f.warn
 }
 
 // skip records each gap, and reports whether there is one.

@@ -183,6 +183,15 @@ func TestAnOutageIsOneMessageEvenIfItsReasonChanges(t *testing.T) {
 	s.expect(time.Hour, "Error: ServerGroup hub: Lasting", "open errors: 2\nResolved: ServerGroup hub: Unreachable")
 }
 
+func TestAnOutageDoesNotHideAFailedDrill(t *testing.T) {
+	s := newScene(t, "NTFY")
+	s.hub().Status.Conditions = []metav1.Condition{
+		{Type: v1alpha1.ConditionJoinable, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonNoRoute},
+		{Type: v1alpha1.ConditionRestorable, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonDrillFailed},
+	}
+	s.expect(time.Hour, "Test", "Error: ServerGroup hub: DrillFailed")
+}
+
 func TestASilentManagerIsPostedAndStopsTheHeartbeat(t *testing.T) {
 	s := newScene(t, "NTFY", "HEARTBEAT")
 	s.objects.Networks.Items[0].Status.LastHeartbeatTime = &metav1.Time{Time: start}

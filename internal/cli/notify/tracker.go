@@ -83,6 +83,8 @@ type tracker struct {
 type incident struct {
 	subject
 	command string
+	// backups is true for an Error that an outage must not hide, because it can cost a world.
+	backups bool
 	// since is zero between occurrences, and goneSince while the Error is listed.
 	since, goneSince time.Time
 	posted           bool
@@ -94,7 +96,7 @@ func (t *tracker) advance(seen observation) []event {
 	var events []event
 	for _, i := range t.incidents {
 		switch {
-		case !i.Outage && listed[i.outage()]:
+		case !i.Outage && !i.backups && listed[i.outage()]:
 			i.suspend()
 		case listed[i.key()]:
 			events = append(events, i.present(seen.now)...)
@@ -120,7 +122,7 @@ func (t *tracker) record(seen observation) map[subject]bool {
 		listed[about.key()] = true
 		switch at := slices.IndexFunc(t.incidents, func(i *incident) bool { return i.key() == about.key() }); {
 		case at < 0:
-			t.incidents = append(t.incidents, &incident{subject: about, command: problem.Command})
+			t.incidents = append(t.incidents, &incident{subject: about, command: problem.Command, backups: problem.ConcernsBackups()})
 		case !t.incidents[at].posted:
 			t.incidents[at].subject, t.incidents[at].command = about, problem.Command
 		}

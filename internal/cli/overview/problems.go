@@ -42,6 +42,8 @@ type Problem struct {
 	Outage bool `json:"outage,omitempty"`
 
 	repeated bool
+	// condition is the type of the condition that reports the problem, if there is one.
+	condition string
 }
 
 // The reasons of problems that no condition reports.
@@ -55,6 +57,11 @@ const (
 // IsStale reports whether the problem is that no manager has reacted, so that any status may be out of date.
 func (p *Problem) IsStale() bool {
 	return slices.Contains([]string{ReasonManagerSilent, ReasonNoStatus, reasonStatusOutdated, ReasonDeletionPending, health.ReasonBackupMissed}, p.Reason)
+}
+
+// ConcernsBackups reports whether the problem is with a group's backups or drills.
+func (p *Problem) ConcernsBackups() bool {
+	return p.condition == v1alpha1.ConditionBackedUp || p.condition == v1alpha1.ConditionRestorable
 }
 
 // reactionTime is the time within which a running manager starts the drain of a deleted Server.
@@ -116,7 +123,7 @@ func ofState(state State) []Problem {
 func (b *builder) assessed(object metav1.Object) []Problem {
 	problems := make([]Problem, len(b.health[object]))
 	for i, found := range b.health[object] {
-		problems[i] = Problem{Severity: Warning, Reason: found.Reason, Message: found.Message, Outage: found.IsOutage(), repeated: found.Repeated}
+		problems[i] = Problem{Severity: Warning, Reason: found.Reason, Message: found.Message, Outage: found.IsOutage(), repeated: found.Repeated, condition: found.Condition}
 		if found.IsError() {
 			problems[i].Severity = Error
 		}

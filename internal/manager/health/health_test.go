@@ -26,7 +26,7 @@ func since(minutes int, text string) metav1.Condition {
 	return metav1.Condition{Type: words[0], Status: metav1.ConditionStatus(words[1]), Reason: words[2], Message: text, LastTransitionTime: *ago(minutes)}
 }
 
-const unavailable = "Available False MinimumReplicasUnready"
+const atMinimum, unavailable = "Available True MinimumReplicasReady", "Available False MinimumReplicasUnready"
 
 // scene is a network with a ready proxy, and a group whose startup deadline is ten minutes.
 type scene struct {
@@ -42,7 +42,7 @@ func newScene(groupType v1alpha1.GroupType) *scene {
 	s.hub.Name, s.hub.Spec.Type, s.hub.Spec.StartupDeadlineSeconds, s.hub.Spec.Drain.TimeoutSeconds = "hub", groupType, 600, 120
 	s.hub.Status = v1alpha1.ServerGroupStatus{Replicas: new(int32(0)), ReadyReplicas: new(int32(0)), FirstRegisteredAt: ago(99)}
 	s.edge.Name, s.edge.CreationTimestamp, s.edge.Spec.Routing.FallbackGroups = "edge", *ago(99), []string{"hub"}
-	s.edge.Status = v1alpha1.ProxyGroupStatus{ReadyReplicas: new(int32(1)), Address: "host", Conditions: []metav1.Condition{since(99, "Available True MinimumReplicasReady")}}
+	s.edge.Status = v1alpha1.ProxyGroupStatus{ReadyReplicas: new(int32(1)), Address: "host", Conditions: []metav1.Condition{since(99, atMinimum)}}
 	return s
 }
 
@@ -122,17 +122,22 @@ func expectErrors(t *testing.T, want string, scenes map[string]*scene) {
 
 func TestNormalOperationIsNoError(t *testing.T) {
 	expectErrors(t, "", map[string]*scene{
-		"sleep or a stop":                world().has(99, "Available True MinimumReplicasReady"),
-		"a slow first start":             world().has(9, unavailable).server("Starting", 9),
-		"a slow start after a drain":     world().has(11, unavailable).server("Starting", 9),
-		"a slow start after /stop":       world().has(9, unavailable).server("Starting", 9).after(v1alpha1.RunStop),
-		"a short loss of readiness":      world().has(1, unavailable).server("Starting", 1).after(v1alpha1.RunUnready),
-		"a long rollout of many worlds":  world().has(60, unavailable).server("Ready", 9).server("Starting", 3),
-		"the moment between two Servers": world().has(5, unavailable).with(func(s *scene) { *s.hub.Status.Replicas = 1 }),
-		"a status that lags":             world().has(9, unavailable).server("Ready", 9).with(func(s *scene) { *s.hub.Status.ReadyReplicas = 0 }),
-		"a retired world":                world().has(60, unavailable).server("Retiring", 99).with(func(s *scene) { s.Servers[0].Spec.RetireReason = "Manual" }),
-		"a backup before an update":      world().has(4, unavailable, "StartBlocked True ServerNotAccepted").server("Pending", 4, "Accepted False ImageAwaitsBackup"),
-		"a scale-up that awaits a node":  lobby().has(4, unavailable, "StartBlocked True Unschedulable").server("Ready", 99).server("Pending", 4),
+		"sleep or a stop":                 world().has(99, atMinimum),
+		"a slow first start":              world().has(9, unavailable).server("Starting", 9),
+		"a slow start after a drain":      world().has(11, unavailable).server("Starting", 9),
+		"a slow start after /stop":        world().has(9, unavailable).server("Starting", 9).after(v1alpha1.RunStop),
+		"a short loss of readiness":       world().has(1, unavailable).server("Starting", 1).after(v1alpha1.RunUnready),
+		"a long rollout of many worlds":   world().has(60, unavailable).server("Ready", 9).server("Starting", 3),
+		"the moment between two Servers":  world().has(5, unavailable).with(func(s *scene) { *s.hub.Status.Replicas = 1 }),
+		"a status that lags":              world().has(9, unavailable).server("Ready", 9).with(func(s *scene) { *s.hub.Status.ReadyReplicas = 0 }),
+		"a retired world":                 world().has(60, unavailable).server("Retiring", 99).with(func(s *scene) { s.Servers[0].Spec.RetireReason = "Manual" }),
+		"a backup before an update":       world().has(4, unavailable, "StartBlocked True ServerNotAccepted").server("Pending", 4, "Accepted False ImageAwaitsBackup"),
+		"a scale-up that awaits a node":   lobby().has(4, unavailable, "StartBlocked True Unschedulable").server("Ready", 99).server("Pending", 4),
+		"a scale-up from zero":            lobby().has(4, atMinimum, "StartBlocked True Unschedulable").server("Pending", 4),
+		"a volume that is being attached": world().has(1, unavailable, "StartBlocked True VolumesNotMounted").server("Pending", 2),
+		"a cordoned single node":          lobby().has(60, atMinimum, "NodeDraining True NodeDraining", "StartBlocked True Unschedulable").server("Ready", 99),
+		"a start long after a failure": lobby().has(99, atMinimum).server("Starting", 1).
+			with(func(s *scene) { s.hub.Status.ConsecutiveFailures, s.hub.Status.LastFailureAt = new(int32(1)), ago(60) }),
 		"a replaced server":              lobby().server("Ready", 9).server("Failed", 20, "Ready False GameExited"),
 		"a failed server without demand": lobby().server("Failed", 20, "Ready False GameExited"),
 		"a pin to 0":                     lobby().server("Pending", 20).with(func(s *scene) { s.hub.Status.PinnedReplicas = new(int32(0)) }),
@@ -166,6 +171,7 @@ func TestEachCauseIsReportedOnce(t *testing.T) {
 		"Outage hub QuotaExceeded": lobby().has(0, unavailable, "StartBlocked True QuotaExceeded").server("Pending", 0, quota).
 			server("Failed", 20, quota, "Ready False StartupTimeout"),
 		"Outage hub ImagePullFailed": world().has(20, unavailable, "StartBlocked True ImagePullFailed").server("Failed", 20, "Ready False StartupTimeout"),
+		"Outage hub Unschedulable":   world().has(2, unavailable, "StartBlocked True Unschedulable").server("Pending", 2),
 		"Error hub Unschedulable":    lobby().has(10, "StartBlocked True Unschedulable").server("Ready", 99),
 		"Error hub BudgetRefused":    world().has(1, unavailable, "Accepted False BudgetRefused").server("Starting", 1),
 		"Error hub GameExited":       world().has(1, unavailable, "StartBlocked True GameExited").maintenance("", nil),

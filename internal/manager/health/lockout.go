@@ -12,6 +12,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/backoff"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
@@ -102,7 +103,16 @@ func (g serverGroup) startFails(servers *fleet, problems []Problem) bool {
 	cause := causeIn(problems)
 	// A group that is not accepted, for example without its PodDisruptionBudget, may still start servers.
 	harmless := cause == nil || cause.Condition == v1alpha1.ConditionAccepted && len(servers[starting])+len(servers[leaving]) > 0
-	return !harmless || ptr.Deref(g.Status.ConsecutiveFailures, 0) > 0
+	return !harmless || g.isRetrying()
+}
+
+// isRetrying reports whether the group's last start has failed. A group without a minimum keeps its count
+// of failures while nobody needs a server, so there the failure must be recent.
+func (g serverGroup) isRetrying() bool {
+	const longestBackOff = 3 * time.Minute
+	forgotten := g.condition(v1alpha1.ConditionAvailable).Status == metav1.ConditionTrue &&
+		lasted(model.FromAPITime(g.Status.LastFailureAt), longestBackOff+g.startupDeadline(), g.now)
+	return ptr.Deref(g.Status.ConsecutiveFailures, 0) > 0 && !forgotten
 }
 
 // isStuck finds a group that creates no Server, or whose Servers keep replacing each other without a failure.
@@ -121,15 +131,14 @@ func (g serverGroup) isStuck(servers *fleet) bool {
 	return len(servers[serving]) == 0 && !retiring && lasted(since, stop+g.startupDeadline(), g.now)
 }
 
-// failedWake describes a sleeping world that players could not wake. A private world is left out once its
-// Server is gone, because only its own players could end the report, and they may never return.
+// failedWake describes a sleeping world that players could not wake. A private world is left out while it
+// has attempts left, because only its own players would end the report, and they may never return.
 func (g serverGroup) failedWake() string {
 	for i := range g.Status.Worlds {
 		world := &g.Status.Worlds[i]
 		unusable := world.Claim == v1alpha1.WorldClaimUnusable && world.State == v1alpha1.WorldAsleep
-		if unusable || world.FailedAt != nil && !g.HasPrivateWorlds() {
-			name := naming.PersistentServerName(g.Name, ptr.Deref(world.Ordinal, 0))
-			return "world " + name + " did not start. To try again, run: kubectl spawnery wake " + name + " -n " + g.Namespace
+		if unusable || world.FailedAt != nil && (!g.HasPrivateWorlds() || world.Failures >= backoff.GiveUpAfter) {
+			return "world " + naming.PersistentServerName(g.Name, ptr.Deref(world.Ordinal, 0)) + " failed to start"
 		}
 	}
 	return ""

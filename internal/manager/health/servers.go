@@ -3,9 +3,11 @@
 package health
 
 import (
+	"math"
 	"slices"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -58,9 +60,7 @@ func (g serverGroup) awaitsLoadBalancer() bool {
 
 // softenStart makes StartBlocked a Warning while the wait is part of normal operation.
 func (g serverGroup) softenStart(problems []Problem, report Report) {
-	if ptr.Deref(g.Status.ReadyReplicas, 0) > 0 || g.Sleeps() {
-		softenWait(problems, g.Status.Conditions, g.startupDeadline(), g.now)
-	}
+	softenWait(problems, g.Status.Conditions, g.waitLimit(), g.now)
 	refused := func(server *v1alpha1.Server) bool {
 		accepted := find(report[server], v1alpha1.ConditionAccepted)
 		return accepted != nil && accepted.IsError()
@@ -70,6 +70,22 @@ func (g serverGroup) softenStart(problems []Problem, report Report) {
 	if blocked != nil && blocked.Reason == v1alpha1.ReasonServerNotAccepted && !slices.ContainsFunc(g.servers, refused) {
 		blocked.Severity = catalogue.Warning
 	}
+}
+
+// waitLimit returns how long a pod may wait for a node or a volume.
+func (g serverGroup) waitLimit() time.Duration {
+	serves := ptr.Deref(g.Status.ReadyReplicas, 0) > 0
+	available := g.condition(v1alpha1.ConditionAvailable).Status == metav1.ConditionTrue
+	switch {
+	case serves && available && g.condition(v1alpha1.ConditionNodeDraining).Status == metav1.ConditionTrue:
+		// The replacement of a server on a cordoned node has no deadline.
+		return math.MaxInt64
+	case !serves && g.isRetrying():
+		return 0
+	case serves, available, g.Sleeps():
+		return g.startupDeadline()
+	}
+	return min(patience, g.startupDeadline())
 }
 
 // relate adjusts a Server's problem to those of its group.

@@ -50,7 +50,7 @@ var _ = Describe("drill", func() {
 			`{"ordinal":2,"claimName":"c","drill":{"result":"NoSnapshot",`+at+`}},{"ordinal":3,"claimName":"d"}]},`+
 			`"conditions":[{"type":"Restorable","status":"False","reason":"DrillFailed","message":"repair it","lastTransitionTime":"2026-01-01T00:00:00Z"}]`)
 		Expect(n.as(ctx, "viewer", "status")).To(And(
-			ContainSubstring("Warning: ServerGroup survival: DrillFailed\n  repair it\n  Run: kubectl get mcrestore -l spawnery.cloud/group=survival -n "),
+			ContainSubstring("Error: ServerGroup survival: DrillFailed\n  repair it\n  Run: kubectl get mcrestore -l spawnery.cloud/group=survival -n "),
 			MatchRegexp(`drills: next at 2030-01-06T06:00:00Z\n.*survival-0: passed 20h ago\n.*survival-1: failed 20h ago with RepositoryDamaged\n`+
 				`.*survival-2: had no snapshot yet 20h ago\n.*survival-3: none yet\n`)))
 		Expect(n.as(ctx, "viewer", "status", "-o", "json")).To(ContainSubstring(`"result": "Failed"`))

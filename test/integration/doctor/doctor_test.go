@@ -160,7 +160,7 @@ var _ = Describe("doctor", func() {
 		}, "failed addresses Service minecraft/edge.*: Its load balancer has no address"),
 		Entry("a server outside the cluster that is down", func(ctx context.Context) {
 			addExternal(ctx, condition("Reachable", "False", "Unreachable", "it does not answer pings"))
-		}, "warning addresses ExternalServer minecraft/modded: .*does not answer pings"),
+		}, "failed addresses ExternalServer minecraft/modded: .*does not answer pings"),
 		Entry("an ExternalServer that the manager may not read", func(ctx context.Context) { addExternal(ctx, `{"players":0}`) },
 			"warning addresses ExternalServer minecraft/modded: No manager has processed it"),
 		Entry("outdated proxies", func(ctx context.Context) {
@@ -221,8 +221,8 @@ var _ = Describe("doctor", func() {
 		grant(ctx, "viewer", "spawnery-viewer", minecraft)
 		out, err := spawnery(ctx, "doctor", "-n", minecraft, "--as", "viewer")
 		Expect(err).NotTo(HaveOccurred())
-		// The checks of backups and games read only the groups, which a viewer may list.
-		Expect(regexp.MustCompile(`(?m)^(ok|failed|warning) +\S+`).FindAllString(out, -1)).To(ConsistOf(MatchRegexp(`^ok +backups$`), MatchRegexp(`^ok +games$`)))
+		// These checks read only Spawnery's objects, which a viewer may list.
+		Expect(regexp.MustCompile(`(?m)^(ok|failed|warning) +\S+`).FindAllString(out, -1)).To(ConsistOf(MatchRegexp(`^ok +backups$`), MatchRegexp(`^ok +games$`), MatchRegexp(`^ok +health$`)))
 		for _, permission := range []string{
 			"get customresourcedefinitions", "list deployments in all namespaces", "get configmaps in namespace minecraft",
 			"list pods in", "list persistentvolumeclaims in", "create pods (as a dry run) in", "list services in",
