@@ -117,13 +117,13 @@ func proxyGroupConditions() []Entry {
 	rows := entries(kind, v1alpha1.ConditionAccepted,
 		isTrue(v1alpha1.ReasonAccepted, None, "The group is being reconciled. The message lists any groups in its routing that do not exist."),
 		isFalse(v1alpha1.ReasonNetworkNotFound, Error, "The Network does not exist in the namespace. Running proxies are kept.").temporary(),
-		isFalse(v1alpha1.ReasonNetworkNotAccepted, Error, "The Network is not accepted.").temporary(),
+		isFalse(v1alpha1.ReasonNetworkNotAccepted, Warning, "The Network is not accepted.").temporary(),
 		isFalse(v1alpha1.ReasonPodRefused, Error, "The API server rejected a pod, or a value in the spec cannot be read. The message contains the error."),
 		isFalse(v1alpha1.ReasonPodEvicted, Error, podEvicted).temporary(),
 		isFalse(v1alpha1.ReasonQuotaExceeded, Error, "A pod or the Service would exceed a ResourceQuota of the namespace."),
 		isFalse(v1alpha1.ReasonServiceRefused, Error, "The name or port of the Service is already in use. The message gives the conflict."),
 		isFalse(v1alpha1.ReasonBudgetRefused, Error, "The PodDisruptionBudget could not be created, so a node drain may disconnect players. The message gives the cause."),
-		isFalse(v1alpha1.ReasonNamespaceNotPrepared, Error, "The ServiceAccounts and the channel ConfigMap do not exist in the namespace yet.").temporary(),
+		isFalse(v1alpha1.ReasonNamespaceNotPrepared, Warning, "The ServiceAccounts and the channel ConfigMap do not exist in the namespace yet.").temporary(),
 		isFalse(v1alpha1.ReasonNamespaceTerminating, Error, "The namespace is being deleted, so no objects can be created in it."),
 		isFalse(v1alpha1.ReasonPermissionDenied, Error, "The operator lacks a permission. The message contains the API server's error."),
 	)
@@ -200,7 +200,7 @@ func serverGroupConditions() []Entry {
 		isTrue(v1alpha1.ReasonNearSizeLimit, Warning, "The group is being reconciled, but the records of its worlds' backups may grow to 90% of what etcd stores in "+
 			"one object. The message gives the remedy."),
 		isFalse(v1alpha1.ReasonNetworkNotFound, Error, "The Network does not exist in the namespace. Running servers are kept.").temporary(),
-		isFalse(v1alpha1.ReasonNetworkNotAccepted, Error, "The Network is not accepted.").temporary(),
+		isFalse(v1alpha1.ReasonNetworkNotAccepted, Warning, "The Network is not accepted.").temporary(),
 		isFalse(v1alpha1.ReasonPodRefused, Error, "A value in the spec of the group or the Network cannot be read, or a variable has two sources. The message names the field. Running servers are kept."),
 		isFalse(v1alpha1.ReasonInvalidMount, Error, "A mount is invalid, or the group uses the Secret with the ticket key. The message names the field."),
 		isFalse(v1alpha1.ReasonTemplateUnsupported, Error, "A layer of server.template is an image, but this Kubernetes version cannot mount images. The "+
@@ -270,7 +270,7 @@ func serverConditions() []Entry {
 		isFalse(v1alpha1.ReasonAuthenticationUnsupported, Error, "The group's authentication conflicts with another field, so its world does not start."),
 		isFalse(v1alpha1.ReasonImageAwaitsBackup, Warning, "`backup.beforeImageChange` requires a backup of the world before the group's image or game version starts on it."),
 		isFalse(v1alpha1.ReasonDuplicateOrdinal, Error, "Another Server has the same ordinal."),
-		isFalse(v1alpha1.ReasonNamespaceNotPrepared, Error, "The ServiceAccounts and the channel ConfigMap do not exist in the namespace yet.").temporary(),
+		isFalse(v1alpha1.ReasonNamespaceNotPrepared, Warning, "The ServiceAccounts and the channel ConfigMap do not exist in the namespace yet.").temporary(),
 		isFalse(v1alpha1.ReasonPodRefused, Error, "The API server rejected the pod, or a value in the spec of the group or the Network cannot be read. The message contains the error."),
 		isFalse(v1alpha1.ReasonPodEvicted, Error, podEvicted).temporary(),
 		isFalse(v1alpha1.ReasonQuotaExceeded, Error, "The pod or the claim would exceed a ResourceQuota of the namespace."),

@@ -14,7 +14,7 @@ func externalServerConditions() []Entry {
 		entries(kind, v1alpha1.ConditionAccepted,
 			isTrue(v1alpha1.ReasonAccepted, None, "The Network is accepted, and the ExternalServer has its name. The message names a group that will take the name when it is ready."),
 			isFalse(v1alpha1.ReasonNetworkNotFound, Error, "The Network does not exist. A running pod is kept.").temporary(),
-			isFalse(v1alpha1.ReasonNetworkNotAccepted, Error, "The Network is not accepted. A running pod is kept.").temporary(),
+			isFalse(v1alpha1.ReasonNetworkNotAccepted, Warning, "The Network is not accepted. A running pod is kept.").temporary(),
 			isFalse(v1alpha1.ReasonPodEvicted, Error, podEvicted).temporary(),
 			isFalse(v1alpha1.ReasonNameTaken, Error, "A group, a world or a server has the name, and keeps it. The message names it."),
 			isFalse(v1alpha1.ReasonPodRefused, Error, "The pod, its NetworkPolicy or its PodDisruptionBudget cannot be created. The message gives the cause."),
