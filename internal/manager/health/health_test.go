@@ -181,6 +181,9 @@ func TestEachCauseIsReportedOnce(t *testing.T) {
 		"Outage edge Unavailable":   lobby().noProxy(since(2, unavailable)),
 		"Outage edge Unschedulable": lobby().noProxy(since(0, unavailable), since(0, "StartBlocked True Unschedulable")),
 		"Outage edge NoAddress":     lobby().with(func(s *scene) { s.edge.Spec.Expose.Type, s.edge.Status.Address = "LoadBalancer", "" }),
+		"Outage edge QuotaExceeded": lobby().with(func(s *scene) {
+			s.edge.Status.Address, s.edge.Status.Conditions[0] = "", since(0, "StartBlocked True QuotaExceeded")
+		}),
 		"Outage edge GroupNotFound": lobby().with(func(s *scene) { s.ServerGroups = nil }),
 		"Outage edge RouteNotAllowed": lobby().with(func(s *scene) {
 			s.edge.Spec.Routing.AllowedGroups, s.edge.Status.Conditions[0] = []string{"other"}, since(0, "RoutesAllowed False RouteNotAllowed")

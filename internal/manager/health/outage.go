@@ -97,7 +97,7 @@ func outageAfter(since metav1.Time, now time.Time) catalogue.Severity {
 
 // markRefusedService makes a refusal an outage if it leaves ready pods without an address.
 func markRefusedService(problems []Problem, ready *int32, address string) {
-	if refused := find(problems, v1alpha1.ConditionAccepted); refused != nil && refused.IsError() && ptr.Deref(ready, 0) > 0 && address == "" {
+	if refused := causeIn(problems); refused != nil && ptr.Deref(ready, 0) > 0 && address == "" {
 		refused.Severity = catalogue.Outage
 	}
 }
