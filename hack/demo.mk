@@ -113,6 +113,10 @@ e2e-races: ## Race logins against worlds that fall asleep (RACES=200, SEED=…).
 e2e-single-node: ## Evict, drain, reboot, stall and overload one node, beside a plain Deployment. It needs root and an idle machine.
 	@E2E_NODES=1 $(MAKE) --no-print-directory e2e RUN='A single node'
 
+.PHONY: e2e-outages
+e2e-outages: ## Lock a bot out in many ways, and check status, Prometheus and the notifier. It needs root, micromamba and an idle machine.
+	@E2E_NODES=1 $(MAKE) --no-print-directory e2e-policies RUN='Outages that a bot sees'
+
 .PHONY: e2e-games
 e2e-games: ## Test real games on a cluster (KUBECONFIG=… ACCEPT_EULA=1, GAME=…, LOAD=…), or local ones on a new cluster.
 	@BIN=$(BIN) hack/e2e-games.sh '$(if $(findstring command line,$(origin KUBECONFIG)),$(abspath $(KUBECONFIG)))'

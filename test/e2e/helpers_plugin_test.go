@@ -19,9 +19,15 @@ import (
 // spawnery runs the kubectl plugin as an administrator, in the namespace of the network. It returns
 // the standard output. A later -n or --as among the arguments selects another namespace or user.
 func spawnery(ctx context.Context, args ...string) (string, error) {
+	out, err := spawneryQuietly(ctx, args...)
+	GinkgoWriter.Printf("$ kubectl spawnery %s\n%s", strings.Join(args, " "), out)
+	return out, err
+}
+
+// spawneryQuietly is spawnery without a copy of the output in the spec's log.
+func spawneryQuietly(ctx context.Context, args ...string) (string, error) {
 	var out bytes.Buffer
 	line := append([]string{"--kubeconfig", *kubeconfig, "--namespace", framework.Namespace}, args...)
 	err := cli.Run(ctx, line, genericiooptions.IOStreams{In: strings.NewReader(""), Out: &out, ErrOut: GinkgoWriter})
-	GinkgoWriter.Printf("$ kubectl spawnery %s\n%s", strings.Join(args, " "), &out)
 	return out.String(), err
 }

@@ -81,7 +81,7 @@ func (m *podMonitor) scrapeConfig(kubeconfig string) map[string]any {
 
 // writePrometheusConfig writes a configuration with the monitors and the rules of config/prometheus,
 // and returns its path.
-func writePrometheusConfig(folder string) string {
+func writePrometheusConfig(folder, interval string) string {
 	GinkgoHelper()
 	read := func(name string) []byte {
 		content, err := os.ReadFile(filepath.Join(repoRoot, "config/prometheus", name))
@@ -105,7 +105,7 @@ func writePrometheusConfig(folder string) string {
 	var rule struct{ Spec any }
 	Expect(yaml.Unmarshal(read("rules.yaml"), &rule)).To(Succeed())
 	return write("prometheus.yaml", map[string]any{
-		"global":         map[string]any{"scrape_interval": "2s", "evaluation_interval": "2s"},
+		"global":         map[string]any{"scrape_interval": interval, "evaluation_interval": interval},
 		"scrape_configs": jobs, "rule_files": []string{write("rules.yaml", rule.Spec)},
 	})
 }
@@ -113,12 +113,12 @@ func writePrometheusConfig(folder string) string {
 // prometheusServer is the URL of a Prometheus that runs on this machine.
 type prometheusServer string
 
-// startPrometheus starts a Prometheus that scrapes the cluster's pods until the spec ends.
-func startPrometheus(ctx context.Context) prometheusServer {
+// startPrometheus starts a Prometheus that scrapes the cluster's pods at an interval until the spec ends.
+func startPrometheus(ctx context.Context, interval string) prometheusServer {
 	GinkgoHelper()
 	installProgram(ctx, "prometheus")
 	folder, address := GinkgoT().TempDir(), fmt.Sprintf("127.0.0.1:%d", freePorts(ctx, "127.0.0.1", 1)[0])
-	process, err := gexec.Start(exec.Command(filepath.Join(repoRoot, "bin/prometheus"), "--config.file="+writePrometheusConfig(folder),
+	process, err := gexec.Start(exec.Command(filepath.Join(repoRoot, "bin/prometheus"), "--config.file="+writePrometheusConfig(folder, interval),
 		"--storage.tsdb.path="+filepath.Join(folder, "data"), "--web.listen-address="+address, "--log.level=warn"), GinkgoWriter, GinkgoWriter)
 	Expect(err).NotTo(HaveOccurred())
 	DeferCleanup(func() { Eventually(process.Kill()).Should(gexec.Exit()) })

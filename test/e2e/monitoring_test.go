@@ -24,7 +24,7 @@ var _ = Describe("Prometheus", Label("monitoring", slowLabel), orderManager, fun
 		// This runs after the players have left.
 		DeferCleanup(resetNetwork)
 		players := startScenario(ctx)
-		prometheus := startPrometheus(ctx)
+		prometheus := startPrometheus(ctx, "2s")
 
 		By("waiting for the first scrapes, in which the counters are 0")
 		prometheus.waitForValue(ctx, `sum(spawnery_manager_leader{namespace="spawnery-system"})`, 1)
