@@ -7,6 +7,7 @@ package e2e
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"strings"
 	"time"
 
@@ -26,7 +27,7 @@ stringData: {GREETING: hello}
 apiVersion: spawnery.cloud/v1alpha1
 kind: Network
 metadata: {name: production}
-spec: {onlineMode: false}
+spec: {onlineMode: %t}
 ---
 apiVersion: spawnery.cloud/v1alpha1
 kind: ServerGroup
@@ -97,9 +98,16 @@ func forbids(resource, request string) trialStep {
 		if _, err := t.kubectl(ctx, "", "create", "quota", resource, "--hard="+resource+"=0"); err != nil {
 			return err
 		}
-		return cluster.WaitFor(ctx, "the quota", timeout, func(ctx context.Context) (string, bool) {
-			answer := fmt.Sprint(t.command(ctx, "kubectl "+request+" --dry-run=server"))
-			return answer, strings.Contains(answer, "exceeded quota")
+		return t.do(ctx, repeats("kubectl "+request+" --dry-run=server", "exceeded quota"))
+	}
+}
+
+// repeats runs a command until its output or its error contains a text.
+func repeats(line, want string) trialStep {
+	return func(ctx context.Context, t *outageTrial) error {
+		return cluster.WaitFor(ctx, want, timeout, func(ctx context.Context) (string, bool) {
+			answer := fmt.Sprint(t.command(ctx, line))
+			return answer, strings.Contains(answer, want)
 		})
 	}
 }
@@ -123,7 +131,7 @@ func replaces(role string, step trialStep) trialStep {
 }
 
 func applyTrialNetwork(ctx context.Context, t *outageTrial) error {
-	manifest := trialNetworkManifest + t.game
+	manifest := fmt.Sprintf(trialNetworkManifest, t.online) + t.game
 	if t.proxy != "" {
 		manifest += trialProxyManifest + t.proxy
 	}
@@ -145,6 +153,14 @@ func startNotifier(ctx context.Context, t *outageTrial) error {
 func scheduleTrialRestart(ctx context.Context, t *outageTrial) error {
 	due := time.Now().UTC().Add(2 * time.Minute)
 	return t.do(ctx, editsGame(fmt.Sprintf(`scheduledRestart: {schedule: "%d %d * * *", warningSeconds: 20}`, due.Minute(), due.Hour())))
+}
+
+// answersProxies replaces the session server's answer to proxies, or restores it. Players still reach it.
+func answersProxies(handler http.HandlerFunc) trialStep {
+	return func(_ context.Context, t *outageTrial) error {
+		t.sessions.OverrideHasJoined(handler)
+		return nil
+	}
 }
 
 // stayAway lets no player come for as long as an outage lasts.

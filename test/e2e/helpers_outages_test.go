@@ -40,7 +40,8 @@ const (
 // outageTrial carries out a trialPlan.
 type outageTrial struct {
 	trialPlan
-	reports *reportWatch
+	reports  *reportWatch
+	sessions *mctest.SessionServer
 	// host and port are where the bot connects, whatever the network's status says.
 	host, port string
 	attempts   int
@@ -53,13 +54,13 @@ type outageTrial struct {
 	failures     []string
 }
 
-func newTrials(ctx context.Context, reports *reportWatch, plans []trialPlan) []*outageTrial {
+func newTrials(ctx context.Context, reports *reportWatch, sessions *mctest.SessionServer, plans []trialPlan) []*outageTrial {
 	GinkgoHelper()
 	nodes := strings.Fields(kubectl(ctx, "get", "nodes", "-o", `jsonpath={.items[*].status.addresses[?(@.type=="InternalIP")].address}`))
 	Expect(nodes).To(HaveLen(1), "run make e2e-outages")
 	trials, namespaces := make([]*outageTrial, len(plans)), make([]string, len(plans))
 	for i, plan := range plans {
-		trials[i] = &outageTrial{trialPlan: plan, reports: reports, host: nodes[0], port: strconv.Itoa(firstTrialPort + i)}
+		trials[i] = &outageTrial{trialPlan: plan, reports: reports, sessions: sessions, host: nodes[0], port: strconv.Itoa(firstTrialPort + i)}
 		namespaces[i] = plan.namespace
 		reports.add(plan.namespace)
 	}
@@ -168,7 +169,11 @@ func (t *outageTrial) visit(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, botPatience)
 	defer cancel()
 	t.attempts++
-	bot, err := mctest.Join(ctx, mctest.BotSettings{Address: net.JoinHostPort(t.host, t.port), Name: fmt.Sprint("Judge", t.attempts)})
+	settings := mctest.BotSettings{Address: net.JoinHostPort(t.host, t.port), Name: fmt.Sprint("Judge", t.attempts)}
+	if t.online {
+		settings.Account = t.sessions.AccountOf(settings.Name)
+	}
+	bot, err := mctest.Join(ctx, settings)
 	if err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ package e2e
 
 import (
 	"fmt"
+	"net/http"
 	"os"
 	"slices"
 	"strings"
@@ -23,6 +24,8 @@ type trialPlan struct {
 	namespace string
 	// game and proxy are the specs of the ServerGroup "game" and the ProxyGroup "edge". proxy may be empty.
 	game, proxy string
+	// online is the Network's onlineMode. Only one trial may set it, because there is one session server.
+	online bool
 	// The bot pauses during these steps, except in replaces.
 	cause, repair []trialStep
 	// planned means that nothing may be reported. staysOpen means that no long lockout is expected.
@@ -71,6 +74,10 @@ var outagesWithProxy = []trialPlan{{
 	namespace: "proxy-policy", game: trialLobby, proxy: trialProxy,
 	cause:  []trialStep{applies(strings.Replace(blockGames, ", namespace: minecraft", "", 1))},
 	repair: []trialStep{runs("kubectl delete networkpolicy block-games")},
+}, {
+	namespace: "proxy-session-server", game: trialLobby, proxy: trialProxy, online: true,
+	cause:  []trialStep{answersProxies(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusServiceUnavailable) })},
+	repair: []trialStep{answersProxies(nil)},
 }, {
 	namespace: "lobby-quota", game: trialLobby, proxy: trialProxy,
 	cause:  []trialStep{forbids("pods", "run probe --image=spawnery.test/double:dev"), loseGamePod},
@@ -122,9 +129,14 @@ var outagesWithoutProxy = []trialPlan{{
 	namespace: "world-port-taken", game: trialWorld,
 	cause: []trialStep{
 		editsGame("expose: null"), awaits("--for=delete service/game-game"),
-		runs("kubectl create service nodeport other --tcp=80 --node-port=$PORT"), reapplyNetwork,
+		// The API server frees the port a moment after the Service is gone.
+		repeats("kubectl create service nodeport other --tcp=80 --node-port=$PORT", "other created"), reapplyNetwork,
 	},
 	repair: []trialStep{runs("kubectl delete service other")},
+}, {
+	namespace: "world-not-exposed", game: trialWorld,
+	cause:  []trialStep{editsGame("expose: null")},
+	repair: []trialStep{reapplyNetwork},
 }, {
 	namespace: "world-unconfirmed", game: trialWorld,
 	cause:  []trialStep{editsGame("expose: {confirmBypass: null}")},
@@ -167,9 +179,10 @@ var plannedChanges = []trialPlan{{
 var _ = Describe("Outages that a bot sees", Label("monitoring", slowLabel, ownTargetLabel), func() {
 	It("reach status, Prometheus and a webhook, and planned changes do not", func(ctx SpecContext) {
 		Expect(os.RemoveAll(trialEvidence)).To(Succeed())
+		sessions := startFakeSessionServer(ctx)
 		turnOnMetrics(ctx)
 		reports := watchReports(ctx, startPrometheus(ctx, "15s"))
-		trials := newTrials(ctx, reports, slices.Concat(outagesWithProxy, outagesWithoutProxy, plannedChanges))
+		trials := newTrials(ctx, reports, sessions, slices.Concat(outagesWithProxy, outagesWithoutProxy, plannedChanges))
 
 		By("starting the networks and their notifiers")
 		var starting errgroup.Group
