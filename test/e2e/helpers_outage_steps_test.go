@@ -83,6 +83,12 @@ func applies(manifest string) trialStep {
 	}
 }
 
+// creates applies an object named "planned". The plugin's commands wait only 30 seconds for the manager,
+// which can take longer while all networks break at once.
+func creates(kind, fields string) trialStep {
+	return applies("apiVersion: spawnery.cloud/v1alpha1\nkind: " + kind + "\nmetadata: {name: planned}\nspec: {" + fields + "}")
+}
+
 func editsGame(fields string) trialStep  { return editsSpec("servergroup/game", fields) }
 func editsProxy(fields string) trialStep { return editsSpec("proxygroup/edge", fields) }
 

@@ -158,20 +158,20 @@ var plannedChanges = []trialPlan{{
 	cause: []trialStep{fallAsleep, stayAway},
 }, {
 	namespace: "planned-scaling", game: trialLobby, proxy: trialProxy, planned: true, staysOpen: true,
-	cause:  []trialStep{runs("spawnery boost game 1"), awaits("--for=jsonpath={.status.readyReplicas}=2 servergroup/game")},
-	repair: []trialStep{runs("spawnery unboost game"), awaits("--for=jsonpath={.status.replicas}=1 servergroup/game")},
+	cause:  []trialStep{creates("ScaleBoost", "groupRef: {name: game}, replicas: 1"), awaits("--for=jsonpath={.status.readyReplicas}=2 servergroup/game")},
+	repair: []trialStep{runs("kubectl delete scaleboost planned"), awaits("--for=jsonpath={.status.replicas}=1 servergroup/game")},
 }, {
 	namespace: "planned-stop", game: trialWorld, planned: true,
 	cause:  []trialStep{runs("spawnery stop game-0 --yes --wait=false")},
 	repair: []trialStep{runs("spawnery start game-0 --wait=false")},
 }, {
 	namespace: "planned-pin", game: trialLobby, proxy: trialProxy, planned: true,
-	cause:  []trialStep{runs("spawnery pin game 0")},
-	repair: []trialStep{runs("spawnery unboost game")},
+	cause:  []trialStep{creates("ScaleBoost", "groupRef: {name: game}, mode: Exact, replicas: 0")},
+	repair: []trialStep{runs("kubectl delete scaleboost planned")},
 }, {
 	namespace: "planned-maintenance", game: trialLobby, proxy: trialProxy, planned: true,
-	cause:  []trialStep{runs("spawnery maintenance on")},
-	repair: []trialStep{runs("spawnery maintenance off")},
+	cause:  []trialStep{creates("JoinRule", "networkRef: {name: production}, type: Maintenance")},
+	repair: []trialStep{runs("kubectl delete joinrule planned")},
 }}
 
 // This spec needs the cluster of `make e2e-outages`. Only the bot decides whether a network is down,
