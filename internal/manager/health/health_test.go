@@ -75,6 +75,8 @@ func (s *scene) with(change func(*scene)) *scene {
 	return s
 }
 
+func justReady(s *scene) { s.Servers[0].Status.ReadySince = ago(0) }
+
 // after says how the first server lost its readiness.
 func (s *scene) after(outcome v1alpha1.RunOutcome) *scene {
 	s.Servers[0].Status.ReadySince, s.Servers[0].Status.LastRun.Outcome = ago(99), outcome
@@ -138,13 +140,14 @@ func TestNormalOperationIsNoError(t *testing.T) {
 		"a cordoned single node":          lobby().has(60, atMinimum, "NodeDraining True NodeDraining", "StartBlocked True Unschedulable").server("Ready", 99),
 		"a start long after a failure": lobby().has(99, atMinimum).server("Starting", 1).
 			with(func(s *scene) { s.hub.Status.ConsecutiveFailures, s.hub.Status.LastFailureAt = new(int32(1)), ago(60) }),
-		"a replaced server":              lobby().server("Ready", 9).server("Failed", 20, "Ready False GameExited"),
-		"a failed server without demand": lobby().server("Failed", 20, "Ready False GameExited"),
-		"a pin to 0":                     lobby().server("Pending", 20).with(func(s *scene) { s.hub.Status.PinnedReplicas = new(int32(0)) }),
-		"maintenance of the group":       world().has(20, unavailable).maintenance("hub", nil),
-		"maintenance of the network":     lobby().noProxy(since(20, unavailable)).maintenance("", nil),
-		"a proxy that starts":            lobby().noProxy(since(1, unavailable)),
-		"a missing second fallback":      lobby().with(func(s *scene) { s.edge.Spec.Routing.FallbackGroups = []string{"gone", "hub"} }),
+		"a report about the previous pod": world().has(0, "Joinable False Unreachable").server("Ready", 1).with(justReady),
+		"a replaced server":               lobby().server("Ready", 9).server("Failed", 20, "Ready False GameExited"),
+		"a failed server without demand":  lobby().server("Failed", 20, "Ready False GameExited"),
+		"a pin to 0":                      lobby().server("Pending", 20).with(func(s *scene) { s.hub.Status.PinnedReplicas = new(int32(0)) }),
+		"maintenance of the group":        world().has(20, unavailable).maintenance("hub", nil),
+		"maintenance of the network":      lobby().noProxy(since(20, unavailable)).maintenance("", nil),
+		"a proxy that starts":             lobby().noProxy(since(1, unavailable)),
+		"a missing second fallback":       lobby().with(func(s *scene) { s.edge.Spec.Routing.FallbackGroups = []string{"gone", "hub"} }),
 	})
 }
 
@@ -172,6 +175,7 @@ func TestEachCauseIsReportedOnce(t *testing.T) {
 			server("Failed", 20, quota, "Ready False StartupTimeout"),
 		"Outage hub ImagePullFailed": world().has(20, unavailable, "StartBlocked True ImagePullFailed").server("Failed", 20, "Ready False StartupTimeout"),
 		"Outage hub Unschedulable":   world().has(2, unavailable, "StartBlocked True Unschedulable").server("Pending", 2),
+		"Outage hub Unreachable":     world().has(1, "Joinable False Unreachable").server("Ready", 1).with(justReady),
 		"Error hub Unschedulable":    lobby().has(10, "StartBlocked True Unschedulable").server("Ready", 99),
 		"Error hub BudgetRefused":    world().has(1, unavailable, "Accepted False BudgetRefused").server("Starting", 1),
 		"Error hub GameExited":       world().has(1, unavailable, "StartBlocked True GameExited").maintenance("", nil),

@@ -13,6 +13,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/status/catalogue"
+	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
 )
 
 const reasonNoAddress = "NoAddress"
@@ -21,7 +22,7 @@ const reasonNoAddress = "NoAddress"
 // reports a missing route.
 func needsProxy(group *v1alpha1.ServerGroup, now time.Time) bool {
 	offered := ptr.Deref(group.Status.ReadyReplicas, 0) > 0 || group.Sleeps()
-	return offered && !group.GameAuthenticates() && lasted(model.FromAPITime(group.Status.FirstRegisteredAt), patience, now)
+	return offered && !authentication.InEffect(group).GameAuthenticates() && lasted(model.FromAPITime(group.Status.FirstRegisteredAt), patience, now)
 }
 
 func (n *network) ofNetwork(object *v1alpha1.Network) []Problem {

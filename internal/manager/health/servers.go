@@ -34,6 +34,7 @@ func ofServer(server *v1alpha1.Server) []Problem {
 func (g serverGroup) assess(report Report) []Problem {
 	problems := ofConditions(g.Status.Conditions)
 	g.softenStart(problems, report)
+	g.softenUnreachable(problems)
 	if authentication.IsExposed(g.ServerGroup) {
 		markRefusedService(problems, g.Status.ReadyReplicas, g.Status.Address)
 		if pending := find(problems, v1alpha1.ConditionAddressAssigned); pending != nil && g.awaitsLoadBalancer() {
@@ -69,6 +70,17 @@ func (g serverGroup) softenStart(problems []Problem, report Report) {
 	blocked := find(problems, v1alpha1.ConditionStartBlocked)
 	if blocked != nil && blocked.Reason == v1alpha1.ReasonServerNotAccepted && !slices.ContainsFunc(g.servers, refused) {
 		blocked.Severity = catalogue.Warning
+	}
+}
+
+// softenUnreachable allows for a proxy that has not yet learned the address of a world's new pod. Its
+// report has only the server's name, which the previous pod had too.
+func (g serverGroup) softenUnreachable(problems []Problem) {
+	recent := func(at *metav1.Time) bool { return at != nil && g.now.Sub(at.Time) < time.Minute }
+	joinable := g.condition(v1alpha1.ConditionJoinable)
+	if problem := find(problems, joinable.Type); problem != nil && problem.Reason == v1alpha1.ReasonUnreachable && recent(&joinable.LastTransitionTime) &&
+		slices.ContainsFunc(g.servers, func(server *v1alpha1.Server) bool { return recent(server.Status.ReadySince) }) {
+		problem.Severity = catalogue.Warning
 	}
 }
 

@@ -90,7 +90,7 @@ func networkConditions() []Entry {
 		isTrue(v1alpha1.ReasonKeyRequired, None, "The proxies accept only transfer tickets that are signed with the ticket key, which no server has."),
 		isFalse(v1alpha1.ReasonProxiesOutdated, Warning, "Some proxies lack the ticket key, so all proxies accept tickets that are signed with the forwarding secret. "+
 			"The message names them. Restart their ProxyGroup."),
-		isUnknown(v1alpha1.ReasonTicketsExpiring, None, "The last proxy without the ticket key is gone. Its tickets are accepted for one more minute."),
+		isUnknown(v1alpha1.ReasonTicketsExpiring, "The last proxy without the ticket key is gone. Its tickets are accepted for one more minute."),
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionOnlineModeSettled,
 		isTrue(v1alpha1.ReasonOnlineModeInForce, None, "The online mode in the spec is in effect."),

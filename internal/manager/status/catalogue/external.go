@@ -25,7 +25,7 @@ func externalServerConditions() []Entry {
 			isFalse(v1alpha1.ReasonAddressForbidden, Error, "The host has a loopback, link-local, multicast or unspecified address. The agent connects to none of its addresses."),
 			isFalse(v1alpha1.ReasonUnreachable, Error, "The server refuses connections, or has not answered for ten seconds. The agent keeps trying.").temporary(),
 			isFalse(v1alpha1.ReasonVersionTooOld, Error, "The server is older than Minecraft 1.20.5."),
-			isUnknown(v1alpha1.ReasonNotChecked, None, "No agent has reported a ping. `Ready` gives the cause."),
+			isUnknown(v1alpha1.ReasonNotChecked, "No agent has reported a ping. `Ready` gives the cause."),
 		),
 		entries(kind, v1alpha1.ConditionForwardingActive,
 			isTrue(v1alpha1.ReasonForwarding, None, "The server asks for forwarding, and accepts its secret. The condition is absent while the server is not reachable, "+
@@ -34,7 +34,7 @@ func externalServerConditions() []Entry {
 			isFalse(v1alpha1.ReasonOnlineModeBackend, Error, "The server authenticates players itself."),
 			isFalse(v1alpha1.ReasonSecretRejected, Error, "The server has another secret than the one in `spec.forwardingSecretRef`."),
 			isFalse(v1alpha1.ReasonSecretMissing, Error, "The server asks for forwarding, and the Secret, its key or `spec.forwardingSecretRef` is missing."),
-			isUnknown(v1alpha1.ReasonNotChecked, None, "No probe login has given a result yet. The message gives the cause."),
+			isUnknown(v1alpha1.ReasonNotChecked, "No probe login has given a result yet. The message gives the cause."),
 		),
 		entries(kind, v1alpha1.ConditionNodeDraining,
 			isTrue(v1alpha1.ReasonNodeDraining, Warning, "The pod's node is being drained. The message says whether the pod is replaced now, or serves until it is evicted. "+

@@ -10,8 +10,8 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 )
 
-func isUnknown(reason string, severity Severity, description string) Entry {
-	return Entry{Status: metav1.ConditionUnknown, Reason: reason, Severity: severity, Description: description}
+func isUnknown(reason, description string) Entry {
+	return Entry{Status: metav1.ConditionUnknown, Reason: reason, Description: description}
 }
 
 func backupConditions() []Entry {
@@ -19,8 +19,8 @@ func backupConditions() []Entry {
 		isTrue(v1alpha1.ReasonCompleted, None, "The snapshot is in the repository. The message may add a warning."),
 		isTrue(v1alpha1.ReasonSnapshotLost, None, "The backup succeeded, but a later backup, a check or a drill has found that its snapshot, or the receipt, is gone."),
 		isTrue(v1alpha1.ReasonSnapshotRemoved, None, "The backup succeeded, but a later one has removed its snapshot because neither `backup.keep` nor a daily, weekly or monthly rule kept it."),
-		isUnknown(v1alpha1.ReasonWaitingForServer, None, "The server on the claim is about to start, starting, not ready or stopping."),
-		isUnknown(v1alpha1.ReasonClaimInUse, None, "No server runs on the claim, and another pod can write to it. The message names the pod."),
+		isUnknown(v1alpha1.ReasonWaitingForServer, "The server on the claim is about to start, starting, not ready or stopping."),
+		isUnknown(v1alpha1.ReasonClaimInUse, "No server runs on the claim, and another pod can write to it. The message names the pod."),
 	}, runWaits(), []Entry{
 		isFalse(v1alpha1.ReasonGroupNotFound, Error, "The group does not exist or is not Persistent."),
 		isFalse(v1alpha1.ReasonClaimNotFound, Error, "The claim of the world does not exist."),
@@ -38,9 +38,9 @@ func restoreConditions() []Entry {
 	return entries("Restore", v1alpha1.ConditionSucceeded, slices.Concat([]Entry{
 		isTrue(v1alpha1.ReasonCompleted, None, "The new claim holds the verified files. The message gives the entry for `storage.existingClaims`."),
 		isTrue(v1alpha1.ReasonDrillPassed, None, "The Restore is a drill. It has read the whole snapshot, which is intact, or has listed the worlds, or has checked the repository. It has restored nothing."),
-		isUnknown(v1alpha1.ReasonGroupNotFound, None, "The group does not exist, and the Restore lacks `repository` or `size`."),
-		isUnknown(v1alpha1.ReasonClaimInUse, None, "A pod or a group would mount the new claim before it is restored. The message names it."),
-		isUnknown(v1alpha1.ReasonPermissionDenied, None, "The files are verified, but the operator may not mark the claim as complete. The admission policy may be outdated."),
+		isUnknown(v1alpha1.ReasonGroupNotFound, "The group does not exist, and the Restore lacks `repository` or `size`."),
+		isUnknown(v1alpha1.ReasonClaimInUse, "A pod or a group would mount the new claim before it is restored. The message names it."),
+		isUnknown(v1alpha1.ReasonPermissionDenied, "The files are verified, but the operator may not mark the claim as complete. The admission policy may be outdated."),
 	}, runWaits(), []Entry{
 		isFalse(v1alpha1.ReasonClaimExists, Error, "A claim with the name of the new claim exists. It was not changed."),
 		isFalse(v1alpha1.ReasonSnapshotNotFound, Error, "The repository has no snapshot that matches `source`."),
@@ -52,17 +52,17 @@ func restoreConditions() []Entry {
 
 func runWaits() []Entry {
 	return []Entry{
-		isUnknown(v1alpha1.ReasonQueued, None, "Other Backups or Restores come first."),
-		isUnknown(v1alpha1.ReasonClaimNotFound, None, "The claim of the repository does not exist."),
-		isUnknown(v1alpha1.ReasonQuotaExceeded, None, "An object would exceed a ResourceQuota of the namespace."),
-		isUnknown(v1alpha1.ReasonPodRefused, None, "The API server rejected an object, or a value in the spec cannot be read. The message contains the error."),
-		isUnknown(v1alpha1.ReasonPodStarting, None, "The pod is starting."),
-		isUnknown(v1alpha1.ReasonUnschedulable, None, "No node can run the pod. The message quotes the scheduler."),
-		isUnknown(v1alpha1.ReasonClaimNotBound, None, "The pod has waited for a claim for more than a minute."),
-		isUnknown(v1alpha1.ReasonVolumesNotMounted, None, "The node has not mounted the pod's volumes for more than a minute."),
-		isUnknown(v1alpha1.ReasonImagePullFailed, None, "An image cannot be pulled."),
-		isUnknown(v1alpha1.ReasonContainerNotStarted, None, "A container cannot be created, usually because the Secret of the repository does not exist."),
-		isUnknown(v1alpha1.ReasonRunning, None, "restic is running."),
+		isUnknown(v1alpha1.ReasonQueued, "Other Backups or Restores come first."),
+		isUnknown(v1alpha1.ReasonClaimNotFound, "The claim of the repository does not exist."),
+		isUnknown(v1alpha1.ReasonQuotaExceeded, "An object would exceed a ResourceQuota of the namespace."),
+		isUnknown(v1alpha1.ReasonPodRefused, "The API server rejected an object, or a value in the spec cannot be read. The message contains the error."),
+		isUnknown(v1alpha1.ReasonPodStarting, "The pod is starting."),
+		isUnknown(v1alpha1.ReasonUnschedulable, "No node can run the pod. The message quotes the scheduler."),
+		isUnknown(v1alpha1.ReasonClaimNotBound, "The pod has waited for a claim for more than a minute."),
+		isUnknown(v1alpha1.ReasonVolumesNotMounted, "The node has not mounted the pod's volumes for more than a minute."),
+		isUnknown(v1alpha1.ReasonImagePullFailed, "An image cannot be pulled."),
+		isUnknown(v1alpha1.ReasonContainerNotStarted, "A container cannot be created, usually because the Secret of the repository does not exist."),
+		isUnknown(v1alpha1.ReasonRunning, "restic is running."),
 	}
 }
 
