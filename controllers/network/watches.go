@@ -27,6 +27,10 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
+// workers is the number of concurrent reconciles, so that the writes for one Network do not delay the
+// directories and heartbeats of the others.
+const workers = 4
+
 // maxReconcileInterval is reached at 3,000 servers. A change that players notice waits a tenth of it.
 const maxReconcileInterval = 6 * time.Second
 
@@ -41,6 +45,8 @@ func reconcileInterval(servers int) time.Duration {
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) error {
 	r.spacer = throttle.NewSpacer(r.Clock)
 	own, all := kube.EnqueueNamed(networkOf), handler.EnqueueRequestsFromMapFunc(r.networksInNamespace)
+	options := kube.ControllerOptions()
+	options.MaxConcurrentReconciles = workers
 	err := ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.Network{}, builder.WithPredicates(kube.SpecChanged())).
 		Watches(&v1alpha1.Network{}, kube.RecheckStatus(), builder.WithPredicates(notOnlyHeartbeat())).
@@ -57,7 +63,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 		Watches(&corev1.Pod{}, r.spacer.Handler(own, throttle.Routine), builder.WithPredicates(kube.PodProgressed())).
 		WatchesRawSource(r.spacer.Source(wakes, throttle.Routine)).
 		WatchesRawSource(r.channelSource()).
-		WithOptions(kube.ControllerOptions()).
+		WithOptions(options).
 		Named("network").
 		Complete(r.spacer.Reconciler(r.ByName(mgr.GetClient())))
 	return kube.Wrap(err, "set up the network controller")
