@@ -44,3 +44,10 @@ func TestTheOldestKubernetesIsThatOfTheBundle(t *testing.T) {
 		t.Errorf("oldestKubernetes is %s, but the bundle has another minKubeVersion", oldestKubernetes)
 	}
 }
+
+func TestAQuotedCommandCanBePasted(t *testing.T) {
+	const message = `to confirm: kubectl patch servergroup survival -p '{"spec":{}}'`
+	if got := sentence(message); got != message {
+		t.Errorf("got %s, want it unchanged", got)
+	}
+}

@@ -83,8 +83,13 @@ func named(kind, namespace, name string) string {
 	return kind + " " + strings.TrimPrefix(namespace+"/"+name, "/")
 }
 
-// sentence ends a quoted message with a full stop.
-func sentence(text string) string { return strings.TrimRight(text, ". \n") + "." }
+// sentence ends a quoted message with a full stop, unless that would become part of a command's last argument.
+func sentence(text string) string {
+	if strings.HasSuffix(text, "'") {
+		return text
+	}
+	return strings.TrimRight(text, ". \n") + "."
+}
 
 // some joins the first few items.
 func some(items []string) string { return shorten.Join(items, 4) }
