@@ -85,7 +85,7 @@ func named(kind, namespace, name string) string {
 
 // sentence ends a quoted message with a full stop, unless that would become part of a command's last argument.
 func sentence(text string) string {
-	if strings.HasSuffix(text, "'") {
+	if at := strings.LastIndex(text, "kubectl "); at >= 0 && !strings.Contains(text[at:], ". ") {
 		return text
 	}
 	return strings.TrimRight(text, ". \n") + "."
