@@ -33,6 +33,10 @@ var _ = Describe(alertsPage, Label("docs"), func() {
 		page := c.page(alertsPage)
 
 		By("diagnosing the failure")
+		for _, command := range []string{"spawnery status -A", "spawnery status survival"} {
+			Eventually(func() string { return c.shell.run(page.block(command)) }).Should(ContainSubstring("Error: ServerGroup survival"))
+		}
+		Eventually(c.gaugeSeries).WithArguments("spawnery_outage").Should(ContainSubstring(`{group="survival",kind="ServerGroup",namespace="minecraft"} 1`))
 		diagnoseFailedServer(c, page)
 
 		By("recovering")
@@ -45,10 +49,6 @@ var _ = Describe(alertsPage, Label("docs"), func() {
 		Eventually(failures).Should(HaveSuffix(" 1"))
 		Expect(c.shell.run(page.block(why))).To(ContainSubstring("survival-1"))
 		Expect(c.shell.run(page.blockAfter(why, listOrphans))).To(Equal(noOrphans))
-		for _, command := range []string{"spawnery status -A", "spawnery status survival"} {
-			Eventually(func() string { return c.shell.run(page.block(command)) }).Should(ContainSubstring("Error: ServerGroup survival"))
-		}
-		Eventually(c.gaugeSeries).WithArguments("spawnery_outage").Should(ContainSubstring(`{group="survival",kind="ServerGroup",namespace="minecraft"} 1`))
 		c.shell.run(page.block(retry))
 		Eventually(failures).Should(HaveSuffix(" 0"), "a retry resets the count")
 		Expect(c.shell.run(page.block("why servergroup/"))).To(ContainSubstring("survival-1"))
