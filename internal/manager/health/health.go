@@ -143,7 +143,7 @@ func ofConditions(conditions []metav1.Condition) []Problem {
 	return problems
 }
 
-// quotes reports whether the reader of p needs no line for the other problem.
+// quotes reports whether p contains the other problem's message, and is at least as severe.
 func (p Problem) quotes(other Problem) bool {
 	return p.Severity >= other.Severity && strings.Contains(p.Message, strings.TrimSuffix(other.Message, "."))
 }

@@ -106,8 +106,8 @@ func (g serverGroup) startFails(servers *fleet, problems []Problem) bool {
 	return !harmless || g.isRetrying()
 }
 
-// isRetrying reports whether the group's last start has failed. A group without a minimum keeps its count
-// of failures while nobody needs a server, so there the failure must be recent.
+// isRetrying reports whether the group's last start has failed. It ignores an old failure while the group
+// is Available, because a group that has scaled to zero keeps its failure count until a start succeeds.
 func (g serverGroup) isRetrying() bool {
 	const longestBackOff = 3 * time.Minute
 	forgotten := g.condition(v1alpha1.ConditionAvailable).Status == metav1.ConditionTrue &&
@@ -120,7 +120,7 @@ func (g serverGroup) isStuck(servers *fleet) bool {
 	available := g.condition(v1alpha1.ConditionAvailable)
 	since := available.LastTransitionTime.Time
 	switch {
-	// The second case is a status that lags behind the Servers.
+	// If the ready counts differ, the group's status is older than those of its Servers.
 	case available.Status != metav1.ConditionFalse, len(servers[serving]) != int(ptr.Deref(g.Status.ReadyReplicas, 0)):
 		return false
 	case len(servers[starting])+len(servers[leaving]) == 0 && len(g.servers) == int(ptr.Deref(g.Status.Replicas, 0)):

@@ -37,7 +37,7 @@ func causeIn(problems []Problem) *Problem {
 	return nil
 }
 
-// withOutage makes the cause of an outage its only report. Without a known cause, it reports the symptom.
+// withOutage raises the known cause to an outage. Without one, it adds an outage that describes the symptom.
 func withOutage(problems []Problem, symptom string) []Problem {
 	if cause := causeIn(problems); cause != nil {
 		cause.Severity = catalogue.Outage

@@ -10,7 +10,8 @@ import (
 
 const (
 	minFailures = 3
-	// failureMemory ends a report while nobody tries to log in, because only a login shows a recovery.
+	// failureMemory is how long failures are reported after the last one. Only a login can show that the
+	// session server has recovered, so without this limit an idle proxy would report them forever.
 	failureMemory = 10 * time.Minute
 )
 
