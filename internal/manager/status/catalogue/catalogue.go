@@ -77,19 +77,19 @@ func networkConditions() []Entry {
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionForwardingSecretReady,
 		isTrue(v1alpha1.ReasonSecretPresent, None, "The forwarding secret was created or already existed."),
-		isFalse(v1alpha1.ReasonSecretMissing, Error, "The forwarding secret could not be created. This reason is also used if pods have waited too long, "+
-			"because the Secret in forwardingSecretRef may be missing."),
+		isFalse(v1alpha1.ReasonSecretMissing, Error, "The forwarding secret could not be created. This reason is also used if pods have waited too long to "+
+			"start, in which case the Secret in forwardingSecretRef may be missing."),
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionForwardingSecretRotating,
 		isTrue(v1alpha1.ReasonWaitingForProxies, None, "The forwarding Secret has changed, and a proxy does not have the new value yet. The message names the proxy."),
-		isTrue(v1alpha1.ReasonSecretMismatch, Error, "A proxy cannot log in to some servers, because it lacks their secret. The message names them."),
+		isTrue(v1alpha1.ReasonSecretMismatch, Error, "A proxy cannot log in to some servers, because it does not have their forwarding secret. The message names the servers."),
 		isTrue(v1alpha1.ReasonSecretOutdated, None, "The servers with an earlier value of the secret are being replaced. The message names them."),
 		isFalse(v1alpha1.ReasonSecretInUse, None, "No server reports an earlier value of the secret."),
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionTicketKeyEnforced,
 		isTrue(v1alpha1.ReasonKeyRequired, None, "The proxies accept only transfer tickets that are signed with the ticket key, which no server has."),
 		isFalse(v1alpha1.ReasonProxiesOutdated, Warning, "Some proxies lack the ticket key, so all proxies accept tickets that are signed with the forwarding secret. "+
-			"The message names them. Restart their ProxyGroup."),
+			"The message names the outdated proxies. Restart their ProxyGroup."),
 		isUnknown(v1alpha1.ReasonTicketsExpiring, "The last proxy without the ticket key is gone. Its tickets are accepted for one more minute."),
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionOnlineModeSettled,
@@ -99,12 +99,12 @@ func networkConditions() []Entry {
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionJoinRulesEnforced,
 		isTrue(v1alpha1.ReasonRulesSent, None, "All JoinRules are sent to the connected proxies. The condition is absent while the Network has no rules."),
-		isTrue(v1alpha1.ReasonBypassConfirmed, None, "All JoinRules are sent, but the direct players of a group with `expose.confirmBypass` pass none. The message names the group."),
-		isFalse(v1alpha1.ReasonProxiesOutdated, Error, "Some proxies are too old to enforce JoinRules, or those of the type BanAddress. The message names them. Restart their ProxyGroup."),
-		isFalse(v1alpha1.ReasonTooManyRules, Error, "The JoinRules exceed the limit of a network. The message names the rules that are not enforced."),
-		isFalse(v1alpha1.ReasonInvalidRule, Error, "Some JoinRules have a field that is missing, is malformed or has no effect. The message names the rule and the field. All else is enforced."),
+		isTrue(v1alpha1.ReasonBypassConfirmed, None, "All JoinRules are sent, but they do not apply to players who connect directly to a group with `expose.confirmBypass`. The message names the group."),
+		isFalse(v1alpha1.ReasonProxiesOutdated, Error, "Some proxies are too old to enforce JoinRules, or too old to enforce BanAddress rules. The message names the outdated proxies. Restart their ProxyGroup."),
+		isFalse(v1alpha1.ReasonTooManyRules, Error, "The JoinRules exceed the size limit for a network. The message names the rules that are not enforced."),
+		isFalse(v1alpha1.ReasonInvalidRule, Error, "Some JoinRules have a field that is missing, is malformed or has no effect. The message names the rule and the field. Everything else is enforced."),
 		isFalse(v1alpha1.ReasonGroupNotFound, Error, "Some JoinRules name a ServerGroup that is not in this Network. All other rules are enforced."),
-		isFalse(v1alpha1.ReasonRuleBypassed, Error, "Some JoinRules do not reach the players of a game that logs them in. The message names the rules and the remedy."),
+		isFalse(v1alpha1.ReasonRuleBypassed, Error, "Some JoinRules cannot be enforced for a server that authenticates players itself. The message names the rules and the remedy."),
 	)...)
 	return append(rows, entries(kind, v1alpha1.ConditionChannelDegraded,
 		isTrue(v1alpha1.ReasonAgentsSilent, Error, "Most agents in ready pods have stopped reporting. Meanwhile, no servers are created, deleted or retired."),
@@ -149,16 +149,16 @@ func proxyGroupConditions() []Entry {
 	rows = append(rows, entries(kind, v1alpha1.ConditionConfigApplied,
 		isTrue(v1alpha1.ReasonConfigApplied, None, "The proxies have loaded all ConfigMaps that config refers to, if any."),
 		isFalse(v1alpha1.ReasonConfigMapInvalid, Warning, "The proxies ignore a missing or invalid part of a ConfigMap. The message gives the ConfigMap, the key, the cause and a remedy."),
-		isFalse(v1alpha1.ReasonUpstreamSecretShared, Outage, "The upstream secret is or was the Network's forwarding secret, so the proxies refuse the logins that it signs."),
+		isFalse(v1alpha1.ReasonUpstreamSecretShared, Outage, "The upstream secret is or was the Network's forwarding secret, so the proxies refuse logins that are signed with it."),
 	)...)
 	rows = append(rows, proxyLimits(kind)...)
 	rows = append(rows, upstreamEntries(kind)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionLuckPermsConnected,
 		isTrue(v1alpha1.ReasonLuckPermsConnected, None, "The proxies get permissions and events from LuckPerms. The condition is absent unless the Network sets luckPerms."),
 		isFalse(v1alpha1.ReasonLuckPermsSecretInvalid, Warning, "The Secret in the Network's luckPerms is missing or invalid. Grants and denials from LuckPerms do not apply."),
-		isFalse(v1alpha1.ReasonLuckPermsUnreachable, Warning, "The REST API of LuckPerms does not answer. Its grants and denials do not apply."),
-		isFalse(v1alpha1.ReasonLuckPermsKeyRefused, Warning, "The REST API of LuckPerms refuses the key. Its grants and denials do not apply."),
-		isFalse(v1alpha1.ReasonLuckPermsNoEvents, Warning, "The REST API of LuckPerms answers, but its event stream does not work. Changes take up to ten seconds."),
+		isFalse(v1alpha1.ReasonLuckPermsUnreachable, Warning, "The LuckPerms REST API does not respond. Grants and denials from LuckPerms do not apply."),
+		isFalse(v1alpha1.ReasonLuckPermsKeyRefused, Warning, "The LuckPerms REST API rejects the API key. Grants and denials from LuckPerms do not apply."),
+		isFalse(v1alpha1.ReasonLuckPermsNoEvents, Warning, "The LuckPerms REST API responds, but its event stream does not work. Permission changes take up to ten seconds to apply."),
 		isFalse(v1alpha1.ReasonLuckPermsUnsupported, Warning, "The proxies' image is too old for LuckPerms."),
 	)...)
 	return append(rows, entries(kind, v1alpha1.ConditionClientAddressHidden,
@@ -169,7 +169,7 @@ func proxyGroupConditions() []Entry {
 
 func proxyLimits(kind string) []Entry {
 	rows := entries(kind, v1alpha1.ConditionScalingLimited,
-		isTrue(v1alpha1.ReasonMaxReplicasReached, Warning, "The players need more proxies than scaling.maxReplicas allows. No player is refused because of that."),
+		isTrue(v1alpha1.ReasonMaxReplicasReached, Warning, "The players need more proxies than scaling.maxReplicas allows. This limit does not cause players to be refused."),
 		isFalse(v1alpha1.ReasonWithinLimits, None, "The desired size is within scaling.maxReplicas. The condition is absent unless the group sets scaling."),
 	)
 	return append(rows, entries(kind, v1alpha1.ConditionRoutesAllowed,
@@ -177,14 +177,14 @@ func proxyLimits(kind string) []Entry {
 		isFalse(v1alpha1.ReasonProxiesOutdated, Warning, "Some proxies are too old for routing.refuseUnknownHosts, and admit every host name. The message names them."),
 		isFalse(v1alpha1.ReasonBehindUpstream, Warning, "routing.refuseUnknownHosts has no effect, because the group has an upstream proxy."),
 		isFalse(v1alpha1.ReasonNoRoute, Outage, "No player can join, because routing.refuseUnknownHosts is set without a forced host."),
-		isFalse(v1alpha1.ReasonRouteNotAllowed, Warning, "A fallback group or a group of a forced host is not allowed, so the proxies skip it. The message names it."),
+		isFalse(v1alpha1.ReasonRouteNotAllowed, Warning, "A fallback group or a group of a forced host is not in routing.allowedGroups, so the proxies skip it. The message names the group."),
 		isFalse(v1alpha1.ReasonAllowedGroupNotFound, Warning, "An allowed group does not exist in the Network. The message names it."),
 	)...)
 }
 
 func progressing(kind string) []Entry {
 	return entries(kind, v1alpha1.ConditionProgressing,
-		isTrue(v1alpha1.ReasonScalingUp, None, "The group is scaling up. The message gives the ready and the desired number."),
+		isTrue(v1alpha1.ReasonScalingUp, None, "The group is scaling up. The message gives the numbers of ready and desired replicas."),
 		isFalse(v1alpha1.ReasonSettled, None, "The group has its desired size."),
 		isFalse(v1alpha1.ReasonAgentOutdated, Warning, "Some pods run an agent or proxy that is more than two minor versions older than the operator, or an "+
 			"agent that lacks a feature that its group uses. The message names the pods and explains how to replace them."),
@@ -197,15 +197,15 @@ func serverGroupConditions() []Entry {
 	const kind = "ServerGroup"
 	rows := entries(kind, v1alpha1.ConditionAccepted,
 		isTrue(v1alpha1.ReasonAccepted, None, "The group is being reconciled."),
-		isTrue(v1alpha1.ReasonNearSizeLimit, Warning, "The group is being reconciled, but the records of its worlds' backups may grow to 90% of what etcd stores in "+
+		isTrue(v1alpha1.ReasonNearSizeLimit, Warning, "The group is being reconciled, but the backup records in its status may grow to 90% of etcd's size limit for "+
 			"one object. The message gives the remedy."),
 		isFalse(v1alpha1.ReasonNetworkNotFound, Error, "The Network does not exist in the namespace. Running servers are kept.").temporary(),
 		isFalse(v1alpha1.ReasonNetworkNotAccepted, Warning, "The Network is not accepted.").temporary(),
-		isFalse(v1alpha1.ReasonPodRefused, Error, "A value in the spec of the group or the Network cannot be read, or a variable has two sources. The message names the field. Running servers are kept."),
+		isFalse(v1alpha1.ReasonPodRefused, Error, "A value in the spec of the group or the Network cannot be read, or an environment variable has two sources. The message names the field. Running servers are kept."),
 		isFalse(v1alpha1.ReasonInvalidMount, Error, "A mount is invalid, or the group uses the Secret with the ticket key. The message names the field."),
 		isFalse(v1alpha1.ReasonTemplateUnsupported, Error, "A layer of server.template is an image, but this Kubernetes version cannot mount images. The "+
 			"message names the layer and the alternatives."),
-		isFalse(v1alpha1.ReasonVersionHeld, Error, "A change of `VERSION` is held, and other settings of the pods have changed too. Running servers are kept, and no world starts."),
+		isFalse(v1alpha1.ReasonVersionHeld, Error, "A change of `VERSION` is held for confirmation, and other pod settings have changed too. Running servers are kept, and no world starts."),
 		isFalse(v1alpha1.ReasonServerNameTaken, Error, "A Server of another group already has the name that an ordinal needs. The message names that Server."),
 		isFalse(v1alpha1.ReasonBudgetRefused, Error, "The PodDisruptionBudget could not be created, so a node drain may disconnect players. The message gives the cause."),
 		isFalse(v1alpha1.ReasonServiceRefused, Error, "The Service of spec.service or spec.expose could not be written. The servers keep running. The message gives the cause."),
@@ -220,9 +220,9 @@ func serverGroupConditions() []Entry {
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionProgressing,
 		isTrue(v1alpha1.ReasonRollingOut, None, "Outdated servers are being replaced. The message gives the progress and the next step."),
-		isTrue(v1alpha1.ReasonUpdateDeferred, None, "`deferUpdate` lets the remaining old servers keep running. The message names them, and gives the latest time."),
-		isTrue(v1alpha1.ReasonVersionHeld, Error, "`VERSION` was changed to a version that no proxy admits, or that is older than a world. The message names the annotation that confirms the change."),
-		isTrue(v1alpha1.ReasonRolloutQueued, None, "The rollout waits for its turn under the Network's `maxConcurrentRollouts`. The message names the groups ahead of it."),
+		isTrue(v1alpha1.ReasonUpdateDeferred, None, "`deferUpdate` lets the remaining old servers keep running. The message names them, and gives the deadline for their update."),
+		isTrue(v1alpha1.ReasonVersionHeld, Error, "`VERSION` was changed to a version that no proxy admits, or to a version older than a world's data. The message names the annotation that confirms the change."),
+		isTrue(v1alpha1.ReasonRolloutQueued, None, "The rollout waits for another group's rollout, because of the Network's `maxConcurrentRollouts`. The message names the groups ahead of it."),
 	)...)
 	rows = append(rows, progressing(kind)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionScalingLimited,
@@ -242,7 +242,7 @@ func serverGroupConditions() []Entry {
 	return append(rows, entries(kind, v1alpha1.ConditionStorageResize,
 		isTrue(v1alpha1.ReasonStorageResized, None, "The claim of every Server requests at least the desired size. A sleeping or stopped world gets that size when it starts."),
 		isFalse(v1alpha1.ReasonStorageResizeRefused, Warning, "A claim could not be expanded. The message gives the claim, the error from the API server or the storage driver, and a remedy."),
-		isFalse(v1alpha1.ReasonDiskNearlyFull, Warning, "The disk of a running or sleeping world has become 90% full. The message names the worlds and the remedy."),
+		isFalse(v1alpha1.ReasonDiskNearlyFull, Warning, "The disk of a running or sleeping world has reached 90% of its capacity. The message names the worlds and the remedy."),
 	)...)
 }
 
@@ -254,9 +254,9 @@ func serverConditions() []Entry {
 		isFalse(v1alpha1.ReasonNetworkNotFound, Error, "The Network does not exist in the namespace.").temporary(),
 		isFalse(v1alpha1.ReasonPodNameTerminating, Warning, "A pod with the same name is still terminating. The message names it."),
 		isFalse(v1alpha1.ReasonPodNameConflict, Error, "A pod with the same name exists and does not belong to this server. The message names it."),
-		isFalse(v1alpha1.ReasonClaimNotOurs, Error, "The claim is not managed by the operator, or belongs to another group. The message names the labels that hand it over."),
-		isFalse(v1alpha1.ReasonClaimOfAnotherWorld, Error, "The title on the claim is not that of the world's WorldAssignment, or the group has no `spec.privateWorlds`."),
-		isFalse(v1alpha1.ReasonWorldNotAssigned, Error, "A private world has no WorldAssignment. It gets no claim and no pod."),
+		isFalse(v1alpha1.ReasonClaimNotOurs, Error, "The claim is not managed by the operator, or belongs to another group. The message names the labels that assign the claim to this group."),
+		isFalse(v1alpha1.ReasonClaimOfAnotherWorld, Error, "The title on the claim does not match the title in the world's WorldAssignment, or the group has no `spec.privateWorlds`."),
+		isFalse(v1alpha1.ReasonWorldNotAssigned, Error, "A private world has no WorldAssignment. The operator does not create a claim or a pod for it."),
 		isFalse(v1alpha1.ReasonClaimTerminating, Error, "The claim and its world are being deleted, so no new pod mounts it. The message explains why the "+
 			"deletion is waiting and what happens next."),
 		isFalse(v1alpha1.ReasonClaimNotFound, Error, "The claim in `storage.existingClaims` does not exist. The operator waits for it and never creates it."),
@@ -265,8 +265,8 @@ func serverConditions() []Entry {
 		isFalse(v1alpha1.ReasonClaimNotUsable, Error, "The claim in `storage.existingClaims` is Lost, has `volumeMode: Block`, or is not bound to the volume that it names."),
 		isFalse(v1alpha1.ReasonClaimInUse, Error, "Another server uses the claim, or another pod can write to a claim in `storage.existingClaims`. The message names the pod."),
 		isFalse(v1alpha1.ReasonClaimBeingBackedUp, Warning, "A Backup is copying the world. The server starts when the copy has ended or the Backup is deleted."),
-		isFalse(v1alpha1.ReasonClaimNotRestored, Warning, "A Restore has created the claim and has not succeeded. The server starts when it has."),
-		isFalse(v1alpha1.ReasonVersionHeld, Error, "The group has not allowed its new `VERSION` to start on a world, or the pod has found that it must not open this world."),
+		isFalse(v1alpha1.ReasonClaimNotRestored, Warning, "A Restore has created the claim and has not succeeded. The server starts when the Restore succeeds."),
+		isFalse(v1alpha1.ReasonVersionHeld, Error, "The group has not allowed its new `VERSION` to start on a world, or the pod's version check has blocked the start."),
 		isFalse(v1alpha1.ReasonAuthenticationUnsupported, Error, "The group's authentication conflicts with another field, so its world does not start."),
 		isFalse(v1alpha1.ReasonImageAwaitsBackup, Warning, "`backup.beforeImageChange` requires a backup of the world before the group's image or game version starts on it."),
 		isFalse(v1alpha1.ReasonDuplicateOrdinal, Error, "Another Server has the same ordinal."),
@@ -283,13 +283,13 @@ func serverConditions() []Entry {
 		isFalse(v1alpha1.ReasonNotForwarding, Error, "The server does not use forwarding, so no players are sent to it. The message names the file and key to change."),
 		isFalse(v1alpha1.ReasonOnlineModeBackend, Error, "The server is in online mode and authenticates players itself, so no players are sent to it."),
 		isFalse(v1alpha1.ReasonSecretMismatch, Error, "A proxy lacks the forwarding secret that the server started with. The server's seats are not counted as free."),
-		isFalse(v1alpha1.ReasonSecretRejected, Error, "The game refused a login because it has another forwarding secret. The server's seats are not counted as free."),
+		isFalse(v1alpha1.ReasonSecretRejected, Error, "The game refused a login because it uses a different forwarding secret. The server's seats are not counted as free."),
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionForwardingSecretCurrent,
 		isTrue(v1alpha1.ReasonSecretInUse, None, "The server uses the value that the forwarding Secret holds."),
 		isFalse(v1alpha1.ReasonWaitingForProxies, None, "The forwarding Secret has changed. The server is replaced when every proxy has the new value."),
 		isFalse(v1alpha1.ReasonSecretOutdated, None, "The forwarding Secret has changed, so the group replaces the server in a rollout."),
-		isFalse(v1alpha1.ReasonSecretMissing, Warning, "The key `secret` of the forwarding Secret is missing or empty. The server keeps running."),
+		isFalse(v1alpha1.ReasonSecretMissing, Warning, "The `secret` key of the forwarding Secret is missing or empty. The server keeps running."),
 	)...)
 	rows = append(rows, configMapsCurrent(kind)...)
 	rows = append(rows, templateCopied(kind)...)
@@ -304,14 +304,14 @@ func serverConditions() []Entry {
 	)...)
 	return append(rows, entries(kind, v1alpha1.ConditionDrainProgressing,
 		isTrue(v1alpha1.ReasonPlayersMoving, None, "Players are being moved to other servers."),
-		isTrue(v1alpha1.ReasonPlayersWarned, None, "The game logs its players in, so they cannot be moved. They are warned, and disconnected when the drain ends."),
-		isFalse(v1alpha1.ReasonNoFallbackSeat, Warning, "The drain is waiting, because the fallback groups are full or closed. The message gives the limit of each."),
+		isTrue(v1alpha1.ReasonPlayersWarned, None, "The server authenticates players itself, so they cannot be moved. They are warned, and disconnected when the drain ends."),
+		isFalse(v1alpha1.ReasonNoFallbackSeat, Warning, "The drain is waiting, because the fallback groups are full or closed. The message gives the limit of each group."),
 	)...)
 }
 
 func configMapsCurrent(kind string) []Entry {
 	return entries(kind, v1alpha1.ConditionConfigMapsCurrent,
-		isTrue(v1alpha1.ReasonConfigMapsUnchanged, None, "The ConfigMaps have the content with which the server started. Only a group with `rolloutOnConfigMapChange` has this condition."),
+		isTrue(v1alpha1.ReasonConfigMapsUnchanged, None, "The ConfigMaps have not changed since the server started. Only a group with `rolloutOnConfigMapChange` has this condition."),
 		isFalse(v1alpha1.ReasonConfigMapChanged, None, "A ConfigMap has changed, so the group replaces the server in a rollout. The message names it."),
 		isFalse(v1alpha1.ReasonConfigMapIncomplete, Warning, "A ConfigMap or a key that a new pod needs is missing. The server keeps running. The message names the ConfigMap."),
 	)
@@ -321,7 +321,7 @@ func serverReadiness(kind string) []Entry {
 	return entries(kind, v1alpha1.ConditionReady,
 		isTrue(v1alpha1.ReasonGameReady, None, "The server accepts players."),
 		isFalse(v1alpha1.ReasonGameNotReady, None, "The game is not accepting players."),
-		isFalse(v1alpha1.ReasonPrepareFailed, Error, "The game's files could not be prepared. The message names the layer of server.template, the file and key, the variable of envFrom, or the init container."),
+		isFalse(v1alpha1.ReasonPrepareFailed, Error, "The game's files could not be prepared. The message names the layer of server.template, the file and key, the envFrom variable, or the init container."),
 		isFalse(v1alpha1.ReasonStartupTimeout, Error, "The server did not become ready before its startup deadline."),
 		isFalse(v1alpha1.ReasonRecoveryTimeout, Error, "The server lost readiness and did not recover before its startup deadline."),
 		isFalse(v1alpha1.ReasonNodeNotReady, Error, "A persistent server waits, because its pod or its volume is on a node that is not ready. This is not a failure."),
@@ -330,7 +330,7 @@ func serverReadiness(kind string) []Entry {
 		isFalse(v1alpha1.ReasonGameExited, Error, "The game exited. The message contains the exit code."),
 		isFalse(v1alpha1.ReasonRoundEnded, None, "The game exited after its round ended. This is not a failure."),
 		isFalse(v1alpha1.ReasonOutOfMemory, Error, "The game was killed because it ran out of memory."),
-		isFalse(v1alpha1.ReasonRetiring, None, "The server is retired and accepts no new players."),
+		isFalse(v1alpha1.ReasonRetiring, None, "The server is retired and does not accept new players."),
 		isFalse(v1alpha1.ReasonDraining, None, "The server is being drained. The message says what happens to its players."),
 		isFalse(v1alpha1.ReasonSurplusOrdinal, None, "The group was scaled down and no longer needs this ordinal."),
 	)

@@ -7,16 +7,16 @@ import "github.com/spawnery/spawnery-operator/api/v1alpha1"
 // joinable returns the entries for servers that are Ready, and still get no players.
 func joinable(kind string) []Entry {
 	return entries(kind, v1alpha1.ConditionJoinable,
-		isFalse(v1alpha1.ReasonVersionUnsupported, Outage, "No proxy admits a client that the game accepts. The message names the versions. The condition is absent without a problem."),
+		isFalse(v1alpha1.ReasonVersionUnsupported, Outage, "No client version is accepted by both the proxies and the game. The message names the versions. The condition is absent unless there is a problem."),
 		isFalse(v1alpha1.ReasonUnreachable, Outage, "A proxy has failed three times in a row to connect to a Ready server. The message names the proxy, the server, the port and the likely causes. "+
-			"For an ExternalServer, three logins in a row may also have broken off.").temporary(),
+			"For an ExternalServer, this reason is also used if three logins in a row were interrupted.").temporary(),
 	)
 }
 
 func logins(kind string) []Entry {
 	return entries(kind, v1alpha1.ConditionJoinable,
-		isFalse(v1alpha1.ReasonSessionServerFailing, Outage, "The session server has given a proxy no usable answer for three logins in a row. "+
-			"The condition is removed at the next answer, or after ten minutes without a login.").temporary(),
+		isFalse(v1alpha1.ReasonSessionServerFailing, Outage, "The session server has not given a proxy a valid response for three logins in a row. "+
+			"The condition is removed at the next valid response, or after ten minutes without a login.").temporary(),
 	)
 }
 

@@ -17,8 +17,8 @@ func isUnknown(reason, description string) Entry {
 func backupConditions() []Entry {
 	return entries("Backup", v1alpha1.ConditionSucceeded, slices.Concat([]Entry{
 		isTrue(v1alpha1.ReasonCompleted, None, "The snapshot is in the repository. The message may add a warning."),
-		isTrue(v1alpha1.ReasonSnapshotLost, None, "The backup succeeded, but a later backup, a check or a drill has found that its snapshot, or the receipt, is gone."),
-		isTrue(v1alpha1.ReasonSnapshotRemoved, None, "The backup succeeded, but a later one has removed its snapshot because neither `backup.keep` nor a daily, weekly or monthly rule kept it."),
+		isTrue(v1alpha1.ReasonSnapshotLost, None, "The backup succeeded, but a later backup, a check or a drill has found that its snapshot, or the receipt that marks the snapshot as good, is missing."),
+		isTrue(v1alpha1.ReasonSnapshotRemoved, None, "The backup succeeded, but a later backup has removed its snapshot because neither `backup.keep` nor a daily, weekly or monthly rule kept it."),
 		isUnknown(v1alpha1.ReasonWaitingForServer, "The server on the claim is about to start, starting, not ready or stopping."),
 		isUnknown(v1alpha1.ReasonClaimInUse, "No server runs on the claim, and another pod can write to it. The message names the pod."),
 	}, runWaits(), []Entry{
@@ -37,22 +37,22 @@ func backupConditions() []Entry {
 func restoreConditions() []Entry {
 	return entries("Restore", v1alpha1.ConditionSucceeded, slices.Concat([]Entry{
 		isTrue(v1alpha1.ReasonCompleted, None, "The new claim holds the verified files. The message gives the entry for `storage.existingClaims`."),
-		isTrue(v1alpha1.ReasonDrillPassed, None, "The Restore is a drill. It has read the whole snapshot, which is intact, or has listed the worlds, or has checked the repository. It has restored nothing."),
+		isTrue(v1alpha1.ReasonDrillPassed, None, "The Restore is a drill. It has verified the whole snapshot, listed the worlds, or checked the repository. It has not restored any files."),
 		isUnknown(v1alpha1.ReasonGroupNotFound, "The group does not exist, and the Restore lacks `repository` or `size`."),
 		isUnknown(v1alpha1.ReasonClaimInUse, "A pod or a group would mount the new claim before it is restored. The message names it."),
-		isUnknown(v1alpha1.ReasonPermissionDenied, "The files are verified, but the operator may not mark the claim as complete. The admission policy may be outdated."),
+		isUnknown(v1alpha1.ReasonPermissionDenied, "The files are verified, but the operator is not permitted to mark the claim as complete. The admission policy may be outdated."),
 	}, runWaits(), []Entry{
-		isFalse(v1alpha1.ReasonClaimExists, Error, "A claim with the name of the new claim exists. It was not changed."),
+		isFalse(v1alpha1.ReasonClaimExists, Error, "A claim with the name of the new claim already exists. It was not changed."),
 		isFalse(v1alpha1.ReasonSnapshotNotFound, Error, "The repository has no snapshot that matches `source`."),
-		isFalse(v1alpha1.ReasonClaimTooSmall, Error, "The snapshot does not fit on the new claim, or on the claim that a Restore would create in place of this drill."),
+		isFalse(v1alpha1.ReasonClaimTooSmall, Error, "The snapshot does not fit on the new claim. For a drill, it would not fit on the claim that a real restore would create."),
 		isFalse(v1alpha1.ReasonClaimNotEmpty, Error, "The volume of the new claim already holds files. They were not changed."),
-		isFalse(v1alpha1.ReasonVerificationFailed, Error, "The restored files differ from the snapshot. Or a drill has found that the newest snapshot is gone, or is smaller than its backup recorded."),
+		isFalse(v1alpha1.ReasonVerificationFailed, Error, "The restored files differ from the snapshot. For a drill, the newest snapshot is missing, or is smaller than its backup recorded."),
 	}, runFailures())...)
 }
 
 func runWaits() []Entry {
 	return []Entry{
-		isUnknown(v1alpha1.ReasonQueued, "Other Backups or Restores come first."),
+		isUnknown(v1alpha1.ReasonQueued, "Other Backups or Restores are ahead in the queue."),
 		isUnknown(v1alpha1.ReasonClaimNotFound, "The claim of the repository does not exist."),
 		isUnknown(v1alpha1.ReasonQuotaExceeded, "An object would exceed a ResourceQuota of the namespace."),
 		isUnknown(v1alpha1.ReasonPodRefused, "The API server rejected an object, or a value in the spec cannot be read. The message contains the error."),
@@ -70,14 +70,14 @@ func runFailures() []Entry {
 	return []Entry{
 		isFalse(v1alpha1.ReasonRepositoryNotConfigured, Error, "No repository is set, its Secret lacks a key, or its claim holds a world."),
 		isFalse(v1alpha1.ReasonWrongPassword, Error, "`RESTIC_PASSWORD` does not open the repository."),
-		isFalse(v1alpha1.ReasonRepositoryUnreachable, Error, "The storage of the repository does not answer, or its certificate is not trusted."),
-		isFalse(v1alpha1.ReasonRepositoryAccessDenied, Error, "The storage of the repository refuses the credentials or the user."),
+		isFalse(v1alpha1.ReasonRepositoryUnreachable, Error, "The repository's storage does not respond, or its certificate is not trusted."),
+		isFalse(v1alpha1.ReasonRepositoryAccessDenied, Error, "The repository's storage rejects the credentials or the user."),
 		isFalse(v1alpha1.ReasonRepositoryNotFound, Error, "The repository does not exist."),
 		isFalse(v1alpha1.ReasonRepositoryLocked, Error, "Another restic process holds a lock on the repository."),
-		isFalse(v1alpha1.ReasonRepositoryDamaged, Error, "The repository has lost data, or its data is damaged. The message names the repair."),
+		isFalse(v1alpha1.ReasonRepositoryDamaged, Error, "The repository has lost data, or its data is damaged. The message explains how to repair it."),
 		isFalse(v1alpha1.ReasonStartTimeout, Error, "restic did not start in time. The message gives the last cause."),
 		isFalse(v1alpha1.ReasonDeadlineExceeded, Error, "The pod did not finish within 12 hours."),
-		isFalse(v1alpha1.ReasonInterrupted, Error, "The pod was deleted, evicted or killed, or its server or claim changed. A drill also ends like this when it gives way to another run."),
+		isFalse(v1alpha1.ReasonInterrupted, Error, "The pod was deleted, evicted or killed, or its server or claim changed. This reason is also used if a drill is canceled so that another backup or restore can run."),
 		isFalse(v1alpha1.ReasonOutOfMemory, Error, "The pod ran out of memory."),
 		isFalse(v1alpha1.ReasonResticFailed, Error, "The pod failed for another reason. The message quotes its output."),
 	}
