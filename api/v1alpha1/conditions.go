@@ -103,6 +103,8 @@ const (
 	// ConditionCountsAgree indicates whether the game and the proxies report the same player count
 	// for a server.
 	ConditionCountsAgree = "CountsAgree"
+	// ConditionLagging indicates that a server's game keeps losing time. It is absent otherwise.
+	ConditionLagging = "Lagging"
 	// ConditionDrainProgressing indicates whether players are being moved off a draining server.
 	ConditionDrainProgressing = "DrainProgressing"
 	// ConditionSidecarsRunning indicates whether all containers of spec.sidecars run in a server's pod.
@@ -369,6 +371,10 @@ const (
 	ReasonFlapping          = "Flapping"
 	ReasonUnresponsive      = "Unresponsive"
 	ReasonGameExited        = "GameExited"
+	ReasonGameCrashed       = "GameCrashed"
+	ReasonSavingWorld       = "SavingWorld"
+	ReasonUpgradingWorld    = "UpgradingWorld"
+	ReasonSustainedLag      = "SustainedLag"
 	ReasonRoundEnded        = "RoundEnded"
 	ReasonOutOfMemory       = "OutOfMemory"
 	ReasonRetiring          = "Retiring"

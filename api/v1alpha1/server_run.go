@@ -10,9 +10,9 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 type RunOutcome string
 
 const (
-	// RunFailedStart means that the game exited or missed its deadline before it became Ready.
+	// RunFailedStart means that the game exited, crashed or missed its deadline before it became Ready.
 	RunFailedStart RunOutcome = "FailedStart"
-	// RunCrash means that the game was Ready, and then exited unexpectedly.
+	// RunCrash means that the game was Ready, and then exited unexpectedly, or crashed without an exit.
 	RunCrash RunOutcome = "Crash"
 	// RunFreeze means that the game was Ready, and then gave its agent no answer for the whole startup deadline.
 	RunFreeze RunOutcome = "Freeze"

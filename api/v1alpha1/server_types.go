@@ -69,7 +69,7 @@ type ServerSpec struct {
 // +kubebuilder:validation:MinProperties=1
 type ServerStatus struct {
 	// conditions describe the state of the server. The types are Accepted, Ready, ForwardingActive,
-	// ForwardingSecretCurrent, ConfigMapsCurrent, CountsAgree, DrainProgressing and SidecarsRunning.
+	// ForwardingSecretCurrent, ConfigMapsCurrent, CountsAgree, Lagging, DrainProgressing and SidecarsRunning.
 	//
 	// +optional
 	// +listType=map

@@ -14,20 +14,16 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 )
 
-const (
-	// crashPollInterval is the longest time between two scans for the errors of a game that is not ready.
-	crashPollInterval = time.Second
-	// lastScanTimeout keeps a volume that hangs from delaying the agent's exit.
-	lastScanTimeout = time.Second
-)
+// lastScanTimeout keeps a volume that hangs from delaying the agent's exit.
+const lastScanTimeout = time.Second
 
-// watchCrashes keeps the game's errors up to date, until ctx is cancelled.
+// watchCrashes follows the game's files until ctx is cancelled, and then writes the termination message.
 func (a *Agent) watchCrashes(ctx context.Context) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
 		files := crashfiles.NewReader(a.cfg.Spec.DataDir, a.clock.Now())
-		a.scanForErrors(ctx, files)
+		a.followFiles(ctx, files)
 		if err := a.writeTerminationMessage(files); err != nil {
 			a.log.Error(err, "could not write the termination message")
 		}
@@ -38,23 +34,6 @@ func (a *Agent) watchCrashes(ctx context.Context) {
 	select {
 	case <-done:
 	case <-grace.Done():
-	}
-}
-
-// scanForErrors reads no file while the game stays ready.
-func (a *Agent) scanForErrors(ctx context.Context, files *crashfiles.Reader) {
-	ticker := a.clock.NewTicker(crashPollInterval)
-	defer ticker.Stop()
-	for ctx.Err() == nil {
-		before, _ := a.snapshot()
-		if found := files.Scan(a.clock.Now()); found != before.gameErrors {
-			a.updateState(func(s *state) { s.gameErrors = found })
-		}
-		ready, tick := before.gameStatus().ready(), ticker.C()
-		if ready {
-			tick = nil
-		}
-		a.waitForState(ctx, tick, func(s state) bool { return s.gameStatus().ready() != ready || s.game.Run != before.game.Run })
 	}
 }
 

@@ -36,6 +36,26 @@ func TestAgentReportsACrashReportAndLeavesItInItsTerminationMessage(t *testing.T
 	}
 }
 
+func TestAgentFollowsTheLogOfARunningGame(t *testing.T) {
+	const log = "[20:00:00] [Server thread/WARN]: Can't keep up! Is the server overloaded? Running 9000ms or 180 ticks behind\n" +
+		"[20:00:01] [Server thread/INFO]: Stopping server\n"
+	p := newPod(t)
+	p.spec.DataDir, p.spec.Ordinal = t.TempDir(), new(int32(0))
+	manager, game := p.startManager(), p.startGame(p.gameSettings())
+	p.startAgent()
+	p.waitForReady()
+	if err := os.CopyFS(p.spec.DataDir, fstest.MapFS{"logs/latest.log": {Data: []byte(log)}}); err != nil {
+		t.Fatal(err)
+	}
+	manager.waitForReport("the lost time", func(report *agentv1alpha1.ServerReport) bool {
+		return report.GetLostSeconds() == 9 && !report.GetLagging() && report.GetActivity() == nil
+	})
+	game.Stop()
+	manager.waitForReport("a save, and the end of the run's lag", func(report *agentv1alpha1.ServerReport) bool {
+		return report.GetLostSeconds() == 0 && report.GetActivity().GetSaving()
+	})
+}
+
 func TestTerminationMessageSaysThatTheKubeletStoppedTheGame(t *testing.T) {
 	p := newPod(t)
 	p.startGame(p.gameSettings())

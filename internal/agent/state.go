@@ -32,9 +32,8 @@ type state struct {
 	// version is nil until the game has answered.
 	version *agentv1alpha1.GameVersion
 	// disk is nil unless the file system of a persistent world has been measured.
-	disk *agentv1alpha1.DiskUsage
-	// gameErrors is nil until the game has written an error to its files.
-	gameErrors *agentv1alpha1.GameErrors
+	disk  *agentv1alpha1.DiskUsage
+	found findings
 	// stopping is set by the preStop hook and never cleared.
 	stopping bool
 	// maxPlayers and playable come from the manager's latest settings. They are 0 if unset.
@@ -234,7 +233,10 @@ func (s *state) report(pending int, admitted []seatrequest.Player) *agentv1alpha
 		Labels:       s.published.Labels,
 		Gated:        s.gated(),
 		Game:         s.version,
-		GameErrors:   s.gameErrors,
+		GameErrors:   s.found.errors,
+		Activity:     s.found.activity,
+		LostSeconds:  int32(s.found.lost.Seconds()),
+		Lagging:      s.found.lagging,
 		Disk:         s.disk,
 		Panics:       s.panics,
 	}

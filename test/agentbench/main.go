@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Command agentbench measures the memory of the agent's binary on Linux, idle and with players. The
-// server double, the bots and a fake manager run in this process, on the loopback interface.
+// Command agentbench measures the memory of the agent's binary on Linux, idle, with players and with a busy
+// log. The server double, the bots and a fake manager run in this process, on the loopback interface.
 package main
 
 import (
@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/signal"
 	"slices"
+	"strconv"
 	"syscall"
 	"time"
 
@@ -29,6 +30,7 @@ const (
 type options struct {
 	agent                   string
 	players, repeats, cores int
+	logging                 time.Duration
 }
 
 func main() {
@@ -37,6 +39,7 @@ func main() {
 	flag.IntVar(&opts.players, "players", 100, "number of players in the second measurement")
 	flag.IntVar(&opts.repeats, "repeats", 3, "number of agents that are measured, one after another")
 	flag.IntVar(&opts.cores, "cores", 16, "number of cores of the simulated node, which the agent gets as GOMAXPROCS")
+	flag.DurationVar(&opts.logging, "logging", 20*time.Second, "time for which the game logs 10 MB a minute in the third measurement")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
@@ -50,22 +53,26 @@ func run(ctx context.Context, opts options) error {
 	if min(opts.players, opts.repeats, opts.cores) < 1 {
 		return errors.New("-players, -repeats and -cores must be at least 1")
 	}
-	var idle, full []procstat.Usage
+	var idle, full, logging []procstat.Usage
+	var millicores []float64
 	for range opts.repeats {
 		usages, err := trial(ctx, opts)
 		if err != nil {
 			return err
 		}
-		idle, full = append(idle, usages[0]), append(full, usages[1])
+		idle, full, logging = append(idle, usages[0]), append(full, usages[1]), append(logging, usages[2])
+		millicores = append(millicores, 1000*(usages[2].CPU-usages[1].CPU).Seconds()/opts.logging.Seconds())
 	}
-	fmt.Print("| players | resident, MiB | anonymous, MiB |\n|--:|--:|--:|\n", row(0, idle), row(opts.players, full))
+	players := strconv.Itoa(opts.players)
+	fmt.Print("| players | resident, MiB | anonymous, MiB |\n|--:|--:|--:|\n", row("0", idle), row(players, full), row(players+", and a busy log", logging))
+	fmt.Printf("\nWith the busy log, the agent used %s millicores.", medianWithRange(millicores))
 	fmt.Printf("\nValues are medians of %d agents, with their range in brackets.\n", opts.repeats)
 	return nil
 }
 
-// trial measures a new agent without players, and then with them.
+// trial measures a new agent without players, with them, and then with a busy log.
 func trial(ctx context.Context, opts options) ([]procstat.Usage, error) {
-	ctx, cancel := context.WithTimeout(ctx, trialTimeout)
+	ctx, cancel := context.WithTimeout(ctx, trialTimeout+opts.logging)
 	defer cancel()
 	p := &pod{}
 	defer p.close()
@@ -80,15 +87,19 @@ func trial(ctx context.Context, opts options) ([]procstat.Usage, error) {
 		}
 		usages = append(usages, usage)
 	}
-	return usages, nil
+	if err := p.writeLog(ctx, opts.logging); err != nil {
+		return nil, fmt.Errorf("writing the game's log: %w", err)
+	}
+	usage, err := procstat.Read(p.pid)
+	return append(usages, usage), err
 }
 
-func row(players int, usages []procstat.Usage) string {
+func row(players string, usages []procstat.Usage) string {
 	var resident, anonymous []float64
 	for _, usage := range usages {
 		resident, anonymous = append(resident, procstat.MiB(usage.Resident)), append(anonymous, procstat.MiB(usage.Anonymous))
 	}
-	return fmt.Sprintf("| %d | %s | %s |\n", players, medianWithRange(resident), medianWithRange(anonymous))
+	return fmt.Sprintf("| %s | %s | %s |\n", players, medianWithRange(resident), medianWithRange(anonymous))
 }
 
 func medianWithRange(values []float64) string {

@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -136,6 +137,28 @@ func (p *pod) measure(ctx context.Context, players int) (procstat.Usage, error) 
 		}
 	}
 	return procstat.Read(p.pid)
+}
+
+// writeLog writes 10 MB a minute to the game's log.
+func (p *pod) writeLog(ctx context.Context, duration time.Duration) error {
+	const line, interval = "[20:00:00] [Server thread/WARN]: Ada moved too quickly! 12.5,0.0,3.25\n", 100 * time.Millisecond
+	batch := strings.Repeat(line, 10_000_000/int(time.Minute/interval)/len(line))
+	if err := os.Mkdir(filepath.Join(p.dir, "logs"), 0o755); err != nil {
+		return err
+	}
+	log, err := os.Create(filepath.Join(p.dir, "logs", "latest.log"))
+	if err != nil {
+		return err
+	}
+	defer func() { _ = log.Close() }()
+	ctx, cancel := context.WithTimeout(ctx, duration)
+	defer cancel()
+	for range waiting.Ticks(ctx.Done(), clock.RealClock{}, interval) {
+		if _, err := log.WriteString(batch); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // join requests a seat for each player, as a proxy does, and connects a bot to the game.

@@ -2184,6 +2184,12 @@ type ServerReport struct {
 	Disk *DiskUsage `protobuf:"bytes,160,opt,name=disk,proto3" json:"disk,omitempty"`
 	// The errors in the game's files. It is unset if there has been none since the agent started.
 	GameErrors *GameErrors `protobuf:"bytes,170,opt,name=game_errors,json=gameErrors,proto3" json:"game_errors,omitempty"`
+	// What a game that is not ready is doing. It is unset if none of its fields applies.
+	Activity *GameActivity `protobuf:"bytes,171,opt,name=activity,proto3" json:"activity,omitempty"`
+	// The time that the game has logged as lost in the last five minutes.
+	LostSeconds int32 `protobuf:"varint,172,opt,name=lost_seconds,json=lostSeconds,proto3" json:"lost_seconds,omitempty"`
+	// True while the game keeps losing time.
+	Lagging bool `protobuf:"varint,173,opt,name=lagging,proto3" json:"lagging,omitempty"`
 	// The number of panics that the agent has survived since it started.
 	Panics int32 `protobuf:"varint,60,opt,name=panics,proto3" json:"panics,omitempty"`
 	// Why the latest logins of players to the server outside the cluster broke off. It is empty if they
@@ -2426,6 +2432,27 @@ func (x *ServerReport) GetGameErrors() *GameErrors {
 		return x.GameErrors
 	}
 	return nil
+}
+
+func (x *ServerReport) GetActivity() *GameActivity {
+	if x != nil {
+		return x.Activity
+	}
+	return nil
+}
+
+func (x *ServerReport) GetLostSeconds() int32 {
+	if x != nil {
+		return x.LostSeconds
+	}
+	return 0
+}
+
+func (x *ServerReport) GetLagging() bool {
+	if x != nil {
+		return x.Lagging
+	}
+	return false
 }
 
 func (x *ServerReport) GetPanics() int32 {
@@ -9092,6 +9119,72 @@ func (x *GameError) GetLine() string {
 	return ""
 }
 
+// GameActivity is what the game's log and notifications show. The agent cannot see the game's process, so
+// the manager checks that a field refers to the current run. An agent before 0.6.0 does not send it.
+type GameActivity struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// True while a persistent world has announced a save or its shutdown, for at most 15 minutes.
+	Saving bool `protobuf:"varint,1,opt,name=saving,proto3" json:"saving,omitempty"`
+	// True while the game logs the progress of a world upgrade, for at most 24 hours.
+	Upgrading bool `protobuf:"varint,2,opt,name=upgrading,proto3" json:"upgrading,omitempty"`
+	// True if the game has written a crash report, and its port has been closed and its log unchanged for
+	// 30 seconds.
+	Dead          bool `protobuf:"varint,3,opt,name=dead,proto3" json:"dead,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GameActivity) Reset() {
+	*x = GameActivity{}
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[97]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GameActivity) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GameActivity) ProtoMessage() {}
+
+func (x *GameActivity) ProtoReflect() protoreflect.Message {
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[97]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GameActivity.ProtoReflect.Descriptor instead.
+func (*GameActivity) Descriptor() ([]byte, []int) {
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{97}
+}
+
+func (x *GameActivity) GetSaving() bool {
+	if x != nil {
+		return x.Saving
+	}
+	return false
+}
+
+func (x *GameActivity) GetUpgrading() bool {
+	if x != nil {
+		return x.Upgrading
+	}
+	return false
+}
+
+func (x *GameActivity) GetDead() bool {
+	if x != nil {
+		return x.Dead
+	}
+	return false
+}
+
 var File_api_agent_v1alpha1_channel_proto protoreflect.FileDescriptor
 
 const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
@@ -9171,7 +9264,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1a\n" +
 	"\breplicas\x18\x02 \x01(\x05R\breplicas\x129\n" +
 	"\n" +
-	"expires_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\"\xa3\f\n" +
+	"expires_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\"\xa6\r\n" +
 	"\fServerReport\x129\n" +
 	"\n" +
 	"sampled_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\tsampledAt\x12A\n" +
@@ -9210,7 +9303,10 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x04game\x18\x12 \x01(\v2$.spawnery.agent.v1alpha1.GameVersionR\x04game\x127\n" +
 	"\x04disk\x18\xa0\x01 \x01(\v2\".spawnery.agent.v1alpha1.DiskUsageR\x04disk\x12E\n" +
 	"\vgame_errors\x18\xaa\x01 \x01(\v2#.spawnery.agent.v1alpha1.GameErrorsR\n" +
-	"gameErrors\x12\x16\n" +
+	"gameErrors\x12B\n" +
+	"\bactivity\x18\xab\x01 \x01(\v2%.spawnery.agent.v1alpha1.GameActivityR\bactivity\x12\"\n" +
+	"\flost_seconds\x18\xac\x01 \x01(\x05R\vlostSeconds\x12\x19\n" +
+	"\alagging\x18\xad\x01 \x01(\bR\alagging\x12\x16\n" +
 	"\x06panics\x18< \x01(\x05R\x06panics\x12#\n" +
 	"\rlogin_failure\x18= \x01(\tR\floginFailure\x12\x1d\n" +
 	"\arelayed\x18> \x01(\x05H\x01R\arelayed\x88\x01\x01\x1a9\n" +
@@ -9722,7 +9818,11 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\tGameError\x129\n" +
 	"\n" +
 	"written_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\twrittenAt\x12\x12\n" +
-	"\x04line\x18\x02 \x01(\tR\x04line*\xa2\x01\n" +
+	"\x04line\x18\x02 \x01(\tR\x04line\"X\n" +
+	"\fGameActivity\x12\x16\n" +
+	"\x06saving\x18\x01 \x01(\bR\x06saving\x12\x1c\n" +
+	"\tupgrading\x18\x02 \x01(\bR\tupgrading\x12\x12\n" +
+	"\x04dead\x18\x03 \x01(\bR\x04dead*\xa2\x01\n" +
 	"\aVerdict\x12\x17\n" +
 	"\x13VERDICT_UNSPECIFIED\x10\x00\x12\x10\n" +
 	"\fVERDICT_DONE\x10\x01\x12\x15\n" +
@@ -9833,7 +9933,7 @@ func file_api_agent_v1alpha1_channel_proto_rawDescGZIP() []byte {
 }
 
 var file_api_agent_v1alpha1_channel_proto_enumTypes = make([]protoimpl.EnumInfo, 15)
-var file_api_agent_v1alpha1_channel_proto_msgTypes = make([]protoimpl.MessageInfo, 101)
+var file_api_agent_v1alpha1_channel_proto_msgTypes = make([]protoimpl.MessageInfo, 102)
 var file_api_agent_v1alpha1_channel_proto_goTypes = []any{
 	(Verdict)(0),                  // 0: spawnery.agent.v1alpha1.Verdict
 	(GameState)(0),                // 1: spawnery.agent.v1alpha1.GameState
@@ -9947,11 +10047,12 @@ var file_api_agent_v1alpha1_channel_proto_goTypes = []any{
 	(*DirectoryServer)(nil),       // 109: spawnery.agent.v1alpha1.DirectoryServer
 	(*GameErrors)(nil),            // 110: spawnery.agent.v1alpha1.GameErrors
 	(*GameError)(nil),             // 111: spawnery.agent.v1alpha1.GameError
-	nil,                           // 112: spawnery.agent.v1alpha1.Connect.LabelsEntry
-	nil,                           // 113: spawnery.agent.v1alpha1.ServerReport.LabelsEntry
-	nil,                           // 114: spawnery.agent.v1alpha1.ConnectOrder.LabelsEntry
-	nil,                           // 115: spawnery.agent.v1alpha1.DirectoryServer.LabelsEntry
-	(*timestamppb.Timestamp)(nil), // 116: google.protobuf.Timestamp
+	(*GameActivity)(nil),          // 112: spawnery.agent.v1alpha1.GameActivity
+	nil,                           // 113: spawnery.agent.v1alpha1.Connect.LabelsEntry
+	nil,                           // 114: spawnery.agent.v1alpha1.ServerReport.LabelsEntry
+	nil,                           // 115: spawnery.agent.v1alpha1.ConnectOrder.LabelsEntry
+	nil,                           // 116: spawnery.agent.v1alpha1.DirectoryServer.LabelsEntry
+	(*timestamppb.Timestamp)(nil), // 117: google.protobuf.Timestamp
 }
 var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
 	15,  // 0: spawnery.agent.v1alpha1.ServerMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
@@ -9966,7 +10067,7 @@ var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
 	24,  // 9: spawnery.agent.v1alpha1.Ask.connect:type_name -> spawnery.agent.v1alpha1.Connect
 	17,  // 10: spawnery.agent.v1alpha1.Connect.player:type_name -> spawnery.agent.v1alpha1.Player
 	25,  // 11: spawnery.agent.v1alpha1.Connect.party:type_name -> spawnery.agent.v1alpha1.Party
-	112, // 12: spawnery.agent.v1alpha1.Connect.labels:type_name -> spawnery.agent.v1alpha1.Connect.LabelsEntry
+	113, // 12: spawnery.agent.v1alpha1.Connect.labels:type_name -> spawnery.agent.v1alpha1.Connect.LabelsEntry
 	17,  // 13: spawnery.agent.v1alpha1.Party.players:type_name -> spawnery.agent.v1alpha1.Player
 	27,  // 14: spawnery.agent.v1alpha1.PartyResult.members:type_name -> spawnery.agent.v1alpha1.PartyMember
 	17,  // 15: spawnery.agent.v1alpha1.PartyMember.player:type_name -> spawnery.agent.v1alpha1.Player
@@ -9975,173 +10076,174 @@ var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
 	31,  // 18: spawnery.agent.v1alpha1.Answer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
 	26,  // 19: spawnery.agent.v1alpha1.Answer.party:type_name -> spawnery.agent.v1alpha1.PartyResult
 	29,  // 20: spawnery.agent.v1alpha1.Answer.world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
-	116, // 21: spawnery.agent.v1alpha1.OwnBoost.expires_at:type_name -> google.protobuf.Timestamp
-	116, // 22: spawnery.agent.v1alpha1.ServerReport.sampled_at:type_name -> google.protobuf.Timestamp
+	117, // 21: spawnery.agent.v1alpha1.OwnBoost.expires_at:type_name -> google.protobuf.Timestamp
+	117, // 22: spawnery.agent.v1alpha1.ServerReport.sampled_at:type_name -> google.protobuf.Timestamp
 	1,   // 23: spawnery.agent.v1alpha1.ServerReport.game_state:type_name -> spawnery.agent.v1alpha1.GameState
 	2,   // 24: spawnery.agent.v1alpha1.ServerReport.forwarding:type_name -> spawnery.agent.v1alpha1.ForwardingState
 	17,  // 25: spawnery.agent.v1alpha1.ServerReport.players:type_name -> spawnery.agent.v1alpha1.Player
-	116, // 26: spawnery.agent.v1alpha1.ServerReport.sent_at:type_name -> google.protobuf.Timestamp
+	117, // 26: spawnery.agent.v1alpha1.ServerReport.sent_at:type_name -> google.protobuf.Timestamp
 	17,  // 27: spawnery.agent.v1alpha1.ServerReport.admitted:type_name -> spawnery.agent.v1alpha1.Player
-	113, // 28: spawnery.agent.v1alpha1.ServerReport.labels:type_name -> spawnery.agent.v1alpha1.ServerReport.LabelsEntry
-	116, // 29: spawnery.agent.v1alpha1.ServerReport.awake_until:type_name -> google.protobuf.Timestamp
+	114, // 28: spawnery.agent.v1alpha1.ServerReport.labels:type_name -> spawnery.agent.v1alpha1.ServerReport.LabelsEntry
+	117, // 29: spawnery.agent.v1alpha1.ServerReport.awake_until:type_name -> google.protobuf.Timestamp
 	3,   // 30: spawnery.agent.v1alpha1.ServerReport.reachability:type_name -> spawnery.agent.v1alpha1.Reachability
 	34,  // 31: spawnery.agent.v1alpha1.ServerReport.game:type_name -> spawnery.agent.v1alpha1.GameVersion
 	33,  // 32: spawnery.agent.v1alpha1.ServerReport.disk:type_name -> spawnery.agent.v1alpha1.DiskUsage
 	110, // 33: spawnery.agent.v1alpha1.ServerReport.game_errors:type_name -> spawnery.agent.v1alpha1.GameErrors
-	16,  // 34: spawnery.agent.v1alpha1.ServerOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
-	37,  // 35: spawnery.agent.v1alpha1.ServerOrder.settings:type_name -> spawnery.agent.v1alpha1.ServerSettings
-	39,  // 36: spawnery.agent.v1alpha1.ServerOrder.save:type_name -> spawnery.agent.v1alpha1.SaveOrder
-	38,  // 37: spawnery.agent.v1alpha1.ServerOrder.watchers:type_name -> spawnery.agent.v1alpha1.Watchers
-	104, // 38: spawnery.agent.v1alpha1.ServerOrder.network:type_name -> spawnery.agent.v1alpha1.Directory
-	30,  // 39: spawnery.agent.v1alpha1.ServerOrder.answer:type_name -> spawnery.agent.v1alpha1.Answer
-	29,  // 40: spawnery.agent.v1alpha1.ServerSettings.private_world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
-	116, // 41: spawnery.agent.v1alpha1.ServerSettings.drain_deadline:type_name -> google.protobuf.Timestamp
-	116, // 42: spawnery.agent.v1alpha1.ServerSettings.restart_time:type_name -> google.protobuf.Timestamp
-	17,  // 43: spawnery.agent.v1alpha1.Watchers.players:type_name -> spawnery.agent.v1alpha1.Player
-	15,  // 44: spawnery.agent.v1alpha1.ProxyMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
-	75,  // 45: spawnery.agent.v1alpha1.ProxyMessage.report:type_name -> spawnery.agent.v1alpha1.ProxyReport
-	73,  // 46: spawnery.agent.v1alpha1.ProxyMessage.connect_result:type_name -> spawnery.agent.v1alpha1.ConnectResult
-	60,  // 47: spawnery.agent.v1alpha1.ProxyMessage.cloud_ask:type_name -> spawnery.agent.v1alpha1.CloudAsk
-	41,  // 48: spawnery.agent.v1alpha1.ProxyMessage.newcomer:type_name -> spawnery.agent.v1alpha1.Newcomer
-	45,  // 49: spawnery.agent.v1alpha1.ProxyMessage.make_way_result:type_name -> spawnery.agent.v1alpha1.MakeWayResult
-	52,  // 50: spawnery.agent.v1alpha1.ProxyMessage.errand:type_name -> spawnery.agent.v1alpha1.Errand
-	59,  // 51: spawnery.agent.v1alpha1.ProxyMessage.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
-	46,  // 52: spawnery.agent.v1alpha1.ProxyMessage.ticket_use:type_name -> spawnery.agent.v1alpha1.TicketUse
-	49,  // 53: spawnery.agent.v1alpha1.ProxyMessage.put_handover:type_name -> spawnery.agent.v1alpha1.PutHandover
-	50,  // 54: spawnery.agent.v1alpha1.ProxyMessage.take_handover:type_name -> spawnery.agent.v1alpha1.TakeHandover
-	17,  // 55: spawnery.agent.v1alpha1.Newcomer.player:type_name -> spawnery.agent.v1alpha1.Player
-	4,   // 56: spawnery.agent.v1alpha1.Newcomer.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
-	42,  // 57: spawnery.agent.v1alpha1.Newcomer.upstream_switch:type_name -> spawnery.agent.v1alpha1.UpstreamSwitch
-	5,   // 58: spawnery.agent.v1alpha1.NewcomerAnswer.way:type_name -> spawnery.agent.v1alpha1.Way
-	48,  // 59: spawnery.agent.v1alpha1.NewcomerAnswer.handover:type_name -> spawnery.agent.v1alpha1.Handover
-	17,  // 60: spawnery.agent.v1alpha1.MakeWay.player:type_name -> spawnery.agent.v1alpha1.Player
-	4,   // 61: spawnery.agent.v1alpha1.MakeWay.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
-	42,  // 62: spawnery.agent.v1alpha1.MakeWay.upstream_switch:type_name -> spawnery.agent.v1alpha1.UpstreamSwitch
-	5,   // 63: spawnery.agent.v1alpha1.MakeWayResult.way:type_name -> spawnery.agent.v1alpha1.Way
-	48,  // 64: spawnery.agent.v1alpha1.MakeWayResult.handover:type_name -> spawnery.agent.v1alpha1.Handover
-	6,   // 65: spawnery.agent.v1alpha1.TicketAnswer.state:type_name -> spawnery.agent.v1alpha1.TicketState
-	48,  // 66: spawnery.agent.v1alpha1.PutHandover.handover:type_name -> spawnery.agent.v1alpha1.Handover
-	48,  // 67: spawnery.agent.v1alpha1.HandoverAnswer.handover:type_name -> spawnery.agent.v1alpha1.Handover
-	53,  // 68: spawnery.agent.v1alpha1.Errand.list_players:type_name -> spawnery.agent.v1alpha1.ListPlayers
-	54,  // 69: spawnery.agent.v1alpha1.Errand.find_player:type_name -> spawnery.agent.v1alpha1.FindPlayer
-	55,  // 70: spawnery.agent.v1alpha1.Errand.send_player:type_name -> spawnery.agent.v1alpha1.SendPlayer
-	56,  // 71: spawnery.agent.v1alpha1.Errand.tell_players:type_name -> spawnery.agent.v1alpha1.TellPlayers
-	57,  // 72: spawnery.agent.v1alpha1.Errand.disconnect_player:type_name -> spawnery.agent.v1alpha1.DisconnectPlayer
-	58,  // 73: spawnery.agent.v1alpha1.Errand.plugin_payload:type_name -> spawnery.agent.v1alpha1.PluginPayload
-	17,  // 74: spawnery.agent.v1alpha1.FindPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
-	17,  // 75: spawnery.agent.v1alpha1.SendPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
-	17,  // 76: spawnery.agent.v1alpha1.TellPlayers.player:type_name -> spawnery.agent.v1alpha1.Player
-	17,  // 77: spawnery.agent.v1alpha1.DisconnectPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
-	17,  // 78: spawnery.agent.v1alpha1.PluginPayload.player:type_name -> spawnery.agent.v1alpha1.Player
-	0,   // 79: spawnery.agent.v1alpha1.ErrandResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	83,  // 80: spawnery.agent.v1alpha1.ErrandResult.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	17,  // 81: spawnery.agent.v1alpha1.CloudAsk.by:type_name -> spawnery.agent.v1alpha1.Player
-	66,  // 82: spawnery.agent.v1alpha1.CloudAsk.scale_group:type_name -> spawnery.agent.v1alpha1.ScaleGroup
-	66,  // 83: spawnery.agent.v1alpha1.CloudAsk.start_servers:type_name -> spawnery.agent.v1alpha1.ScaleGroup
-	67,  // 84: spawnery.agent.v1alpha1.CloudAsk.reset_group:type_name -> spawnery.agent.v1alpha1.GroupName
-	67,  // 85: spawnery.agent.v1alpha1.CloudAsk.stop_boosts:type_name -> spawnery.agent.v1alpha1.GroupName
-	68,  // 86: spawnery.agent.v1alpha1.CloudAsk.retire_server:type_name -> spawnery.agent.v1alpha1.ServerName
-	68,  // 87: spawnery.agent.v1alpha1.CloudAsk.unretire_server:type_name -> spawnery.agent.v1alpha1.ServerName
-	69,  // 88: spawnery.agent.v1alpha1.CloudAsk.move_players:type_name -> spawnery.agent.v1alpha1.MovePlayers
-	71,  // 89: spawnery.agent.v1alpha1.CloudAsk.name_players:type_name -> spawnery.agent.v1alpha1.NamePlayers
-	28,  // 90: spawnery.agent.v1alpha1.CloudAsk.assign_world:type_name -> spawnery.agent.v1alpha1.AssignWorld
-	61,  // 91: spawnery.agent.v1alpha1.CloudAsk.add_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
-	61,  // 92: spawnery.agent.v1alpha1.CloudAsk.remove_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
-	7,   // 93: spawnery.agent.v1alpha1.RuleChange.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
-	65,  // 94: spawnery.agent.v1alpha1.JoinRules.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
-	29,  // 95: spawnery.agent.v1alpha1.JoinRules.private_worlds:type_name -> spawnery.agent.v1alpha1.PrivateWorld
-	64,  // 96: spawnery.agent.v1alpha1.JoinRulesDelta.rules_edit:type_name -> spawnery.agent.v1alpha1.ListEdit
-	65,  // 97: spawnery.agent.v1alpha1.JoinRulesDelta.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
-	64,  // 98: spawnery.agent.v1alpha1.JoinRulesDelta.private_worlds_edit:type_name -> spawnery.agent.v1alpha1.ListEdit
-	29,  // 99: spawnery.agent.v1alpha1.JoinRulesDelta.private_worlds:type_name -> spawnery.agent.v1alpha1.PrivateWorld
-	7,   // 100: spawnery.agent.v1alpha1.JoinRule.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
-	116, // 101: spawnery.agent.v1alpha1.JoinRule.expires_at:type_name -> google.protobuf.Timestamp
-	17,  // 102: spawnery.agent.v1alpha1.MovePlayers.player:type_name -> spawnery.agent.v1alpha1.Player
-	70,  // 103: spawnery.agent.v1alpha1.MovePlayers.everybody:type_name -> spawnery.agent.v1alpha1.Everybody
-	25,  // 104: spawnery.agent.v1alpha1.MovePlayers.party:type_name -> spawnery.agent.v1alpha1.Party
-	0,   // 105: spawnery.agent.v1alpha1.CloudAnswer.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	31,  // 106: spawnery.agent.v1alpha1.CloudAnswer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
-	83,  // 107: spawnery.agent.v1alpha1.CloudAnswer.players:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	29,  // 108: spawnery.agent.v1alpha1.CloudAnswer.world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
-	65,  // 109: spawnery.agent.v1alpha1.CloudAnswer.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
-	26,  // 110: spawnery.agent.v1alpha1.CloudAnswer.party:type_name -> spawnery.agent.v1alpha1.PartyResult
-	0,   // 111: spawnery.agent.v1alpha1.ConnectResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	74,  // 112: spawnery.agent.v1alpha1.ConnectResult.party:type_name -> spawnery.agent.v1alpha1.PartySeats
-	116, // 113: spawnery.agent.v1alpha1.ProxyReport.sampled_at:type_name -> google.protobuf.Timestamp
-	83,  // 114: spawnery.agent.v1alpha1.ProxyReport.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	88,  // 115: spawnery.agent.v1alpha1.ProxyReport.waiting:type_name -> spawnery.agent.v1alpha1.WaitingPlayers
-	89,  // 116: spawnery.agent.v1alpha1.ProxyReport.moves:type_name -> spawnery.agent.v1alpha1.MoveProgress
-	90,  // 117: spawnery.agent.v1alpha1.ProxyReport.forwarding_problems:type_name -> spawnery.agent.v1alpha1.ForwardingProblem
-	116, // 118: spawnery.agent.v1alpha1.ProxyReport.sent_at:type_name -> google.protobuf.Timestamp
-	82,  // 119: spawnery.agent.v1alpha1.ProxyReport.config_problems:type_name -> spawnery.agent.v1alpha1.ConfigProblem
-	81,  // 120: spawnery.agent.v1alpha1.ProxyReport.luck_perms:type_name -> spawnery.agent.v1alpha1.LuckPermsStatus
-	80,  // 121: spawnery.agent.v1alpha1.ProxyReport.login_origins:type_name -> spawnery.agent.v1alpha1.LoginOrigins
-	78,  // 122: spawnery.agent.v1alpha1.ProxyReport.roster_delta:type_name -> spawnery.agent.v1alpha1.RosterDelta
-	77,  // 123: spawnery.agent.v1alpha1.ProxyReport.unreachable:type_name -> spawnery.agent.v1alpha1.UnreachableServer
-	76,  // 124: spawnery.agent.v1alpha1.ProxyReport.passed:type_name -> spawnery.agent.v1alpha1.PassedConnections
-	83,  // 125: spawnery.agent.v1alpha1.RosterDelta.changed:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	9,   // 126: spawnery.agent.v1alpha1.LuckPermsStatus.state:type_name -> spawnery.agent.v1alpha1.LuckPermsState
-	8,   // 127: spawnery.agent.v1alpha1.ConfigProblem.part:type_name -> spawnery.agent.v1alpha1.ConfigPart
-	17,  // 128: spawnery.agent.v1alpha1.RosterEntry.player:type_name -> spawnery.agent.v1alpha1.Player
-	84,  // 129: spawnery.agent.v1alpha1.RosterEntry.queue:type_name -> spawnery.agent.v1alpha1.QueueEntry
-	86,  // 130: spawnery.agent.v1alpha1.Queues.queues:type_name -> spawnery.agent.v1alpha1.QueueState
-	87,  // 131: spawnery.agent.v1alpha1.QueueState.places:type_name -> spawnery.agent.v1alpha1.QueuePlace
-	2,   // 132: spawnery.agent.v1alpha1.ForwardingProblem.state:type_name -> spawnery.agent.v1alpha1.ForwardingState
-	16,  // 133: spawnery.agent.v1alpha1.ProxyOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
-	94,  // 134: spawnery.agent.v1alpha1.ProxyOrder.settings:type_name -> spawnery.agent.v1alpha1.ProxySettings
-	104, // 135: spawnery.agent.v1alpha1.ProxyOrder.directory:type_name -> spawnery.agent.v1alpha1.Directory
-	92,  // 136: spawnery.agent.v1alpha1.ProxyOrder.connect:type_name -> spawnery.agent.v1alpha1.ConnectOrder
-	72,  // 137: spawnery.agent.v1alpha1.ProxyOrder.cloud_answer:type_name -> spawnery.agent.v1alpha1.CloudAnswer
-	43,  // 138: spawnery.agent.v1alpha1.ProxyOrder.newcomer_answer:type_name -> spawnery.agent.v1alpha1.NewcomerAnswer
-	44,  // 139: spawnery.agent.v1alpha1.ProxyOrder.make_way:type_name -> spawnery.agent.v1alpha1.MakeWay
-	52,  // 140: spawnery.agent.v1alpha1.ProxyOrder.errand:type_name -> spawnery.agent.v1alpha1.Errand
-	59,  // 141: spawnery.agent.v1alpha1.ProxyOrder.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
-	47,  // 142: spawnery.agent.v1alpha1.ProxyOrder.ticket_answer:type_name -> spawnery.agent.v1alpha1.TicketAnswer
-	62,  // 143: spawnery.agent.v1alpha1.ProxyOrder.join_rules:type_name -> spawnery.agent.v1alpha1.JoinRules
-	63,  // 144: spawnery.agent.v1alpha1.ProxyOrder.join_rules_delta:type_name -> spawnery.agent.v1alpha1.JoinRulesDelta
-	51,  // 145: spawnery.agent.v1alpha1.ProxyOrder.handover_answer:type_name -> spawnery.agent.v1alpha1.HandoverAnswer
-	79,  // 146: spawnery.agent.v1alpha1.ProxyOrder.resend_roster:type_name -> spawnery.agent.v1alpha1.ResendRoster
-	85,  // 147: spawnery.agent.v1alpha1.ProxyOrder.queues:type_name -> spawnery.agent.v1alpha1.Queues
-	17,  // 148: spawnery.agent.v1alpha1.ConnectOrder.player:type_name -> spawnery.agent.v1alpha1.Player
-	114, // 149: spawnery.agent.v1alpha1.ConnectOrder.labels:type_name -> spawnery.agent.v1alpha1.ConnectOrder.LabelsEntry
-	93,  // 150: spawnery.agent.v1alpha1.ConnectOrder.party:type_name -> spawnery.agent.v1alpha1.PartyOrder
-	10,  // 151: spawnery.agent.v1alpha1.PartyOrder.step:type_name -> spawnery.agent.v1alpha1.PartyStep
-	83,  // 152: spawnery.agent.v1alpha1.PartyOrder.members:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	11,  // 153: spawnery.agent.v1alpha1.ProxySettings.strategy:type_name -> spawnery.agent.v1alpha1.RoutingStrategy
-	103, // 154: spawnery.agent.v1alpha1.ProxySettings.permissions:type_name -> spawnery.agent.v1alpha1.PermissionGroup
-	102, // 155: spawnery.agent.v1alpha1.ProxySettings.forced_hosts:type_name -> spawnery.agent.v1alpha1.ForcedHost
-	101, // 156: spawnery.agent.v1alpha1.ProxySettings.proxy_protocol:type_name -> spawnery.agent.v1alpha1.ProxyProtocol
-	99,  // 157: spawnery.agent.v1alpha1.ProxySettings.rate_limits:type_name -> spawnery.agent.v1alpha1.RateLimits
-	100, // 158: spawnery.agent.v1alpha1.ProxySettings.commands:type_name -> spawnery.agent.v1alpha1.Commands
-	98,  // 159: spawnery.agent.v1alpha1.ProxySettings.transfer:type_name -> spawnery.agent.v1alpha1.Transfer
-	97,  // 160: spawnery.agent.v1alpha1.ProxySettings.session_server_limits:type_name -> spawnery.agent.v1alpha1.SessionServerLimits
-	95,  // 161: spawnery.agent.v1alpha1.ProxySettings.upstream:type_name -> spawnery.agent.v1alpha1.Upstream
-	96,  // 162: spawnery.agent.v1alpha1.Upstream.entries:type_name -> spawnery.agent.v1alpha1.UpstreamEntry
-	109, // 163: spawnery.agent.v1alpha1.Directory.servers:type_name -> spawnery.agent.v1alpha1.DirectoryServer
-	106, // 164: spawnery.agent.v1alpha1.Directory.groups:type_name -> spawnery.agent.v1alpha1.DirectoryGroup
-	105, // 165: spawnery.agent.v1alpha1.Directory.proxies:type_name -> spawnery.agent.v1alpha1.DirectoryProxies
-	108, // 166: spawnery.agent.v1alpha1.DirectoryGroup.join_permission:type_name -> spawnery.agent.v1alpha1.JoinPermission
-	116, // 167: spawnery.agent.v1alpha1.DirectoryGroup.pinned_until:type_name -> google.protobuf.Timestamp
-	116, // 168: spawnery.agent.v1alpha1.DirectoryGroup.restart_time:type_name -> google.protobuf.Timestamp
-	107, // 169: spawnery.agent.v1alpha1.DirectoryGroup.delayed_worlds:type_name -> spawnery.agent.v1alpha1.DelayedWorld
-	34,  // 170: spawnery.agent.v1alpha1.DirectoryGroup.game:type_name -> spawnery.agent.v1alpha1.GameVersion
-	12,  // 171: spawnery.agent.v1alpha1.DelayedWorld.delay:type_name -> spawnery.agent.v1alpha1.WakeDelay
-	13,  // 172: spawnery.agent.v1alpha1.JoinPermission.mode:type_name -> spawnery.agent.v1alpha1.JoinMode
-	14,  // 173: spawnery.agent.v1alpha1.DirectoryServer.door:type_name -> spawnery.agent.v1alpha1.DoorState
-	115, // 174: spawnery.agent.v1alpha1.DirectoryServer.labels:type_name -> spawnery.agent.v1alpha1.DirectoryServer.LabelsEntry
-	116, // 175: spawnery.agent.v1alpha1.DirectoryServer.drain_deadline:type_name -> google.protobuf.Timestamp
-	111, // 176: spawnery.agent.v1alpha1.GameErrors.crash_report:type_name -> spawnery.agent.v1alpha1.GameError
-	111, // 177: spawnery.agent.v1alpha1.GameErrors.log:type_name -> spawnery.agent.v1alpha1.GameError
-	116, // 178: spawnery.agent.v1alpha1.GameError.written_at:type_name -> google.protobuf.Timestamp
-	18,  // 179: spawnery.agent.v1alpha1.Channel.ServerSession:input_type -> spawnery.agent.v1alpha1.ServerMessage
-	40,  // 180: spawnery.agent.v1alpha1.Channel.ProxySession:input_type -> spawnery.agent.v1alpha1.ProxyMessage
-	36,  // 181: spawnery.agent.v1alpha1.Channel.ServerSession:output_type -> spawnery.agent.v1alpha1.ServerOrder
-	91,  // 182: spawnery.agent.v1alpha1.Channel.ProxySession:output_type -> spawnery.agent.v1alpha1.ProxyOrder
-	181, // [181:183] is the sub-list for method output_type
-	179, // [179:181] is the sub-list for method input_type
-	179, // [179:179] is the sub-list for extension type_name
-	179, // [179:179] is the sub-list for extension extendee
-	0,   // [0:179] is the sub-list for field type_name
+	112, // 34: spawnery.agent.v1alpha1.ServerReport.activity:type_name -> spawnery.agent.v1alpha1.GameActivity
+	16,  // 35: spawnery.agent.v1alpha1.ServerOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
+	37,  // 36: spawnery.agent.v1alpha1.ServerOrder.settings:type_name -> spawnery.agent.v1alpha1.ServerSettings
+	39,  // 37: spawnery.agent.v1alpha1.ServerOrder.save:type_name -> spawnery.agent.v1alpha1.SaveOrder
+	38,  // 38: spawnery.agent.v1alpha1.ServerOrder.watchers:type_name -> spawnery.agent.v1alpha1.Watchers
+	104, // 39: spawnery.agent.v1alpha1.ServerOrder.network:type_name -> spawnery.agent.v1alpha1.Directory
+	30,  // 40: spawnery.agent.v1alpha1.ServerOrder.answer:type_name -> spawnery.agent.v1alpha1.Answer
+	29,  // 41: spawnery.agent.v1alpha1.ServerSettings.private_world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
+	117, // 42: spawnery.agent.v1alpha1.ServerSettings.drain_deadline:type_name -> google.protobuf.Timestamp
+	117, // 43: spawnery.agent.v1alpha1.ServerSettings.restart_time:type_name -> google.protobuf.Timestamp
+	17,  // 44: spawnery.agent.v1alpha1.Watchers.players:type_name -> spawnery.agent.v1alpha1.Player
+	15,  // 45: spawnery.agent.v1alpha1.ProxyMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
+	75,  // 46: spawnery.agent.v1alpha1.ProxyMessage.report:type_name -> spawnery.agent.v1alpha1.ProxyReport
+	73,  // 47: spawnery.agent.v1alpha1.ProxyMessage.connect_result:type_name -> spawnery.agent.v1alpha1.ConnectResult
+	60,  // 48: spawnery.agent.v1alpha1.ProxyMessage.cloud_ask:type_name -> spawnery.agent.v1alpha1.CloudAsk
+	41,  // 49: spawnery.agent.v1alpha1.ProxyMessage.newcomer:type_name -> spawnery.agent.v1alpha1.Newcomer
+	45,  // 50: spawnery.agent.v1alpha1.ProxyMessage.make_way_result:type_name -> spawnery.agent.v1alpha1.MakeWayResult
+	52,  // 51: spawnery.agent.v1alpha1.ProxyMessage.errand:type_name -> spawnery.agent.v1alpha1.Errand
+	59,  // 52: spawnery.agent.v1alpha1.ProxyMessage.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
+	46,  // 53: spawnery.agent.v1alpha1.ProxyMessage.ticket_use:type_name -> spawnery.agent.v1alpha1.TicketUse
+	49,  // 54: spawnery.agent.v1alpha1.ProxyMessage.put_handover:type_name -> spawnery.agent.v1alpha1.PutHandover
+	50,  // 55: spawnery.agent.v1alpha1.ProxyMessage.take_handover:type_name -> spawnery.agent.v1alpha1.TakeHandover
+	17,  // 56: spawnery.agent.v1alpha1.Newcomer.player:type_name -> spawnery.agent.v1alpha1.Player
+	4,   // 57: spawnery.agent.v1alpha1.Newcomer.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
+	42,  // 58: spawnery.agent.v1alpha1.Newcomer.upstream_switch:type_name -> spawnery.agent.v1alpha1.UpstreamSwitch
+	5,   // 59: spawnery.agent.v1alpha1.NewcomerAnswer.way:type_name -> spawnery.agent.v1alpha1.Way
+	48,  // 60: spawnery.agent.v1alpha1.NewcomerAnswer.handover:type_name -> spawnery.agent.v1alpha1.Handover
+	17,  // 61: spawnery.agent.v1alpha1.MakeWay.player:type_name -> spawnery.agent.v1alpha1.Player
+	4,   // 62: spawnery.agent.v1alpha1.MakeWay.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
+	42,  // 63: spawnery.agent.v1alpha1.MakeWay.upstream_switch:type_name -> spawnery.agent.v1alpha1.UpstreamSwitch
+	5,   // 64: spawnery.agent.v1alpha1.MakeWayResult.way:type_name -> spawnery.agent.v1alpha1.Way
+	48,  // 65: spawnery.agent.v1alpha1.MakeWayResult.handover:type_name -> spawnery.agent.v1alpha1.Handover
+	6,   // 66: spawnery.agent.v1alpha1.TicketAnswer.state:type_name -> spawnery.agent.v1alpha1.TicketState
+	48,  // 67: spawnery.agent.v1alpha1.PutHandover.handover:type_name -> spawnery.agent.v1alpha1.Handover
+	48,  // 68: spawnery.agent.v1alpha1.HandoverAnswer.handover:type_name -> spawnery.agent.v1alpha1.Handover
+	53,  // 69: spawnery.agent.v1alpha1.Errand.list_players:type_name -> spawnery.agent.v1alpha1.ListPlayers
+	54,  // 70: spawnery.agent.v1alpha1.Errand.find_player:type_name -> spawnery.agent.v1alpha1.FindPlayer
+	55,  // 71: spawnery.agent.v1alpha1.Errand.send_player:type_name -> spawnery.agent.v1alpha1.SendPlayer
+	56,  // 72: spawnery.agent.v1alpha1.Errand.tell_players:type_name -> spawnery.agent.v1alpha1.TellPlayers
+	57,  // 73: spawnery.agent.v1alpha1.Errand.disconnect_player:type_name -> spawnery.agent.v1alpha1.DisconnectPlayer
+	58,  // 74: spawnery.agent.v1alpha1.Errand.plugin_payload:type_name -> spawnery.agent.v1alpha1.PluginPayload
+	17,  // 75: spawnery.agent.v1alpha1.FindPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
+	17,  // 76: spawnery.agent.v1alpha1.SendPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
+	17,  // 77: spawnery.agent.v1alpha1.TellPlayers.player:type_name -> spawnery.agent.v1alpha1.Player
+	17,  // 78: spawnery.agent.v1alpha1.DisconnectPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
+	17,  // 79: spawnery.agent.v1alpha1.PluginPayload.player:type_name -> spawnery.agent.v1alpha1.Player
+	0,   // 80: spawnery.agent.v1alpha1.ErrandResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
+	83,  // 81: spawnery.agent.v1alpha1.ErrandResult.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	17,  // 82: spawnery.agent.v1alpha1.CloudAsk.by:type_name -> spawnery.agent.v1alpha1.Player
+	66,  // 83: spawnery.agent.v1alpha1.CloudAsk.scale_group:type_name -> spawnery.agent.v1alpha1.ScaleGroup
+	66,  // 84: spawnery.agent.v1alpha1.CloudAsk.start_servers:type_name -> spawnery.agent.v1alpha1.ScaleGroup
+	67,  // 85: spawnery.agent.v1alpha1.CloudAsk.reset_group:type_name -> spawnery.agent.v1alpha1.GroupName
+	67,  // 86: spawnery.agent.v1alpha1.CloudAsk.stop_boosts:type_name -> spawnery.agent.v1alpha1.GroupName
+	68,  // 87: spawnery.agent.v1alpha1.CloudAsk.retire_server:type_name -> spawnery.agent.v1alpha1.ServerName
+	68,  // 88: spawnery.agent.v1alpha1.CloudAsk.unretire_server:type_name -> spawnery.agent.v1alpha1.ServerName
+	69,  // 89: spawnery.agent.v1alpha1.CloudAsk.move_players:type_name -> spawnery.agent.v1alpha1.MovePlayers
+	71,  // 90: spawnery.agent.v1alpha1.CloudAsk.name_players:type_name -> spawnery.agent.v1alpha1.NamePlayers
+	28,  // 91: spawnery.agent.v1alpha1.CloudAsk.assign_world:type_name -> spawnery.agent.v1alpha1.AssignWorld
+	61,  // 92: spawnery.agent.v1alpha1.CloudAsk.add_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
+	61,  // 93: spawnery.agent.v1alpha1.CloudAsk.remove_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
+	7,   // 94: spawnery.agent.v1alpha1.RuleChange.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
+	65,  // 95: spawnery.agent.v1alpha1.JoinRules.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
+	29,  // 96: spawnery.agent.v1alpha1.JoinRules.private_worlds:type_name -> spawnery.agent.v1alpha1.PrivateWorld
+	64,  // 97: spawnery.agent.v1alpha1.JoinRulesDelta.rules_edit:type_name -> spawnery.agent.v1alpha1.ListEdit
+	65,  // 98: spawnery.agent.v1alpha1.JoinRulesDelta.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
+	64,  // 99: spawnery.agent.v1alpha1.JoinRulesDelta.private_worlds_edit:type_name -> spawnery.agent.v1alpha1.ListEdit
+	29,  // 100: spawnery.agent.v1alpha1.JoinRulesDelta.private_worlds:type_name -> spawnery.agent.v1alpha1.PrivateWorld
+	7,   // 101: spawnery.agent.v1alpha1.JoinRule.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
+	117, // 102: spawnery.agent.v1alpha1.JoinRule.expires_at:type_name -> google.protobuf.Timestamp
+	17,  // 103: spawnery.agent.v1alpha1.MovePlayers.player:type_name -> spawnery.agent.v1alpha1.Player
+	70,  // 104: spawnery.agent.v1alpha1.MovePlayers.everybody:type_name -> spawnery.agent.v1alpha1.Everybody
+	25,  // 105: spawnery.agent.v1alpha1.MovePlayers.party:type_name -> spawnery.agent.v1alpha1.Party
+	0,   // 106: spawnery.agent.v1alpha1.CloudAnswer.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
+	31,  // 107: spawnery.agent.v1alpha1.CloudAnswer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
+	83,  // 108: spawnery.agent.v1alpha1.CloudAnswer.players:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	29,  // 109: spawnery.agent.v1alpha1.CloudAnswer.world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
+	65,  // 110: spawnery.agent.v1alpha1.CloudAnswer.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
+	26,  // 111: spawnery.agent.v1alpha1.CloudAnswer.party:type_name -> spawnery.agent.v1alpha1.PartyResult
+	0,   // 112: spawnery.agent.v1alpha1.ConnectResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
+	74,  // 113: spawnery.agent.v1alpha1.ConnectResult.party:type_name -> spawnery.agent.v1alpha1.PartySeats
+	117, // 114: spawnery.agent.v1alpha1.ProxyReport.sampled_at:type_name -> google.protobuf.Timestamp
+	83,  // 115: spawnery.agent.v1alpha1.ProxyReport.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	88,  // 116: spawnery.agent.v1alpha1.ProxyReport.waiting:type_name -> spawnery.agent.v1alpha1.WaitingPlayers
+	89,  // 117: spawnery.agent.v1alpha1.ProxyReport.moves:type_name -> spawnery.agent.v1alpha1.MoveProgress
+	90,  // 118: spawnery.agent.v1alpha1.ProxyReport.forwarding_problems:type_name -> spawnery.agent.v1alpha1.ForwardingProblem
+	117, // 119: spawnery.agent.v1alpha1.ProxyReport.sent_at:type_name -> google.protobuf.Timestamp
+	82,  // 120: spawnery.agent.v1alpha1.ProxyReport.config_problems:type_name -> spawnery.agent.v1alpha1.ConfigProblem
+	81,  // 121: spawnery.agent.v1alpha1.ProxyReport.luck_perms:type_name -> spawnery.agent.v1alpha1.LuckPermsStatus
+	80,  // 122: spawnery.agent.v1alpha1.ProxyReport.login_origins:type_name -> spawnery.agent.v1alpha1.LoginOrigins
+	78,  // 123: spawnery.agent.v1alpha1.ProxyReport.roster_delta:type_name -> spawnery.agent.v1alpha1.RosterDelta
+	77,  // 124: spawnery.agent.v1alpha1.ProxyReport.unreachable:type_name -> spawnery.agent.v1alpha1.UnreachableServer
+	76,  // 125: spawnery.agent.v1alpha1.ProxyReport.passed:type_name -> spawnery.agent.v1alpha1.PassedConnections
+	83,  // 126: spawnery.agent.v1alpha1.RosterDelta.changed:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	9,   // 127: spawnery.agent.v1alpha1.LuckPermsStatus.state:type_name -> spawnery.agent.v1alpha1.LuckPermsState
+	8,   // 128: spawnery.agent.v1alpha1.ConfigProblem.part:type_name -> spawnery.agent.v1alpha1.ConfigPart
+	17,  // 129: spawnery.agent.v1alpha1.RosterEntry.player:type_name -> spawnery.agent.v1alpha1.Player
+	84,  // 130: spawnery.agent.v1alpha1.RosterEntry.queue:type_name -> spawnery.agent.v1alpha1.QueueEntry
+	86,  // 131: spawnery.agent.v1alpha1.Queues.queues:type_name -> spawnery.agent.v1alpha1.QueueState
+	87,  // 132: spawnery.agent.v1alpha1.QueueState.places:type_name -> spawnery.agent.v1alpha1.QueuePlace
+	2,   // 133: spawnery.agent.v1alpha1.ForwardingProblem.state:type_name -> spawnery.agent.v1alpha1.ForwardingState
+	16,  // 134: spawnery.agent.v1alpha1.ProxyOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
+	94,  // 135: spawnery.agent.v1alpha1.ProxyOrder.settings:type_name -> spawnery.agent.v1alpha1.ProxySettings
+	104, // 136: spawnery.agent.v1alpha1.ProxyOrder.directory:type_name -> spawnery.agent.v1alpha1.Directory
+	92,  // 137: spawnery.agent.v1alpha1.ProxyOrder.connect:type_name -> spawnery.agent.v1alpha1.ConnectOrder
+	72,  // 138: spawnery.agent.v1alpha1.ProxyOrder.cloud_answer:type_name -> spawnery.agent.v1alpha1.CloudAnswer
+	43,  // 139: spawnery.agent.v1alpha1.ProxyOrder.newcomer_answer:type_name -> spawnery.agent.v1alpha1.NewcomerAnswer
+	44,  // 140: spawnery.agent.v1alpha1.ProxyOrder.make_way:type_name -> spawnery.agent.v1alpha1.MakeWay
+	52,  // 141: spawnery.agent.v1alpha1.ProxyOrder.errand:type_name -> spawnery.agent.v1alpha1.Errand
+	59,  // 142: spawnery.agent.v1alpha1.ProxyOrder.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
+	47,  // 143: spawnery.agent.v1alpha1.ProxyOrder.ticket_answer:type_name -> spawnery.agent.v1alpha1.TicketAnswer
+	62,  // 144: spawnery.agent.v1alpha1.ProxyOrder.join_rules:type_name -> spawnery.agent.v1alpha1.JoinRules
+	63,  // 145: spawnery.agent.v1alpha1.ProxyOrder.join_rules_delta:type_name -> spawnery.agent.v1alpha1.JoinRulesDelta
+	51,  // 146: spawnery.agent.v1alpha1.ProxyOrder.handover_answer:type_name -> spawnery.agent.v1alpha1.HandoverAnswer
+	79,  // 147: spawnery.agent.v1alpha1.ProxyOrder.resend_roster:type_name -> spawnery.agent.v1alpha1.ResendRoster
+	85,  // 148: spawnery.agent.v1alpha1.ProxyOrder.queues:type_name -> spawnery.agent.v1alpha1.Queues
+	17,  // 149: spawnery.agent.v1alpha1.ConnectOrder.player:type_name -> spawnery.agent.v1alpha1.Player
+	115, // 150: spawnery.agent.v1alpha1.ConnectOrder.labels:type_name -> spawnery.agent.v1alpha1.ConnectOrder.LabelsEntry
+	93,  // 151: spawnery.agent.v1alpha1.ConnectOrder.party:type_name -> spawnery.agent.v1alpha1.PartyOrder
+	10,  // 152: spawnery.agent.v1alpha1.PartyOrder.step:type_name -> spawnery.agent.v1alpha1.PartyStep
+	83,  // 153: spawnery.agent.v1alpha1.PartyOrder.members:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	11,  // 154: spawnery.agent.v1alpha1.ProxySettings.strategy:type_name -> spawnery.agent.v1alpha1.RoutingStrategy
+	103, // 155: spawnery.agent.v1alpha1.ProxySettings.permissions:type_name -> spawnery.agent.v1alpha1.PermissionGroup
+	102, // 156: spawnery.agent.v1alpha1.ProxySettings.forced_hosts:type_name -> spawnery.agent.v1alpha1.ForcedHost
+	101, // 157: spawnery.agent.v1alpha1.ProxySettings.proxy_protocol:type_name -> spawnery.agent.v1alpha1.ProxyProtocol
+	99,  // 158: spawnery.agent.v1alpha1.ProxySettings.rate_limits:type_name -> spawnery.agent.v1alpha1.RateLimits
+	100, // 159: spawnery.agent.v1alpha1.ProxySettings.commands:type_name -> spawnery.agent.v1alpha1.Commands
+	98,  // 160: spawnery.agent.v1alpha1.ProxySettings.transfer:type_name -> spawnery.agent.v1alpha1.Transfer
+	97,  // 161: spawnery.agent.v1alpha1.ProxySettings.session_server_limits:type_name -> spawnery.agent.v1alpha1.SessionServerLimits
+	95,  // 162: spawnery.agent.v1alpha1.ProxySettings.upstream:type_name -> spawnery.agent.v1alpha1.Upstream
+	96,  // 163: spawnery.agent.v1alpha1.Upstream.entries:type_name -> spawnery.agent.v1alpha1.UpstreamEntry
+	109, // 164: spawnery.agent.v1alpha1.Directory.servers:type_name -> spawnery.agent.v1alpha1.DirectoryServer
+	106, // 165: spawnery.agent.v1alpha1.Directory.groups:type_name -> spawnery.agent.v1alpha1.DirectoryGroup
+	105, // 166: spawnery.agent.v1alpha1.Directory.proxies:type_name -> spawnery.agent.v1alpha1.DirectoryProxies
+	108, // 167: spawnery.agent.v1alpha1.DirectoryGroup.join_permission:type_name -> spawnery.agent.v1alpha1.JoinPermission
+	117, // 168: spawnery.agent.v1alpha1.DirectoryGroup.pinned_until:type_name -> google.protobuf.Timestamp
+	117, // 169: spawnery.agent.v1alpha1.DirectoryGroup.restart_time:type_name -> google.protobuf.Timestamp
+	107, // 170: spawnery.agent.v1alpha1.DirectoryGroup.delayed_worlds:type_name -> spawnery.agent.v1alpha1.DelayedWorld
+	34,  // 171: spawnery.agent.v1alpha1.DirectoryGroup.game:type_name -> spawnery.agent.v1alpha1.GameVersion
+	12,  // 172: spawnery.agent.v1alpha1.DelayedWorld.delay:type_name -> spawnery.agent.v1alpha1.WakeDelay
+	13,  // 173: spawnery.agent.v1alpha1.JoinPermission.mode:type_name -> spawnery.agent.v1alpha1.JoinMode
+	14,  // 174: spawnery.agent.v1alpha1.DirectoryServer.door:type_name -> spawnery.agent.v1alpha1.DoorState
+	116, // 175: spawnery.agent.v1alpha1.DirectoryServer.labels:type_name -> spawnery.agent.v1alpha1.DirectoryServer.LabelsEntry
+	117, // 176: spawnery.agent.v1alpha1.DirectoryServer.drain_deadline:type_name -> google.protobuf.Timestamp
+	111, // 177: spawnery.agent.v1alpha1.GameErrors.crash_report:type_name -> spawnery.agent.v1alpha1.GameError
+	111, // 178: spawnery.agent.v1alpha1.GameErrors.log:type_name -> spawnery.agent.v1alpha1.GameError
+	117, // 179: spawnery.agent.v1alpha1.GameError.written_at:type_name -> google.protobuf.Timestamp
+	18,  // 180: spawnery.agent.v1alpha1.Channel.ServerSession:input_type -> spawnery.agent.v1alpha1.ServerMessage
+	40,  // 181: spawnery.agent.v1alpha1.Channel.ProxySession:input_type -> spawnery.agent.v1alpha1.ProxyMessage
+	36,  // 182: spawnery.agent.v1alpha1.Channel.ServerSession:output_type -> spawnery.agent.v1alpha1.ServerOrder
+	91,  // 183: spawnery.agent.v1alpha1.Channel.ProxySession:output_type -> spawnery.agent.v1alpha1.ProxyOrder
+	182, // [182:184] is the sub-list for method output_type
+	180, // [180:182] is the sub-list for method input_type
+	180, // [180:180] is the sub-list for extension type_name
+	180, // [180:180] is the sub-list for extension extendee
+	0,   // [0:180] is the sub-list for field type_name
 }
 
 func init() { file_api_agent_v1alpha1_channel_proto_init() }
@@ -10239,7 +10341,7 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_agent_v1alpha1_channel_proto_rawDesc), len(file_api_agent_v1alpha1_channel_proto_rawDesc)),
 			NumEnums:      15,
-			NumMessages:   101,
+			NumMessages:   102,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

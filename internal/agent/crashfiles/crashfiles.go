@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package crashfiles reads the errors that a game leaves in its data directory. The pod's status is not
+// Package crashfiles reads the crash reports and the log in a game's data directory. The pod's status is not
 // enough: it has no output after exit code 0, and otherwise often only the end of a stack trace.
 package crashfiles
 
@@ -44,6 +44,7 @@ type Reader struct {
 	report, log fs.FileInfo
 	scannedAt   time.Time
 	found       *agentv1alpha1.GameErrors
+	tail        tail
 }
 
 // NewReader returns a Reader that ignores what the directory already holds, because that comes from
@@ -95,6 +96,7 @@ func (r *Reader) followGame(root *os.Root) {
 	r.listReports(root)
 	r.newest = ""
 	r.log, _ = root.Stat(path.Join(dir, logPath))
+	r.tail.skip(r.log)
 }
 
 // dated keeps the time of a change between the two scans, because a file server has its own clock.
@@ -136,6 +138,20 @@ func open(root *os.Root, name string) (*os.File, error) {
 	return root.OpenFile(name, os.O_RDONLY|syscall.O_NONBLOCK, 0)
 }
 
+// openChanged returns nil unless the name is a regular file that differs from before.
+func openChanged(root *os.Root, name string, before fs.FileInfo) (*os.File, fs.FileInfo) {
+	file, err := open(root, name)
+	if err != nil {
+		return nil, nil
+	}
+	info, err := file.Stat()
+	if err != nil || !info.Mode().IsRegular() || before != nil && info.Size() == before.Size() && info.ModTime().Equal(before.ModTime()) {
+		_ = file.Close()
+		return nil, nil
+	}
+	return file, info
+}
+
 func readReport(file *os.File, size int64) (string, error) {
 	return readPart(file, 0, min(size, longRead))
 }
@@ -162,15 +178,11 @@ func readPart(file *os.File, from, to int64) (string, error) {
 
 // readChanged reads a part of a regular file. The FileInfo is nil if the file is as before.
 func readChanged(root *os.Root, name string, before fs.FileInfo, read func(*os.File, int64) (string, error)) (string, fs.FileInfo) {
-	file, err := open(root, name)
-	if err != nil {
+	file, info := openChanged(root, name, before)
+	if file == nil {
 		return "", nil
 	}
 	defer func() { _ = file.Close() }()
-	info, err := file.Stat()
-	if err != nil || !info.Mode().IsRegular() || before != nil && info.Size() == before.Size() && info.ModTime().Equal(before.ModTime()) {
-		return "", nil
-	}
 	text, err := read(file, info.Size())
 	if err != nil {
 		return "", nil

@@ -53,6 +53,8 @@ type Observation struct {
 	// Silence is how long a game that once answered has given no sign of life. It is 0 until a sample
 	// would be stale.
 	Silence time.Duration
+	// Saving is true from the announcement of a save or a shutdown until the game answers again or exits.
+	Saving bool
 }
 
 // source is the origin of the latest sample.
@@ -94,6 +96,7 @@ type tracker struct {
 	contact      int
 	roster       roster
 	silence      silence
+	saving       bool
 }
 
 // mayPing reports whether pings may be used, which is the case when the management protocol is
@@ -149,7 +152,7 @@ func (t *tracker) statusReceived(requestedAt time.Time, status management.Status
 	switch {
 	case t.presence == Stopping:
 	case status.Started:
-		t.presence = Answering
+		t.presence, t.saving = Answering, false
 	default:
 		t.presence = Loading
 	}
@@ -167,9 +170,12 @@ func (t *tracker) handleNotification(at time.Time, n management.Notification) {
 		// Ignore the event while pings are used. Otherwise the next successful ping would be
 		// mistaken for a restart of the game.
 		if !t.mayPing() {
-			t.presence = Stopping
+			t.presence, t.saving = Stopping, true
 		}
-	case management.EventStarted, management.EventStatus, management.EventSaving, management.EventSaved:
+	case management.EventSaving, management.EventSaved:
+		// A shutdown goes on writing after its first save.
+		t.saving = n.Event == management.EventSaving || t.presence == Stopping
+	case management.EventStarted, management.EventStatus:
 	}
 }
 
@@ -202,7 +208,10 @@ func (t *tracker) pluginReported(sample occupancy.Sample) {
 }
 
 // pingRefused handles a closed game port. The game has exited or has not started yet.
-func (t *tracker) pingRefused() { t.endRun(Absent) }
+func (t *tracker) pingRefused() {
+	t.saving = false
+	t.endRun(Absent)
+}
 
 // endRun discards the data about the game process that has exited, and sets the presence to next.
 func (t *tracker) endRun(next Presence) {
@@ -229,7 +238,7 @@ func (t *tracker) observe(now time.Time) Observation {
 		Presence: t.presence, Detail: t.detail(),
 		Counted: t.source != noSource, Sample: t.sample,
 		Protocol: t.protocol, Version: t.version, Run: t.run, Contact: t.contact,
-		Silence: t.silence.measure(now),
+		Silence: t.silence.measure(now), Saving: t.saving,
 	}
 }
 

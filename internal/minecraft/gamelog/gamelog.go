@@ -9,7 +9,11 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 )
+
+// MaxShutdown is how long a game may take to stop after its error. It has survived an older one.
+const MaxShutdown = 5 * time.Minute
 
 const (
 	reportTitle = "---- Minecraft Crash Report ----"

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package gamelog
+
+import (
+	"bytes"
+	"regexp"
+	"strconv"
+)
+
+// NoticeKind is something that a running game reports about itself.
+type NoticeKind uint8
+
+const (
+	// NoNotice is any other line.
+	NoNotice NoticeKind = iota
+	// FellBehind means that the game has skipped Amount milliseconds of ticks.
+	FellBehind
+	// Stalled means that the current tick has lasted for Amount seconds so far.
+	Stalled
+	// SaveBegan means that the game is shutting down, and saves its world.
+	SaveBegan
+	// SaveEnded means that the world is on disk, or that the save has failed.
+	SaveEnded
+	// Upgrading means that a world upgrade has processed Amount chunks. The game repeats it every second.
+	Upgrading
+)
+
+// Notice is a line of logs/latest.log that the agent follows.
+type Notice struct {
+	Kind   NoticeKind
+	Amount int
+}
+
+// notices has the messages of MinecraftServer, WatchdogThread and the chunk system in PaperMC/Paper 26.2
+// with the vanilla lines that its patches show, of vanilla's Main 1.21, and of public logs of Forge 1.12.
+// Paper 26.2 no longer logs "Can't keep up", so only its watchdog shows lag.
+var notices = []noticeForm{
+	newNoticeForm(FellBehind, "WARN", "", "Can't keep up! ", `\D*(\d{1,9})ms .*`),
+	newNoticeForm(Stalled, "ERROR", "", "The server has not responded for ", `(\d{1,6}) seconds!.*`),
+	newNoticeForm(SaveBegan, "INFO", "", "Stopping server", ""),
+	newNoticeForm(SaveBegan, "INFO", "", "Saving worlds", ""),
+	newNoticeForm(SaveEnded, "INFO", "", "ThreadedAnvilChunkStorage: All dimensions are saved", ""),
+	newNoticeForm(SaveEnded, "INFO", "", "All RegionFile I/O tasks to complete", ""),
+	newNoticeForm(SaveEnded, "ERROR", "", "Exception stopping the server", ""),
+	newNoticeForm(Upgrading, "INFO", `\d+`, "% completed (", `(\d{1,9}) / \d+ chunks\).*`),
+}
+
+type noticeForm struct {
+	kind NoticeKind
+	// keyword spares nearly all lines the regular expression.
+	keyword []byte
+	line    *regexp.Regexp
+}
+
+// newNoticeForm matches a whole line, in the layout of vanilla, Forge or Fabric. A chat message follows
+// its sender's name, so a player cannot write such a line.
+func newNoticeForm(kind NoticeKind, level, before, keyword, after string) noticeForm {
+	prefix := `^\[[^\]]+\] \[[^\]]+/` + level + `\](?:(?: \[[^\]]+\])?:| \(Minecraft\)) `
+	return noticeForm{kind, []byte(keyword), regexp.MustCompile(prefix + before + regexp.QuoteMeta(keyword) + after + `\s*$`)}
+}
+
+// NoticeOf returns the zero value for a line that is not a notice.
+func NoticeOf(line []byte) Notice {
+	for _, form := range notices {
+		if !bytes.Contains(line, form.keyword) {
+			continue
+		}
+		if match := form.line.FindSubmatch(line); match != nil {
+			// A form without a number has the amount 0.
+			amount, _ := strconv.Atoi(string(match[len(match)-1]))
+			return Notice{form.kind, amount}
+		}
+	}
+	return Notice{}
+}
