@@ -107,6 +107,8 @@ type Reconciler struct {
 	// recordedCrashes holds the record that was last written for each Server.
 	recordedCrashes syncmap.Map[types.UID, crashes.Record]
 	crashWrites     sync.Mutex
+	// finalOutputs has an entry for each pod of a hung game that is being deleted.
+	finalOutputs syncmap.Map[types.UID, string]
 }
 
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=servers,verbs=get;list;watch;patch;delete
@@ -137,6 +139,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, server *v1alpha1.Server) (ct
 	if rs.released {
 		r.writes.forget(server.UID)
 		r.recordedCrashes.Delete(server.UID)
+		r.finalOutputs.Delete(rs.podUID)
 		return outcome.Result(0), outcome.Err
 	}
 	due, err := r.report(ctx, rs, outcome)
@@ -144,7 +147,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, server *v1alpha1.Server) (ct
 		return ctrl.Result{}, err
 	}
 	due = result.Soonest(due, rs.recheck)
-	if observed.agent.Report.GetSilentSeconds() > 0 && observed.prospect.Obstacle(ordinals.ForFreeze) != "" {
+	if observed.gameHangs() && observed.prospect.Obstacle(ordinals.ForFreeze) != "" {
 		// The end of an obstacle may change only the group's status, which causes no reconcile.
 		due = result.Soonest(due, kube.RejectedRetryDelay)
 	}

@@ -56,8 +56,9 @@ func (r *Reconciler) recordCrash(ctx context.Context, rs *reconcileState) result
 }
 
 func (r *Reconciler) recordRun(ctx context.Context, rs *reconcileState, run v1alpha1.GameRun) error {
-	group := rs.observed.group
-	record, crashed := rs.observed.crashEvidence().Record(group, rs.server.Name, run)
+	group, evidence := rs.observed.group, rs.observed.crashEvidence()
+	evidence.FinalOutput = r.finalOutput(rs, run)
+	record, crashed := evidence.Record(group, rs.server.Name, run)
 	if !crashed || record.MayBeSlow && rs.decision.Next != v1alpha1.ServerTerminating {
 		return nil
 	}

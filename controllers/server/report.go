@@ -42,6 +42,7 @@ func (r *Reconciler) report(ctx context.Context, rs *reconcileState, outcome res
 	}
 	reportSecret(conditions, rs)
 	reportConfigMaps(conditions, rs)
+	reportLag(conditions, rs)
 	reportSidecars(conditions, rs.observed)
 	reportTemplate(conditions, rs.observed.pod)
 	// Direct players are in no roster, and passed ones only claim their names.
@@ -125,7 +126,7 @@ func reportReady(conditions *status.Conditions, rs *reconcileState) {
 		reason = v1alpha1.ReasonGameNotReady
 	case reason == "":
 		reason = previous.Reason
-		if rs.decision.Next == v1alpha1.ServerFailed || reason == v1alpha1.ReasonUnresponsive {
+		if rs.decision.Next == v1alpha1.ServerFailed || isHang(reason) {
 			// Keep the cause of the failure for as long as the failed or frozen Server exists.
 			message = previous.Message
 		}
@@ -139,15 +140,20 @@ func reportReady(conditions *status.Conditions, rs *reconcileState) {
 	conditions.False(v1alpha1.ConditionReady, reason, message)
 }
 
+func isHang(reason string) bool {
+	return reason == v1alpha1.ReasonUnresponsive || reason == v1alpha1.ReasonGameCrashed
+}
+
 // describePhase completes the note of the decision.
 func describePhase(rs *reconcileState) string {
 	reason, note := rs.decision.Reason, rs.decision.Note
 	switch detail, kept := waitDetail(rs), rs.observed.prospect.Obstacle(ordinals.ForFreeze); {
 	case reason == v1alpha1.ReasonDraining:
 		return note + " Its players are " + authentication.DrainEffect(authenticationOf(rs)) + "."
-	case reason == v1alpha1.ReasonUnresponsive && kept != "":
+	case isHang(reason) && kept != "":
 		return note + " Its pod is not replaced, because " + kept
-	case detail != "" && reason != v1alpha1.ReasonNodeNotReady:
+	case reason == v1alpha1.ReasonNodeNotReady, reason == v1alpha1.ReasonSavingWorld, reason == v1alpha1.ReasonUpgradingWorld:
+	case detail != "":
 		return strings.TrimSuffix(note, ".") + ": " + detail
 	}
 	return note

@@ -37,7 +37,7 @@ type roundInfo struct {
 func (r *Reconciler) observeGame(ctx context.Context, server *v1alpha1.Server, observed *observation) error {
 	pod := observed.pod
 	var err error
-	isDown := server.Status.ReadySince != nil && (!podstatus.Ready(pod) || observed.agent.Report.GetSilentSeconds() > 0)
+	isDown := server.Status.ReadySince != nil && (!podstatus.Ready(pod) || observed.gameHangs())
 	if isDown || server.Status.Phase == v1alpha1.ServerFailed || podstatus.Finished(pod) {
 		observed.prospect, err = stopcheck.Observer{Client: r.Client, Live: r.Live, DrainTaints: r.DrainTaints}.Observe(ctx, server)
 	}
@@ -52,7 +52,13 @@ func (r *Reconciler) observeGame(ctx context.Context, server *v1alpha1.Server, o
 	}
 	r.evictions.Record(evictionKey(server), pod, observed.now)
 	observed.game = gameContainerOf(pod, round)
+	observed.game.CrashReported = observed.crashEvidence().RunningGameCrashed()
 	return err
+}
+
+// gameHangs reports whether the agent has evidence of a frozen or dead game.
+func (o observation) gameHangs() bool {
+	return o.agent.Report.GetSilentSeconds() > 0 || o.agent.Report.GetActivity().GetDead()
 }
 
 func roundInfoOf(server *v1alpha1.Server, observed *observation) roundInfo {

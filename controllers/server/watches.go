@@ -49,7 +49,7 @@ func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager, wak
 	}
 	err := ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.Server{}).
-		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(serverForPod)).
+		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(r.noteFinalOutput)).
 		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(serverForFilesPod)).
 		Watches(&corev1.Pod{}, r.proxies.watch()).
 		Watches(&corev1.PersistentVolumeClaim{}, handler.EnqueueRequestsFromMapFunc(serverForClaim)).

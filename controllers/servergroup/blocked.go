@@ -90,7 +90,9 @@ func gameStateOf(server *v1alpha1.Server, pod *corev1.Pod, now time.Time) model.
 	switch {
 	case server.Status.PodUID == "" && server.Status.Phase == v1alpha1.ServerFailed:
 		return model.GameNotStarted
-	case pod == nil:
+	case observe.GameWrites(&server.Status):
+		return model.GameMayRun
+	case pod == nil, observe.GameIsDead(&server.Status):
 	case podstatus.NeverRan(podstatus.Container(pod.Status.ContainerStatuses, naming.ContainerServer)):
 		return model.GameNotStarted
 	case apimeta.IsStatusConditionFalse(server.Status.Conditions, v1alpha1.ConditionForwardingActive):

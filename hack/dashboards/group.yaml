@@ -46,6 +46,15 @@ rows:
     description: Servers that the group needs, but that maxReplicas or a pin does not allow.
     stacked: true
     queries: [{legend: '{{cause}}', expr: 'max by (cause) (spawnery_servergroup_withheld_servers{SCOPE})'}]
+- title: Lag
+  graphs:
+  - title: Time lost in five minutes
+    description: The time that the slowest game has logged as lost. 15 seconds correspond to 19 ticks per second.
+    unit: s
+    queries: [{legend: slowest server, expr: 'max(spawnery_servergroup_lag_seconds{SCOPE})'}]
+  - title: Lagging servers
+    description: Servers with sustained lag. kubectl spawnery status names them.
+    queries: [{legend: lagging, expr: 'max(spawnery_servergroup_lagging_servers{SCOPE})'}]
 - title: Size
   graphs:
   - title: Floor and ceiling

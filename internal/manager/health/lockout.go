@@ -61,7 +61,12 @@ func (g serverGroup) progressOf(server *v1alpha1.Server) progress {
 	if status.ReadySince != nil && !stopped {
 		limit = min(limit, patience)
 	}
-	if lasted(model.Later(server.CreationTimestamp.Time, model.FromAPITime(status.StartedAt)), limit, g.now) {
+	since := model.FromAPITime(status.StartedAt)
+	if ready := conditionOf(status.Conditions, v1alpha1.ConditionReady); status.ReadySince != nil && ready.Status == metav1.ConditionFalse {
+		// A save pauses and restarts the startup deadline, but the players have been waiting all along.
+		since = model.Earliest(since, ready.LastTransitionTime.Time)
+	}
+	if lasted(model.Later(server.CreationTimestamp.Time, since), limit, g.now) {
 		return late
 	}
 	return starting

@@ -99,6 +99,9 @@ var (
 		"Finished drains of servers and proxies, including empty ones. A drain has timed out if players may have "+
 			"remained at its deadline, and is interrupted if the pod stopped first.", roleLabel, outcomeLabel)
 
+	laggingMetric = perGroup(Gauge, "spawnery_servergroup_lagging_servers", "Servers that have the Lagging condition.")
+	lagMetric     = perGroup(Gauge, "spawnery_servergroup_lag_seconds",
+		"Time that the group's slowest game has logged as lost in the last five minutes.")
 	agentPanicsMetric = perGroup(Gauge, "spawnery_agent_panics",
 		"Panics that the running agents of a ServerGroup or an ExternalServer have survived. Each ended one connection or one request.",
 		enum("role", naming.RoleServer, naming.RoleExternal))
@@ -133,13 +136,13 @@ var (
 	readyMetric   = perGroup(Histogram, "spawnery_servergroup_time_to_ready_seconds",
 		"Time from the creation of a Server until it is Ready for the first time.")
 	failedServersMetric = perGroup(Counter, "spawnery_servergroup_server_failures_total",
-		"Servers that have entered the phase Failed, and frozen worlds that were restarted, by the reason of their Ready condition.", reasonLabel)
+		"Servers that have entered the Failed phase, and frozen or dead worlds that were restarted, by the reason of their Ready condition.", reasonLabel)
 	failuresMetric = perGroup(Gauge, "spawnery_servergroup_consecutive_failures",
 		"Number of failed starts since the group's last successful start, from its status.", typeLabel)
 	degradedMetric = perGroup(Gauge, "spawnery_servergroup_degraded",
 		"1 if the group has stopped retrying failed starts and needs a user's action, otherwise 0.", typeLabel)
 	crashingMetric = perGroup(Gauge, "spawnery_servergroup_crashing",
-		"1 while the group's servers keep crashing or freezing after they were Ready, from its condition Crashing, otherwise 0.")
+		"1 while the group's servers keep crashing or freezing after they were Ready, from its Crashing condition, otherwise 0.")
 	unjoinableMetric = perGroup(Gauge, "spawnery_servergroup_unjoinable",
 		"1 for the reason why players cannot join a Ready server of the group, from its condition Joinable, otherwise 0.",
 		enum("reason", unjoinableReasons()...))
@@ -161,7 +164,7 @@ func All() []*Metric {
 		proxyPlayersMetric, proxiesMetric, readyProxiesMetric,
 		playersMetric, waitingPlayersMetric, queueLengthMetric, freeSeatsMetric, playableSeatsMetric, spareSeatsMetric,
 		serversMetric, floorMetric, ceilingMetric, withheldMetric, boostedMetric, pinnedMetric,
-		overdueMetric, readyMetric, failedServersMetric, failuresMetric, degradedMetric, crashingMetric, unjoinableMetric,
+		overdueMetric, readyMetric, failedServersMetric, failuresMetric, degradedMetric, crashingMetric, unjoinableMetric, laggingMetric, lagMetric,
 		worldsMetric, wakesMetric, longestWakeMetric, diskMetric, waitingOrdinalsMetric, orphansMetric, orphanBytesMetric,
 		backupSuccessMetric, backupFailureMetric, backupDueMetric, drillSuccessMetric, drillFailedMetric, drillDueMetric, invalidScheduleMetric,
 	}

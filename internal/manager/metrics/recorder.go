@@ -85,7 +85,7 @@ func (r *Recorder) RecordPhase(server *v1alpha1.Server, in phase.Input, decision
 		switch {
 		case in.Phase == v1alpha1.ServerDraining:
 			past.drains[string(phase.OutcomeOfDrain(in))]++
-		case decision.Next == v1alpha1.ServerFailed, decision.Outcome == v1alpha1.RunFreeze:
+		case decision.Next == v1alpha1.ServerFailed, decision.Outcome != "" && in.Phase != v1alpha1.ServerFailed:
 			past.failures[decision.Reason]++
 		case decision.Next == v1alpha1.ServerReady && in.ReadySince.IsZero():
 			// The creation time comes from the API server, whose clock may be ahead.

@@ -20,7 +20,9 @@ type serverTotals struct {
 	group             *v1alpha1.ServerGroup
 	phases, peers     map[string]int
 	playable, overdue int64
-	panics            int64
+	panics, lagging   int64
+	// mostLost is in seconds.
+	mostLost int32
 	// fullestDisk is in percent.
 	fullestDisk int32
 }
@@ -36,6 +38,10 @@ func (t *serverTotals) add(object *v1alpha1.Server, reports Sessions, now time.T
 	t.fullestDisk = max(t.fullestDisk, server.Disk.UsedPercent)
 	agent := reports.Server(types.UID(object.Status.PodUID))
 	t.panics += int64(agent.Report.GetPanics())
+	t.lagging += oneIf(apimeta.IsStatusConditionTrue(object.Status.Conditions, v1alpha1.ConditionLagging))
+	if agent.Connected {
+		t.mostLost = max(t.mostLost, agent.Report.GetLostSeconds())
+	}
 	switch server.Phase {
 	case v1alpha1.ServerPending, v1alpha1.ServerStarting, v1alpha1.ServerTerminating, v1alpha1.ServerFailed:
 		return
@@ -58,6 +64,8 @@ func (t *serverTotals) collect(out output, past record) {
 	out.set(spareSeatsMetric, valueOf(spec.Scaling.SpareSlots))
 	out.set(boostedMetric, valueOf(status.BoostedReplicas))
 	out.set(pinnedMetric, oneIf(status.PinnedReplicas != nil))
+	out.set(laggingMetric, t.lagging)
+	out.set(lagMetric, int64(t.mostLost))
 	out.set(overdueMetric, t.overdue)
 	out.set(agentPanicsMetric, t.panics, string(naming.RoleServer))
 	out.set(failuresMetric, valueOf(status.ConsecutiveFailures), string(spec.Type))

@@ -25,6 +25,8 @@ const (
 	RunExitedWithError
 	// RunExitedCleanly means that the game exited with code 0.
 	RunExitedCleanly
+	// RunDied means that the game has crashed, and that its process still runs.
+	RunDied
 )
 
 // Run is the evidence about one run of a game's container. An ephemeral server has one run. The
@@ -52,7 +54,7 @@ func (r Run) Outcome() v1alpha1.RunOutcome {
 		return v1alpha1.RunUnready
 	case r.Event == RunFrozen:
 		return v1alpha1.RunFreeze
-	case r.Event == RunExitedWithError, r.CrashReported:
+	case r.Event == RunExitedWithError, r.Event == RunDied, r.CrashReported:
 		return v1alpha1.RunCrash
 	case r.World, r.RoundEnded, r.ReadyFor >= MinRoundDuration:
 		return v1alpha1.RunStop
@@ -75,4 +77,9 @@ func (r LastRun) Crashed() bool {
 // because a world fails only if it does not become playable again.
 func (s *Server) FailedToStart() bool {
 	return !s.FailedAt.IsZero() && (s.Ordinal != NoOrdinal || s.ReadySince.IsZero())
+}
+
+// Hangs reports whether a Failed server's pod has not ended.
+func (s *Server) Hangs() bool {
+	return s.MissedStartup || s.Dead || s.LastRun.Outcome == v1alpha1.RunFreeze
 }

@@ -209,6 +209,8 @@ type Server struct {
 	Losses int
 	// MissedStartup is true if the server is Failed only because its first start takes too long.
 	MissedStartup bool
+	// Dead is true if the game has crashed, and its process still runs.
+	Dead bool
 	// VersionHeld is true if its pod does not start the game, because of the version of its world.
 	VersionHeld bool
 }

@@ -68,6 +68,7 @@ func (l *Lifecycle) Input(server *v1alpha1.Server) phase.Input {
 		Agent:             agentState(l.Agent),
 		NotAnsweringSince: notAnsweringSince(l.Agent),
 		Silence:           l.silence(),
+		Activity:          l.activity(&server.Status),
 		Run:               l.runOf(&server.Status),
 		Kept:              phase.Kept{IfFrozen: l.Prospect.Obstacle(ordinals.ForFreeze) != "", AfterRetention: l.Prospect.Obstacle(ordinals.ForRetention) != ""},
 		LeaderSince:       l.LeaderSince,
@@ -99,6 +100,9 @@ func (l *Lifecycle) Input(server *v1alpha1.Server) phase.Input {
 func failureOf(status *v1alpha1.ServerStatus) phase.Failure {
 	if hasReadyReason(status, v1alpha1.ReasonStartupTimeout, v1alpha1.ReasonRecoveryTimeout, v1alpha1.ReasonUnresponsive) {
 		return phase.FailureDeadline
+	}
+	if GameIsDead(status) {
+		return phase.FailureDead
 	}
 	return phase.FailureFinal
 }

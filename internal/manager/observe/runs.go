@@ -17,6 +17,8 @@ type GameContainer struct {
 	Restarts int32
 	// LastExit is zero if the container has not exited.
 	LastExit v1alpha1.GameRun
+	// CrashReported is true if the container runs, and has written a crash report since it started.
+	CrashReported bool
 }
 
 // exited reports whether the latest run has ended.
@@ -49,12 +51,44 @@ func (l *Lifecycle) silence() time.Duration {
 	return seconds(l.Agent.Report.GetSilentSeconds())
 }
 
+// activity returns the part of the agent's report that refers to the current run. A game saves its world
+// after a crash too, so a save comes first.
+func (l *Lifecycle) activity(status *v1alpha1.ServerStatus) phase.Activity {
+	switch reported := l.Agent.Report.GetActivity(); {
+	case reported.GetSaving() && status.ReadySince != nil && l.runOf(status) == phase.RunUnchanged:
+		return phase.ActivitySaving
+	case reported.GetDead() && !reported.GetSaving() && l.Game.CrashReported:
+		return phase.ActivityDead
+	case reported.GetUpgrading():
+		return phase.ActivityUpgrading
+	}
+	return phase.ActivityUnknown
+}
+
+// GameWrites reports whether the game is saving or upgrading its world.
+func GameWrites(status *v1alpha1.ServerStatus) bool {
+	return hasReadyReason(status, v1alpha1.ReasonSavingWorld, v1alpha1.ReasonUpgradingWorld)
+}
+
+// GameIsDead reports whether the game has crashed, and its process has not exited.
+func GameIsDead(status *v1alpha1.ServerStatus) bool {
+	return hasReadyReason(status, v1alpha1.ReasonGameCrashed) && status.LastRun.ExitCode == nil
+}
+
 // LastRun returns the new value of status.lastRun.
 func (l *Lifecycle) LastRun(previous *v1alpha1.ServerStatus, d phase.Decision) v1alpha1.GameRun {
 	last := previous.LastRun
+	if GameIsDead(previous) && d.Next == v1alpha1.ServerTerminating {
+		// The end of its pod belongs to the same incident.
+		return last
+	}
 	if supersedes(l.Game.LastExit, last) {
 		last = l.Game.LastExit
 		last.EndedAt = cmp.Or(last.EndedAt, model.ToAPITime(l.Now))
+		if GameIsDead(previous) && last.RestartCount == previous.LastRun.RestartCount {
+			// The time identifies a crash, and this one has been counted.
+			last.EndedAt = previous.LastRun.EndedAt
+		}
 	}
 	if d.Outcome == "" || l.Game.exited() {
 		return last
@@ -85,10 +119,10 @@ func lastRunOf(status *v1alpha1.ServerStatus) model.LastRun {
 	return model.LastRun{Outcome: status.LastRun.Outcome, EndedAt: model.FromAPITime(status.LastRun.EndedAt)}
 }
 
-// GameAfterExit returns the state of a game that may have exited, and may have been restarted since.
+// GameAfterExit returns the state of a game that may have exited or died, and may have been restarted since.
 func GameAfterExit(status *v1alpha1.ServerStatus) model.GameState {
 	switch last := status.LastRun; {
-	case last.ExitCode == nil, last.RestartCount < status.ReadyRestartCount:
+	case last.ExitCode == nil && !GameIsDead(status), last.RestartCount < status.ReadyRestartCount:
 	case last.Outcome == v1alpha1.RunFailedStart:
 		return model.GameFailedToStart
 	case last.Outcome == v1alpha1.RunCrash:

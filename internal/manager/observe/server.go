@@ -127,6 +127,7 @@ func ServerOf(server *v1alpha1.Server, group Group, pod model.PodState, presence
 		ServedAt:   model.FromAPITime(server.Status.ServedAt),
 		Losses:     int(ptr.Deref(server.Status.ReadinessLosses, 0)),
 
+		Dead:          GameIsDead(&server.Status),
 		MissedStartup: server.Status.Phase == v1alpha1.ServerFailed && hasReadyReason(&server.Status, v1alpha1.ReasonStartupTimeout),
 	}
 	observed.RoundEndedAt = model.FromAPITime(server.Status.RoundEndedAt)

@@ -59,7 +59,7 @@ type Decision struct {
 	// Note is the message of the Ready condition.
 	Note string
 	// Outcome says how the game's run has ended, if this decision fails the server or restarts a frozen
-	// world. It is empty otherwise.
+	// or dead world. It is empty otherwise.
 	Outcome v1alpha1.RunOutcome
 	// Clocks and Losses are the new timestamps and the new number of readiness losses for the
 	// Server's status.
@@ -93,6 +93,9 @@ func Decide(in Input) Decision {
 }
 
 func outcomeOf(f *facts, rule *Rule) v1alpha1.RunOutcome {
+	if rule.Reason == v1alpha1.ReasonGameCrashed {
+		return model.Run{Event: model.RunDied, WasReady: runWasReady(f)}.Outcome()
+	}
 	if rule.Next == f.Phase || (rule.Next != failed && rule.Reason != v1alpha1.ReasonUnresponsive) {
 		return ""
 	}
@@ -159,8 +162,8 @@ func updateClocks(f *facts, rule *Rule) model.Clocks {
 			c.DrainStartedAt = orNow(c.DrainStartedAt, f.Now)
 		}
 	case terminating:
-		// The proxies move the players of a frozen world while its pod stops.
-		if either(hasLatePlayers, frozenWorld)(f) {
+		// The proxies move the players of a frozen or dead world while its pod stops.
+		if either(hasLatePlayers, abandoned)(f) {
 			c.DrainStartedAt = orNow(c.DrainStartedAt, f.Now)
 		}
 	}
@@ -168,13 +171,13 @@ func updateClocks(f *facts, rule *Rule) model.Clocks {
 }
 
 // startupStart returns the new value of StartedAt, from which the startup deadline is measured. The
-// deadline does not run while the pod cannot be created or waits for a node, and it restarts with
+// deadline does not run while the pod cannot be created or during a pause, and it restarts with
 // each readiness loss and each canceled retirement.
 func startupStart(f *facts, rule *Rule) time.Time {
 	switch {
 	case rule.Effects.Has(CountLoss), f.Phase == retiring:
 		return f.Now
-	case creationBlocked(f), inOutage(f):
+	case creationBlocked(f), deadlinePaused(f):
 		return time.Time{}
 	case f.Acceptance == NotAccepted:
 		return f.StartedAt

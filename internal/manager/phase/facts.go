@@ -51,6 +51,21 @@ func creationBlocked(f *facts) bool { return nameInUse(f) || f.Pod == PodClaimUn
 // inOutage reports whether the server waits for a node that is down. It does not fail meanwhile.
 func inOutage(f *facts) bool { return f.Outage != "" }
 
+// doing ignores a report that contradicts the pod or the agent.
+func doing(f *facts, activity Activity) bool {
+	return f.Activity == activity && podStarted(f) && (f.Agent == AgentNotReady || f.Agent == AgentNotAnswering) && !inOutage(f)
+}
+
+func saving(f *facts) bool { return doing(f, ActivitySaving) }
+
+func upgrading(f *facts) bool { return doing(f, ActivityUpgrading) }
+
+func dead(f *facts) bool { return doing(f, ActivityDead) }
+
+// deadlinePaused reports whether the startup deadline waits for a node, or for a game that writes its world.
+// The deadline starts again afterwards. The agent limits the time for writing.
+func deadlinePaused(f *facts) bool { return inOutage(f) || saving(f) || upgrading(f) }
+
 // noPod reports whether the server has no pod.
 func noPod(f *facts) bool {
 	return f.Pod == PodNotCreated || f.Pod == PodAbsent || creationBlocked(f)
@@ -114,27 +129,32 @@ func awaitingAgent(f *facts) bool {
 
 func startupExpired(f *facts) bool {
 	return elapsed(f.StartedAt, f.Limits.Startup, f.Now) &&
-		!creationBlocked(f) && !inOutage(f) && !podAndAgentReady(f) && !awaitingAgent(f)
+		!creationBlocked(f) && !deadlinePaused(f) && !podAndAgentReady(f) && !awaitingAgent(f)
 }
 
 func unresponsive(f *facts) bool {
 	return f.Agent == AgentNotAnswering && elapsed(f.NotAnsweringSince, f.Limits.Startup, f.Now) &&
-		!inOutage(f) && !hangExpiredInOutage(f)
+		!deadlinePaused(f) && !hangExpiredInPause(f)
 }
 
-// hangExpiredInOutage reports whether the game had already been silent for Limits.Startup when the
-// startup deadline restarted after a node outage. When a paused node returns, its game looks as if
+// hangExpiredInPause reports whether the game had already been silent for Limits.Startup when the
+// startup deadline restarted after a pause. When a paused node returns, its game looks as if
 // it had hung all that time. It gets a full startup deadline instead of failing at once.
-func hangExpiredInOutage(f *facts) bool {
+func hangExpiredInPause(f *facts) bool {
 	return f.Phase == v1alpha1.ServerStarting && elapsed(f.NotAnsweringSince, f.Limits.Startup, orNow(f.StartedAt, f.Now))
 }
 
 // frozen reports whether the run of the game that was Ready has been silent for the startup deadline.
 func frozen(f *facts) bool {
-	return runWasReady(f) && podStarted(f) && f.Silence > 0 && f.Silence >= f.Limits.Startup && !inOutage(f)
+	return runWasReady(f) && podStarted(f) && f.Silence > 0 && f.Silence >= f.Limits.Startup && !deadlinePaused(f)
 }
 
 func frozenWorld(f *facts) bool { return isWorld(f) && frozen(f) && !f.Kept.IfFrozen }
+
+func deadWorld(f *facts) bool { return isWorld(f) && runWasReady(f) && dead(f) && !f.Kept.IfFrozen }
+
+// abandoned reports whether a world's pod is replaced without a drain, because nobody can play in it.
+func abandoned(f *facts) bool { return frozenWorld(f) || deadWorld(f) }
 
 // flapping never applies to a world, which has no replacement that could do better.
 func flapping(f *facts) bool {
@@ -143,15 +163,21 @@ func flapping(f *facts) bool {
 
 func missedDeadline(f *facts) bool { return f.Failure == FailureDeadline }
 
-// recovered reports whether an ephemeral server that missed a deadline can become Ready again. Its
+// recovered reports whether an ephemeral server that has not exited can become Ready again. Its
 // pod and agent must be ready, and it must not be flapping, deleted or retired.
 func recovered(f *facts) bool {
-	return missedDeadline(f) && podAndAgentReady(f) && f.losses < maxLosses && !deletionRequested(f) && !retireRequested(f)
+	return f.Failure != FailureFinal && podAndAgentReady(f) && f.losses < maxLosses && !deletionRequested(f) && !retireRequested(f)
 }
 
 // deadlineRaised reports whether a first start that missed its deadline is within the current one.
 func deadlineRaised(f *facts) bool {
 	return missedDeadline(f) && !wasReady(f) && f.Pod == PodRunning && f.Now.Before(after(f.StartedAt, f.Limits.Startup))
+}
+
+// writesAfterFailure reports whether a Failed world is still writing. It leaves out a crash loop, in which
+// each attempt would count as another failure.
+func writesAfterFailure(f *facts) bool {
+	return (saving(f) || upgrading(f)) && (f.Failure != FailureFinal || f.Run == RunUnchanged)
 }
 
 func runWasReady(f *facts) bool { return wasReady(f) && f.Run == RunUnchanged }
@@ -172,7 +198,7 @@ func playersAtRisk(f *facts) bool {
 // hasLatePlayers reports whether a Terminating server has players to drain. This can happen if a
 // proxy reserved a seat before it learned that the server was deregistered.
 func hasLatePlayers(f *facts) bool {
-	return f.Phase == v1alpha1.ServerTerminating && playersAtRisk(f) && !drainExpired(f) && !frozenWorld(f)
+	return f.Phase == v1alpha1.ServerTerminating && playersAtRisk(f) && !drainExpired(f) && !abandoned(f)
 }
 
 func drainExpired(f *facts) bool { return elapsed(f.DrainStartedAt, f.Limits.Drain, f.Now) }

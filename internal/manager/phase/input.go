@@ -64,6 +64,20 @@ const (
 	AgentReady
 )
 
+// Activity is what the current run of a game that is not ready is known to be doing.
+type Activity uint8
+
+const (
+	// ActivityUnknown means that there is no evidence for any of the others.
+	ActivityUnknown Activity = iota
+	// ActivitySaving means that the run that was Ready has announced a save or its shutdown.
+	ActivitySaving
+	// ActivityUpgrading means that the game logs the progress of a world upgrade.
+	ActivityUpgrading
+	// ActivityDead means that the game has crashed, although its process still runs.
+	ActivityDead
+)
+
 // Acceptance indicates whether the server's group and Network exist.
 type Acceptance uint8
 
@@ -103,6 +117,9 @@ const (
 	// FailureDeadline means that the server missed a deadline. It can still become Ready if its pod
 	// and its agent become ready.
 	FailureDeadline
+	// FailureDead means that the game has crashed without exiting. It can still become Ready too, for example
+	// if its start script runs Java again.
+	FailureDead
 )
 
 // Stop says when a Retiring server stops.
@@ -182,7 +199,8 @@ type Input struct {
 	// NotAnsweringSince is the time at which the agent first reported AgentNotAnswering.
 	NotAnsweringSince time.Time
 	// Silence is how long the agent has had no sign of life from the game. It is 0 without such evidence.
-	Silence time.Duration
+	Silence  time.Duration
+	Activity Activity
 	// LeaderSince is the time at which this manager became the leader. Agents need some time to
 	// connect to a new leader.
 	LeaderSince time.Time

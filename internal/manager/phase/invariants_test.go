@@ -66,7 +66,7 @@ func expired(start time.Time, limit time.Duration) bool {
 
 // isFrozenWorld reports whether there is evidence that no player can be playing on a world.
 func isFrozenWorld(in *phase.Input) bool {
-	return in.Kind == phase.World && in.Silence >= limits.Startup && !in.ReadySince.IsZero() && (in.Pod == phase.PodRunning || in.Pod == phase.PodReady)
+	return in.Kind == phase.World && (in.Silence >= limits.Startup || in.Activity == phase.ActivityDead) && !in.ReadySince.IsZero() && (in.Pod == phase.PodRunning || in.Pod == phase.PodReady)
 }
 
 // implies is logical implication: if cond is true, the second argument must be true too.
@@ -92,7 +92,7 @@ var invariants = []invariant{
 	}},
 	{"a retired world does not stop by itself before its door is closed", func(in *phase.Input, d *phase.Decision) bool {
 		waits := in.Stop == phase.StopAfterClosing && in.Retire == v1alpha1.RetireRequested && in.Deletion == model.DeletionNone && livePod(in.Pod)
-		return implies(waits, d.Next == retiring && (mayHavePlayers(in) || !d.Recheck.IsZero()))
+		return implies(waits && in.Activity != phase.ActivityDead, d.Next == retiring && (mayHavePlayers(in) || !d.Recheck.IsZero()))
 	}},
 	{"an unretired world that is playable returns even if it is empty", func(in *phase.Input, d *phase.Decision) bool {
 		playable := in.Pod == phase.PodReady && in.Agent == phase.AgentReady && in.Deletion == model.DeletionNone
@@ -140,6 +140,11 @@ var invariants = []invariant{
 		waits := d.Next == pending || d.Next == starting
 		return implies(in.Outage != "" && livePod(in.Pod), d.Next != failed && implies(waits, d.Clocks.StartedAt.IsZero()))
 	}},
+	{"no deadline ends a world that is being written", func(in *phase.Input, d *phase.Decision) bool {
+		writes := in.Pod == phase.PodRunning && (in.Activity == phase.ActivitySaving || in.Activity == phase.ActivityUpgrading)
+		waits := in.Kind == phase.World && in.Deletion == model.DeletionNone && (in.Phase == starting || in.Phase == failed)
+		return implies(writes && waits, d.Next == starting && d.Clocks.StartedAt.IsZero())
+	}},
 	{"a lost pod never fails its server", func(in *phase.Input, d *phase.Decision) bool {
 		return implies(lostPod(in.Pod) && in.Phase != failed, d.Next == terminating)
 	}},
@@ -160,7 +165,7 @@ var invariants = []invariant{
 		wasReady := in.Phase == ready || (in.Phase == starting && !in.ReadySince.IsZero())
 		hangs := wasReady && in.Agent == phase.AgentNotAnswering && expired(in.NotAnsweringSince, limits.Startup)
 		fails := d.Next == failed && in.Phase != failed
-		return implies(fails, (ended || late || hangs || in.Losses >= 3) && d.Reason != "" && !d.Clocks.FailedAt.IsZero())
+		return implies(fails, (ended || late || hangs || in.Activity == phase.ActivityDead || in.Losses >= 3) && d.Reason != "" && !d.Clocks.FailedAt.IsZero())
 	}},
 	{"a server whose pod and agent are ready does not fail on a late reconcile", func(in *phase.Input, d *phase.Decision) bool {
 		good := in.Phase == starting && in.Pod == phase.PodReady && in.Agent == phase.AgentReady &&
@@ -219,6 +224,10 @@ func TestInvariantsHoldForAllInputs(t *testing.T) {
 			var in phase.Input // reused to avoid millions of allocations
 			var d phase.Decision
 			for point, at := range inputs.Points(start) {
+				if at.Activity != phase.ActivityUnknown && at.Pod != phase.PodRunning && at.Pod != phase.PodTerminating {
+					// One pod that runs and one that does not are enough, and keep the test fast.
+					continue
+				}
 				in, d = at, phase.Decide(at)
 				decided[d.Rule] = true
 				for i := range invariants {

@@ -46,7 +46,10 @@ var (
 	afterReady  = []v1alpha1.ServerPhase{starting, ready, retiring, draining, failed}
 )
 
+const deadSentence = "The game has written a crash report and stopped working, but its process has not exited."
+
 var (
+	deadNote        = staticNote(deadSentence)
 	outOfMemoryNote = detailNote("The game used more memory than resources.limits allows")
 	exitNote        = detailNote("The game exited")
 )
@@ -65,6 +68,10 @@ var rules = []Rule{
 	{
 		"its deletion is requested and it was never registered", serving, terminating, 0, v1alpha1.ReasonGameNotReady,
 		deletionRequested, staticNote("Deletion was requested, and the server has no players."),
+	},
+	{
+		"it is a world that can come back, and its game was Ready and has crashed without exiting", afterReady, terminating, 0, v1alpha1.ReasonGameCrashed,
+		deadWorld, staticNote(deadSentence + " Its pod is replaced, and its claim is kept."),
 	},
 	{
 		"it is a world that can come back, and its game has been frozen for startupDeadlineSeconds", afterReady, terminating, 0, v1alpha1.ReasonUnresponsive,
@@ -89,6 +96,10 @@ var rules = []Rule{
 	{
 		"its game has exited", serving, failed, 0, v1alpha1.ReasonGameExited,
 		podIs(PodGameExited), exitNote,
+	},
+	{
+		"its game has crashed without exiting", serving, failed, 0, v1alpha1.ReasonGameCrashed,
+		dead, deadNote,
 	},
 	{
 		"it is ephemeral, and lost readiness three times", serving, failed, 0, v1alpha1.ReasonFlapping,
@@ -141,6 +152,14 @@ var rules = []Rule{
 		inOutage, outageNote,
 	},
 	{
+		"its game has announced a save", from(starting), starting, 0, v1alpha1.ReasonSavingWorld,
+		saving, staticNote("The game is saving its world. The startup deadline is paused for up to 15 minutes."),
+	},
+	{
+		"its game logs the progress of a world upgrade", from(starting), starting, 0, v1alpha1.ReasonUpgradingWorld,
+		upgrading, staticNote("The game is upgrading its world. The startup deadline is paused for up to 24 hours."),
+	},
+	{
 		"its pod or its agent is not ready yet", from(starting), starting, 0, v1alpha1.ReasonGameNotReady,
 		always, staticNote("The game does not accept players yet."),
 	},
@@ -169,6 +188,10 @@ var rules = []Rule{
 	{
 		"it is ephemeral, and its game has crashed", from(retiring), failed, 0, v1alpha1.ReasonGameExited,
 		all(not(isWorld), podIs(PodGameExited)), exitNote,
+	},
+	{
+		"it is ephemeral, and its game has crashed without exiting", from(retiring), failed, 0, v1alpha1.ReasonGameCrashed,
+		all(not(isWorld), dead), deadNote,
 	},
 	{
 		"its pod is lost or has ended", from(retiring), terminating, 0, keepReason,
@@ -221,12 +244,16 @@ var rules = []Rule{
 		all(isWorld, podAndAgentReady, not(deletionRequested)), staticNote("The game had failed, but it accepts players now."),
 	},
 	{
+		"it is a world that is being saved or upgraded, and it is not deleted", from(failed), starting, 0, v1alpha1.ReasonGameNotReady,
+		all(isWorld, writesAfterFailure, not(deletionRequested)), staticNote("The game is writing its world, so it gets more time."),
+	},
+	{
 		"it is a world whose first start still runs, and its startup deadline was raised", from(failed), starting, 0, v1alpha1.ReasonGameNotReady,
 		all(isWorld, deadlineRaised, not(deletionRequested)), staticNote("The startup deadline was raised, so the start continues."),
 	},
 	{
-		"it missed a deadline, its pod and its agent are now ready, and it is neither deleted nor retired", from(failed), ready, 0, v1alpha1.ReasonGameReady,
-		recovered, staticNote("The game missed its deadline, but it accepts players now."),
+		"it missed a deadline or crashed without exiting, its pod and its agent are now ready, and it is neither deleted nor retired", from(failed), ready, 0, v1alpha1.ReasonGameReady,
+		recovered, staticNote("The game had failed, but it accepts players now."),
 	},
 	{
 		"it is a world or missed a deadline, and its pod was deleted or evicted", from(failed), terminating, 0, keepReason,
@@ -235,6 +262,10 @@ var rules = []Rule{
 	{
 		"its deletion is requested, or its retention has ended, its claim is not being deleted and no fresh count shows players; and it has no players or its drain deadline has passed", from(failed), terminating, 0, keepReason,
 		all(either(retentionExpired, deletionRequested), either(not(playersAtRisk), drainExpired)), staticNote("The failed server is no longer kept for diagnosis."),
+	},
+	{
+		"it missed a deadline, and its game has since crashed without exiting", from(failed), failed, 0, v1alpha1.ReasonGameCrashed,
+		all(missedDeadline, dead), deadNote,
 	},
 	{
 		"it is kept for diagnosis", from(failed), failed, 0, keepReason,

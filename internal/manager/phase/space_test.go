@@ -83,6 +83,9 @@ func agentAxis() axis {
 		{Name: "unreachable", Set: func(*phase.Input) {}},
 		{Name: "unreachableWithNewLeader", Set: func(in *phase.Input) { in.LeaderSince = ago(59 * time.Second) }},
 		{Name: "notReady", Set: func(in *phase.Input) { in.Agent = phase.AgentNotReady }},
+		{Name: "saving", Set: doing(phase.ActivitySaving)},
+		{Name: "upgrading", Set: doing(phase.ActivityUpgrading)},
+		{Name: "dead", Set: doing(phase.ActivityDead)},
 		{Name: "notAnswering", Set: func(in *phase.Input) {
 			in.Agent, in.NotAnsweringSince = phase.AgentNotAnswering, ago(limits.Startup-time.Second)
 		}},
@@ -91,6 +94,10 @@ func agentAxis() axis {
 		}},
 		{Name: "ready", Set: func(in *phase.Input) { in.Agent = phase.AgentReady }},
 	}}
+}
+
+func doing(activity phase.Activity) func(*phase.Input) {
+	return func(in *phase.Input) { in.Agent, in.Activity = phase.AgentNotReady, activity }
 }
 
 func presenceAxis() axis {

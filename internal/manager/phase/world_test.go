@@ -40,6 +40,21 @@ func TestFrozenWorld(t *testing.T) {
 	})
 }
 
+func TestDeadGame(t *testing.T) {
+	dead, down, fails := doing(phase.ActivityDead), silentFor(0), outcome{failed, phase.MovePlayers, "GameCrashed", now}
+	check(t, map[string]testCase{
+		"of a world is restarted":           {server(down, dead), outcome{terminating, 0, "GameCrashed", now}},
+		"waits for no drain":                {server(down, dead, inPhase(terminating), drainingFor(0)), outcome{terminating, phase.DeletePod, "", time.Time{}}},
+		"is kept if it could not come back": {server(down, dead, func(in *phase.Input) { in.Kept.IfFrozen = true }), fails},
+		"fails an ephemeral server":         {server(down, dead, func(in *phase.Input) { in.Kind = phase.Replaceable }), fails},
+		"is a failed start in a later run":  {server(down, dead, restarting), outcome{failed, 0, "GameCrashed", now}},
+		"returns if it accepts players": {
+			server(inPhase(failed), failedFor(time.Minute), func(in *phase.Input) { in.Failure = phase.FailureDead }), outcome{ready, phase.Register, "GameReady", now},
+		},
+		"needs a connected agent": {server(down, dead, agent(phase.AgentUnreachable)), outcome{starting, 0, "GameNotReady", now.Add(3 * time.Minute)}},
+	})
+}
+
 func TestWorldAfterAnExitOrAFailure(t *testing.T) {
 	back := outcome{ready, phase.Register, "GameReady", now}
 	slow := func(in *phase.Input) { in.Failure, in.FailedAt = phase.FailureDeadline, ago(time.Minute) }

@@ -265,7 +265,7 @@ func pruneFailed(in Input) []model.Action {
 	for i := range in.Servers {
 		switch s := &in.Servers[i]; {
 		case s.Phase != v1alpha1.ServerFailed || s.Deletion != model.DeletionNone:
-		case hasValidSpec && s.Spec == model.SpecOld && (s.MissedStartup || s.LastRun.Outcome == v1alpha1.RunFreeze):
+		case hasValidSpec && s.Spec == model.SpecOld && s.Hangs():
 			pruned = append(pruned, model.Action{Name: s.Name, Note: s.Name + " hangs with an old spec, and its pod holds resources"})
 		default:
 			failed = append(failed, *s)

@@ -269,7 +269,8 @@ func (s *Store) triggerForChanges(srv *server, before *agentv1alpha1.ServerRepor
 // changesOnlyTheServer reports whether a field has changed that only the Server's controller reads.
 func changesOnlyTheServer(before, after *agentv1alpha1.ServerReport) bool {
 	return before.GetDisk().GetUsedPercent() != after.GetDisk().GetUsedPercent() || before.GetSilentSeconds() != after.GetSilentSeconds() ||
-		!proto.Equal(before.GetGameErrors(), after.GetGameErrors())
+		!proto.Equal(before.GetGameErrors(), after.GetGameErrors()) || !proto.Equal(before.GetActivity(), after.GetActivity()) ||
+		before.GetLagging() != after.GetLagging()
 }
 
 func changesDecisions(before, after *agentv1alpha1.ServerReport) bool {

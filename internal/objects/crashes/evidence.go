@@ -22,17 +22,33 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
-// maxShutdown is how long a game may take to exit after its error. It has survived an older one.
-const maxShutdown = 5 * time.Minute
-
 // maxOutput is the number of bytes to which the kubelet cuts the output in a container's status
 // (kubernetes/api, core/v1, TerminationMessagePolicy).
 const maxOutput = 2048
 
-// Evidence is what is known about the runs of a server's game. Both fields may be nil.
+// Evidence is what is known about the runs of a server's game. Each field may be empty.
 type Evidence struct {
 	Pod    *corev1.Pod
 	Report *agentv1alpha1.ServerReport
+	// FinalOutput is the output of a game that hung until its pod was deleted.
+	FinalOutput string
+}
+
+// FinalOutput returns the end of the output of a game that the kubelet has stopped. pod may be nil.
+func FinalOutput(pod *corev1.Pod) string {
+	exit := podstatus.Exit{ContainerStateTerminated: Evidence{Pod: pod}.game().State.Terminated}
+	if exit.ContainerStateTerminated == nil || exit.Lost() {
+		return ""
+	}
+	return wholeLines(exit.Message)
+}
+
+// wholeLines drops a first line that the kubelet has cut. It has lost its level, so it could be chat.
+func wholeLines(output string) string {
+	if _, rest, _ := strings.Cut(output, "\n"); len(output) >= maxOutput && rest != "" {
+		return rest
+	}
+	return output
 }
 
 // Record is one crash with an excerpt of the game's own text, which may be empty.
@@ -56,6 +72,12 @@ func (r Record) Improves(earlier Record) bool {
 func (e Evidence) CrashReported() bool {
 	exit := e.lastExit()
 	return exit != nil && e.ofExit(exit).report != nil
+}
+
+// RunningGameCrashed reports whether the container that still runs has written a crash report.
+func (e Evidence) RunningGameCrashed() bool {
+	running := e.game().State.Running
+	return running != nil && e.between(running.StartedAt.Time, e.gameErrors().GetCrashReport().GetWrittenAt().AsTime()).report != nil
 }
 
 // Record returns the record for a run. It returns false for an intended stop, and for a failure that
@@ -133,6 +155,10 @@ func (t traces) bestLine() (string, int) {
 		reported = logged
 	}
 	lines := []string{reported, withCause(logged), withCause(printed), printed, logged, gamelog.LastLine(t.output)}
+	if t.running {
+		// The game was stopped after its run had ended, so an error of unknown form may come from the shutdown.
+		lines = []string{reported, withCause(logged), withCause(printed), logged, printed, gamelog.LastLine(t.output)}
+	}
 	for i, line := range lines {
 		if line != "" {
 			return line, len(lines) - i
@@ -150,21 +176,17 @@ func (e Evidence) ofRun(run v1alpha1.GameRun) traces {
 		found.running = true
 		return found
 	}
-	return traces{}
+	return traces{output: e.FinalOutput, running: e.FinalOutput != ""}
 }
 
 func (e Evidence) ofExit(exit *corev1.ContainerStateTerminated) traces {
-	from := exit.FinishedAt.Add(-maxShutdown)
+	from := exit.FinishedAt.Add(-gamelog.MaxShutdown)
 	if exit.StartedAt.After(from) {
 		from = exit.StartedAt.Time
 	}
 	found := e.between(from, exit.FinishedAt.Time)
 	ended := podstatus.Exit{ContainerStateTerminated: exit}
-	found.output, found.killedForMemory, found.lost = exit.Message, ended.OutOfMemory(), ended.Lost()
-	if _, rest, _ := strings.Cut(found.output, "\n"); len(found.output) >= maxOutput && rest != "" {
-		// The first line has lost its level, so it could be chat.
-		found.output = rest
-	}
+	found.output, found.killedForMemory, found.lost = wholeLines(exit.Message), ended.OutOfMemory(), ended.Lost()
 	return found
 }
 

@@ -160,6 +160,97 @@ var _ = Describe("The record of a group's crashes", Label("server"), func() {
 		Entry("with an error that is usually fatal", "java.lang.UnsupportedClassVersionError", 1),
 	)
 
+	Describe("with a process that lives on", func() {
+		report := func(activity *agentv1alpha1.GameActivity, errors *agentv1alpha1.GameErrors) {
+			GinkgoHelper()
+			f.agents.send(world, &agentv1alpha1.ServerReport{GameState: agentv1alpha1.GameState_GAME_STATE_STARTING, Activity: activity, GameErrors: errors})
+			f.reconcileUntilStable(serverKind, world)
+		}
+		dead := &agentv1alpha1.GameActivity{Dead: true}
+		BeforeEach(func() {
+			f.createPersistentGroup()
+			f.runServerPod(world)
+			f.clock.Step(10 * time.Second)
+		})
+
+		DescribeTable("has one failed start, whose pod is kept until the spec is corrected", func(delay time.Duration) {
+			f.clock.Step(delay)
+			report(nil, nil)
+			f.clock.Step(time.Minute)
+			report(&agentv1alpha1.GameActivity{Dead: true, Saving: true}, crashReport())
+			Expect(f.get.serverCondition(world, "Ready")).NotTo(ContainSubstring("GameCrashed"))
+			report(dead, crashReport())
+			Expect(f.get.serverCondition(world, "Ready")).To(HavePrefix("False GameCrashed"))
+			f.restartManager()
+			f.reconcileUntilStable(serverKind, world)
+			f.reconcileUntilStable(serverGroupKind, "survival")
+			Expect(f.get.serverStatus(world).Phase).To(Equal(v1alpha1.ServerFailed))
+			Expect(f.get.groupStatus("survival").ConsecutiveFailures).To(HaveValue(BeEquivalentTo(1)))
+			Expect(f.get.terminatingServers()).To(BeEmpty())
+
+			f.clock.Step(2 * time.Minute)
+			report(dead, crashReport())
+			f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.Image = newImage })
+			Expect(f.get.terminatingServers()).To(ConsistOf(world))
+			Expect(recorded("survival")).To(ConsistOf(world + " failed to start and did not exit: " + line))
+		}, Entry("before the deadline", time.Second), Entry("after the deadline", 30*time.Minute))
+
+		It("counts no second crash when the process exits after all", func() {
+			report(dead, crashReport())
+			f.clock.Step(time.Minute)
+			exit(world, 1, "a later line")
+			Expect(f.get.serverStatus(world).LastRun.ExitCode).To(HaveValue(BeEquivalentTo(1)))
+			Expect(recorded("survival")).To(ConsistOf(HaveSuffix(line)))
+		})
+
+		It("ignores the report of an earlier run", func() {
+			old := crashReport()
+			f.kubelet.setPodStatus(world, func(pod *corev1.Pod) {
+				pod.Status.ContainerStatuses[0].State.Running.StartedAt = metav1.NewTime(f.clock.Now())
+			})
+			report(dead, old)
+			Expect(f.get.serverStatus(world).Phase).To(Equal(v1alpha1.ServerStarting))
+		})
+
+		It("has one crash of a world, whose pod is replaced when its save has ended", func() {
+			f.reportAndReconcile(world, 1)
+			errors := crashReport()
+			for range 2 {
+				report(&agentv1alpha1.GameActivity{Dead: true, Saving: true}, errors)
+				Expect(f.get.serverCondition(world, "Ready")).To(HavePrefix("False SavingWorld"))
+				f.clock.Step(7 * time.Minute)
+			}
+			report(dead, errors)
+			f.agents.confirmSave(world)
+			f.reconcileUntilStable(serverKind, world)
+			pod := get[corev1.Pod](world)
+			Expect(pod.DeletionGracePeriodSeconds).To(Equal(pod.Spec.TerminationGracePeriodSeconds))
+			f.clock.Step(time.Second)
+			report(dead, crashReport())
+			exit(world, 143, "java.lang.InterruptedException")
+			Expect(recorded("survival")).To(ConsistOf(world + " crashed and did not exit: " + line))
+		})
+
+		It("has no world upgrade, which also outlasts a new manager and an edit", func() {
+			upgrading := &agentv1alpha1.GameActivity{Upgrading: true}
+			report(upgrading, nil)
+			f.clock.Step(3 * time.Hour)
+			f.restartManager()
+			f.reconcileUntilStable(serverKind, world)
+			Expect(f.get.serverStatus(world).Phase).To(Equal(v1alpha1.ServerStarting))
+			report(upgrading, nil)
+			f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.Image = newImage })
+			Expect(f.get.serverCondition(world, "Ready")).To(HavePrefix("False UpgradingWorld"))
+			Expect(f.get.terminatingServers()).To(BeEmpty())
+			Expect(recorded("survival")).To(BeEmpty())
+
+			report(nil, nil)
+			f.clock.Step(30 * time.Minute)
+			report(nil, nil)
+			Expect(f.get.serverCondition(world, "Ready")).To(HavePrefix("False StartupTimeout"))
+		})
+	})
+
 	DescribeTable("does not blame an accepted EULA", func(output, want string) {
 		group := newPersistentGroup(1)
 		group.Spec.Server.AcceptEULA = new(true)

@@ -75,6 +75,8 @@ func describeServer(in *Input, s *model.Server) string {
 		return s.Name + " is waiting for a backup of its world; see the Server's Accepted condition for details"
 	case s.Outage == model.OutageWaiting:
 		return s.Name + " is waiting for a node that is not ready; see the Server's Ready condition for details"
+	case s.StartedAt.IsZero() && s.Phase == v1alpha1.ServerStarting:
+		return s.Name + " is not ready yet; see the Server's Ready condition for details"
 	case s.StartedAt.IsZero():
 		return s.Name + " is being created"
 	}

@@ -217,11 +217,12 @@ func (p *Plan) replaceFailed(in *Input, w *world) {
 
 // extraTimeEnd returns the time until which a first start that has missed its deadline may go on. It gets
 // the same time again, because a new pod would be just as slow. An edit ends that time only if the game
-// cannot be installing or converting its world.
+// cannot be installing or converting its world. A start that seems dead keeps its deadline, because a mod may
+// have reported a crash that it survived.
 func extraTimeEnd(in *Input, s *model.Server) time.Time {
 	edited := s.Spec == model.SpecOld || in.backoffOf(s.Ordinal).Failures == 0
 	interruptible := s.Game != model.GameMayRun && (s.Game != model.GameFailedToStart || s.Spec == model.SpecOld)
-	if !s.MissedStartup || (edited && interruptible) {
+	if (!s.MissedStartup && !s.Dead) || (edited && interruptible) {
 		return time.Time{}
 	}
 	started := cmp.Or(s.StartedAt, s.FailedAt)

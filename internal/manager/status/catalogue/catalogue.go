@@ -302,6 +302,9 @@ func serverConditions() []Entry {
 		isFalse(v1alpha1.ReasonRosterDisagrees, Warning, "The game and the proxies have reported different player counts for 30 seconds. The higher count is "+
 			"used. The message gives both counts and what to check."),
 	)...)
+	rows = append(rows, entries(kind, v1alpha1.ConditionLagging,
+		isTrue(v1alpha1.ReasonSustainedLag, Warning, "The game has repeatedly logged that it cannot keep up. Other servers do not have this condition."),
+	)...)
 	return append(rows, entries(kind, v1alpha1.ConditionDrainProgressing,
 		isTrue(v1alpha1.ReasonPlayersMoving, None, "Players are being moved to other servers."),
 		isTrue(v1alpha1.ReasonPlayersWarned, None, "The server authenticates players itself, so they cannot be moved. They are warned, and disconnected when the drain ends."),
@@ -328,6 +331,9 @@ func serverReadiness(kind string) []Entry {
 		isFalse(v1alpha1.ReasonFlapping, Error, "An ephemeral server lost readiness three times."),
 		isFalse(v1alpha1.ReasonUnresponsive, Error, "The game is running but does not respond. A frozen world is restarted."),
 		isFalse(v1alpha1.ReasonGameExited, Error, "The game exited. The message contains the exit code."),
+		isFalse(v1alpha1.ReasonGameCrashed, Error, "The game has crashed, but its process has not exited. A world that was Ready is restarted."),
+		isFalse(v1alpha1.ReasonSavingWorld, None, "The game is saving its world and does not respond. The startup deadline is paused."),
+		isFalse(v1alpha1.ReasonUpgradingWorld, None, "The game is upgrading its world. The startup deadline is paused."),
 		isFalse(v1alpha1.ReasonRoundEnded, None, "The game exited after its round ended. This is not a failure."),
 		isFalse(v1alpha1.ReasonOutOfMemory, Error, "The game was killed because it ran out of memory."),
 		isFalse(v1alpha1.ReasonRetiring, None, "The server is retired and does not accept new players."),
