@@ -86,7 +86,12 @@ func (g *gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// exec answers as a proxy or an agent. The first byte of a message is its stream: 1 is stdout, and 3
+// throttledCgroup is the sample of a game that uses up its CPU limit, after a number of seconds.
+const throttledCgroup = "uptime %[1]d 0\ncpu.stat usage_usec %[1]d000000\ncpu.stat nr_throttled %[1]d0\ncpu.max 100000 100000\n" +
+	"memory.current 3758096384\nmemory.stat inactive_file 0\nmemory.max 4294967296\n\n"
+
+// exec answers as a proxy, an agent or a game's shell.
+// The first byte of a message is its stream: 1 is stdout, and 3
 // the result (k8s.io/apimachinery v0.37.2, pkg/util/remotecommand/constants.go).
 func (g *gateway) exec(w http.ResponseWriter, r *http.Request) {
 	command, parts := r.URL.Query()["command"], strings.Split(r.URL.Path, "/")
@@ -101,6 +106,9 @@ func (g *gateway) exec(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	encoded, _ := json.Marshal(response)
+	if command[0] == "sh" {
+		encoded = fmt.Appendf(fmt.Appendf(nil, throttledCgroup, 1), throttledCgroup, 3)
+	}
 	_ = connection.Write(r.Context(), websocket.MessageBinary, append([]byte{1}, encoded...))
 	_ = connection.Write(r.Context(), websocket.MessageBinary, []byte("\x03"+`{"status":"Success"}`))
 	_ = connection.Close(websocket.StatusNormalClosure, "")

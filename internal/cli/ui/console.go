@@ -16,6 +16,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/mirror"
 	"github.com/spawnery/spawnery-operator/internal/cli/overview"
 	"github.com/spawnery/spawnery-operator/internal/cli/players"
+	"github.com/spawnery/spawnery-operator/internal/cli/usage"
 	"github.com/spawnery/spawnery-operator/internal/cli/why"
 )
 
@@ -53,6 +54,7 @@ type console struct {
 	events  *polled[types.UID, []why.Event]
 	crashes *polled[string, map[string]string]
 	claims  *polled[string, claim]
+	usages  *polled[string, usage.Usage]
 	online  *polled[struct{}, []players.Player]
 
 	containers *polled[target, []string]
@@ -90,6 +92,7 @@ func startConsole(ctx context.Context, api *cluster.Client, hints cluster.Hints,
 	c.crashes = newPolled[string, map[string]string](ctx, 3*time.Second, c.notify)
 	c.events = newPolled[types.UID, []why.Event](ctx, 3*time.Second, c.notify)
 	c.claims = newPolled[string, claim](ctx, 10*time.Second, c.notify)
+	c.usages = newPolled[string, usage.Usage](ctx, 15*time.Second, c.notify)
 	c.online = newPolled[struct{}, []players.Player](ctx, 5*time.Second, c.notify)
 	c.containers = newPolled[target, []string](ctx, 10*time.Second, c.notify)
 	c.gameLists = newPolled[gameList, string](ctx, 30*time.Second, c.notify)

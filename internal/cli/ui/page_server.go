@@ -16,6 +16,8 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/backup"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/overview"
+	"github.com/spawnery/spawnery-operator/internal/cli/podexec"
+	"github.com/spawnery/spawnery-operator/internal/cli/usage"
 	"github.com/spawnery/spawnery-operator/internal/cli/why"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 )
@@ -32,6 +34,7 @@ type serverData struct {
 
 	Log           *logView
 	ConsoleAccess access
+	UsageAccess   access
 	// Command opens the console in a terminal.
 	Command string
 }
@@ -99,8 +102,26 @@ func (c *console) serverPage(s *snapshot, query url.Values) page {
 		return c.externalOr(s, query, missing("Server", name))
 	}
 	data.Log, data.ConsoleAccess = c.logView(chooseLog(cluster.Server, query)), c.check(name, mayAskPods...)
+	c.addUsage(&data)
 	data.Command = c.hints.Line([]string{"console", name})
 	return page{Title: name, Template: "server", Link: link("group", data.Parent), Data: data}
+}
+
+// addUsage measures the game while a page shows it.
+func (c *console) addUsage(data *serverData) {
+	if data.Why == nil || data.Why.Resources == nil {
+		return
+	}
+	pod := data.Why.Resources.Server
+	if data.UsageAccess = c.check(pod, mayExec); !data.UsageAccess.Granted() {
+		return
+	}
+	measured := c.usages.get(pod, func(ctx context.Context) (usage.Usage, error) {
+		return usage.Measure(ctx, podexec.NewRunner(c.api), pod)
+	})
+	if measured.Known {
+		data.Why.Resources.AddUsage(measured.Value, measured.Err)
+	}
 }
 
 type worldData struct {

@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -27,6 +28,18 @@ type crash struct {
 	Remedy string `json:"remedy,omitempty"`
 
 	key, when string
+}
+
+// details returns the quoted excerpt and the remedy, line by line.
+func (c *crash) details() []string {
+	var lines []string
+	for quoted := range strings.Lines(c.Line) {
+		lines = append(lines, "> "+strings.TrimSpace(quoted))
+	}
+	if c.Remedy != "" {
+		lines = append(lines, c.Remedy)
+	}
+	return lines
 }
 
 // explainCrashes lists the crashes of a group, or those of one server or world.

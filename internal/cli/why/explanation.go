@@ -41,6 +41,8 @@ type explanation struct {
 	Events   []event      `json:"events"`
 	// Crashes holds the newest first.
 	Crashes []crash `json:"crashes,omitempty"`
+	// Resources is nil unless there is a running game to measure.
+	Resources *resources `json:"resources,omitempty"`
 	// Omitted says what the caller could not read.
 	Omitted []string `json:"omitted"`
 }
@@ -83,6 +85,7 @@ func explain(objects *overview.Objects, about target, now time.Time, hints clust
 		return nil
 	}
 	e.explainCrashes()
+	e.chooseMeasured()
 	e.explainSilence()
 	return &e.explanation
 }
@@ -191,6 +194,12 @@ func (e *explanation) text(colours terminal.Colours) string {
 			text.WriteString("\n" + colours.Bold(content) + "\n")
 		}
 	}
+	list := func(heading string, entries []string) {
+		title(heading, len(entries))
+		for _, entry := range entries {
+			line("  ", entry)
+		}
+	}
 	line(colours.Bold(terminal.Clean(e.Kind+" "+e.Name))+": ", e.Summary)
 	title("Problems", len(e.Problems))
 	for i := range e.Problems {
@@ -200,17 +209,14 @@ func (e *explanation) text(colours terminal.Colours) string {
 	title("Recent crashes", len(e.Crashes))
 	for _, crash := range e.Crashes {
 		line("  ", crash.when+": "+crash.Summary)
-		for quoted := range strings.Lines(crash.Line) {
-			line("    > ", strings.TrimSpace(quoted))
-		}
-		if crash.Remedy != "" {
-			line("    ", crash.Remedy)
+		for _, detail := range crash.details() {
+			line("    ", detail)
 		}
 	}
-	title("Why", len(e.Reasons))
-	for _, reason := range e.Reasons {
-		line("  ", reason)
+	if e.Resources != nil {
+		list("CPU and memory of "+terminal.Clean(e.Resources.Server), e.Resources.Findings)
 	}
+	list("Why", e.Reasons)
 	title("What would change it", len(e.Changes))
 	for _, change := range e.Changes {
 		line("  ", change.Text)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/overview"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
 )
 
@@ -152,7 +153,7 @@ func (g groupExplainer) mayCreate() bool {
 func (g groupExplainer) suggestForBlockedStart() {
 	switch blocked := apimeta.FindStatusCondition(g.object.Status.Conditions, v1alpha1.ConditionStartBlocked); {
 	case blocked == nil, blocked.Status != metav1.ConditionTrue:
-	case blocked.Reason == v1alpha1.ReasonGameExited:
+	case blocked.Reason == v1alpha1.ReasonGameExited, blocked.Reason == v1alpha1.ReasonServerFailed && g.hasDeadGame():
 		g.change("Its game exits during the start. If an edit caused this, apply the previous spec again.")
 		if crashed := g.object.Status.RecentCrashes; len(crashed) > 0 && !g.object.IsEphemeral() {
 			g.suggest("If a file caused it, read the crash report with files cat, and remove the file with files rm.", "spawnery files ls "+crashed[0].Server)
@@ -162,6 +163,12 @@ func (g groupExplainer) suggestForBlockedStart() {
 	default:
 		g.suggest("Its servers cannot start until the cause above is fixed. Check the images, quotas and storage classes.", "spawnery doctor")
 	}
+}
+
+func (g groupExplainer) hasDeadGame() bool {
+	return slices.ContainsFunc(g.objects.Servers.Items, func(server v1alpha1.Server) bool {
+		return server.Spec.GroupRef.Name == g.object.Name && observe.GameIsDead(&server.Status)
+	})
 }
 
 func (g groupExplainer) suggestRetry() {

@@ -13,7 +13,9 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/overview"
+	"github.com/spawnery/spawnery-operator/internal/cli/podexec"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+	"github.com/spawnery/spawnery-operator/internal/cli/usage"
 )
 
 var kinds = []cluster.Kind{cluster.ServerGroup, cluster.ProxyGroup, cluster.Server, cluster.ExternalServer}
@@ -28,8 +30,8 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 			"it explains the phase, what the server waits for, and its deadline. It then says\n" +
 			"what would change that. For a world, it also says why it sleeps, is awake or is stopped.\n" +
 			"It lists a group's last five crashes. If two kinds share a name, write KIND/NAME.\n" +
-			"The role spawnery-viewer is enough. Recent events are shown if you may list them,\n" +
-			"and the games' error lines if you may read the ConfigMap spawnery-crashes.",
+			"The spawnery-viewer role is enough. With the spawnery-admin role, it also shows recent\n" +
+			"events and crash excerpts, and measures a running game's CPU and memory for two seconds.",
 		Example: "  kubectl spawnery why lobby\n" +
 			"  kubectl spawnery why survival-0\n" +
 			"  kubectl spawnery why proxygroup/edge -o json",
@@ -78,6 +80,9 @@ func ask(ctx context.Context, client *cluster.Client, argument string, hints clu
 	}
 	if len(answer.Crashes) > 0 {
 		answer.AddCrashLines(ReadCrashLines(ctx, client, client.Namespace))
+	}
+	if measured := answer.Resources; measured != nil {
+		measured.AddUsage(usage.Measure(ctx, podexec.NewRunner(client), measured.Server))
 	}
 	answer.Events, err = ReadEvents(ctx, client, object, maxEvents)
 	if err != nil {
