@@ -52,8 +52,9 @@ var _ = Describe("docs/getting-started/first-paper-network.md", Label("docs"), f
 })
 
 var _ = Describe("docs/getting-started/one-server.md", Label("docs"), func() {
-	It("creates a ready server with an address and a repository", func() {
+	It("creates a ready server with an address, a repository and a notifier", func() {
 		c := followTutorial("docs/getting-started/one-server.md", "\n## Optional")
 		Eventually(c.shell.run).WithArguments("kubectl spawnery status -n minecraft").Should(ContainSubstring(":30565"))
+		c.shell.run("kubectl get -n minecraft secret/spawnery-notify deployment/spawnery-notify")
 	})
 })
