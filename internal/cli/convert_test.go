@@ -35,7 +35,7 @@ func TestConvertPrintsNothingIfItStops(t *testing.T) {
 		"-":                     "add --online-mode=true",
 		"- --online-mode maybe": `--online-mode is "maybe"; use true or false`,
 		"- --expose Ingress":    `--expose is "Ingress"; use one of LoadBalancer, NodePort, ClusterIP`,
-		"- --size 10":           `--size is "10"; give at least 16Mi`,
+		"- --size 10":           `--size is "10"; specify at least 16Mi`,
 		"- -n My_Games":         `"My_Games" is not a valid name`,
 	} {
 		printed, err := runCommand(t, "convert "+arguments, composeFile)

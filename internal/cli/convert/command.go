@@ -41,10 +41,10 @@ func NewCommand() *cobra.Command {
 	var o options
 	cmd := &cobra.Command{
 		Use:   "convert FILE",
-		Short: "Print the manifests for servers that run itzg's image",
+		Short: "Convert servers that run itzg's image to Spawnery manifests",
 		Long: `Reads a Compose file, or Deployments and StatefulSets with their Services. FILE may be - for stdin.
-The manifest goes to stdout. Notes and the steps of the move go to stderr. It needs no cluster, applies
-nothing. It leaves out the passwords that it recognizes by name or form.`,
+The manifest goes to stdout. Notes and migration steps go to stderr. The command does not need a cluster
+or apply anything. It omits the passwords that it recognizes by name or form.`,
 		Example: `  kubectl spawnery convert compose.yaml > spawnery.yaml
   kubectl get deploy,sts,cronjob,svc,ing,netpol,pvc,cm -n minecraft --show-managed-fields -o yaml > old.yaml
   kubectl spawnery convert old.yaml > spawnery.yaml 2> steps.txt`,
@@ -54,18 +54,18 @@ nothing. It leaves out the passwords that it recognizes by name or form.`,
 	flags := cmd.Flags()
 	flags.SortFlags = false
 	flags.StringVar(&o.onlineMode, "online-mode", "", "true if players have the UUIDs of their accounts, otherwise false")
-	flags.StringSliceVar(&o.input.Only, "only", nil, "services or workloads to convert; the default is all with itzg's image")
-	flags.StringVar(&o.input.EnvFile, "env-file", "", "variables for the Compose file; the default is its .env")
+	flags.StringSliceVar(&o.input.Only, "only", nil, "services or workloads to convert; the default is all that use itzg's image")
+	flags.StringVar(&o.input.EnvFile, "env-file", "", "file with variables for the Compose file; the default is its .env")
 	flags.StringVar(&o.translation.Network, "network", "", "existing Network to join; the default is a new one")
 	flags.StringVar(&o.expose, "expose", "", "LoadBalancer, NodePort or ClusterIP; the default is the old type")
-	flags.StringVar(&o.translation.Version, "version", "", "Minecraft version to pin")
+	flags.StringVar(&o.translation.Version, "version", "", "fixed Minecraft version to set")
 	flags.StringVar(&o.translation.Image, "image", "", "image to use instead of the old one")
 	flags.StringVar(&o.translation.User, "user-id", "", "UID:GID of the game")
 	flags.StringVar(&o.translation.SubPath, "sub-path", "", "directory of the world on its existing claim")
 	flags.StringVar(&o.size, "size", "", "size of the world's claim; the default is the old size, or twice the files' size")
 	flags.StringVar(&o.translation.StorageClass, "storage-class", "", "StorageClass of new claims")
-	flags.BoolVar(&o.widerAccess, string(setup.Opens), false, "go on although more clients could reach the server")
-	flags.BoolVar(&o.noBackups, string(setup.EndsBackups), false, "go on although the old backups end")
+	flags.BoolVar(&o.widerAccess, string(setup.Opens), false, "continue even if more clients could reach the server")
+	flags.BoolVar(&o.noBackups, string(setup.EndsBackups), false, "continue even if the existing backups would stop")
 	cobra.CheckErr(errors.Join(
 		cmd.RegisterFlagCompletionFunc("online-mode", cobra.FixedCompletions([]string{"true", "false"}, cobra.ShellCompDirectiveNoFileComp)),
 		cmd.RegisterFlagCompletionFunc("expose", cobra.FixedCompletions(serviceTypes, cobra.ShellCompDirectiveNoFileComp)),
@@ -92,7 +92,7 @@ func (o *options) parseFlags() error {
 	if o.size != "" {
 		size, err := resource.ParseQuantity(o.size)
 		if err != nil || size.Cmp(smallestSize) < 0 {
-			return fmt.Errorf("--size is %q; give at least %s, with a unit such as 10Gi", o.size, &smallestSize)
+			return fmt.Errorf("--size is %q; specify at least %s, with a unit such as 10Gi", o.size, &smallestSize)
 		}
 		o.translation.Size = &size
 	}

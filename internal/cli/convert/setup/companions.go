@@ -45,7 +45,7 @@ func (r *composeReader) addLazymc(lazymc types.ServiceConfig) bool {
 		}
 	}
 	if left := FieldsOf(variables, "SERVER_ADDRESS", "LAZYMC_GROUP", "LAZYMC_PORT", "TIME_SLEEP_AFTER"); manages && len(left) > 0 {
-		r.Notef("These settings of lazymc are left out: %s.", strings.Join(left, ", "))
+		r.Notef("These lazymc settings are left out: %s.", strings.Join(left, ", "))
 	}
 	if manages {
 		r.noteLeftOut(lazymc, "ports")
@@ -85,7 +85,7 @@ func (r *composeReader) addBackup(backup types.ServiceConfig) bool {
 	if len(backup.Entrypoint)+len(backup.Secrets)+len(backup.Configs) > 0 || slices.ContainsFunc(backup.Volumes, func(v types.ServiceVolumeConfig) bool {
 		return !slices.Contains([]string{source, destination}, path.Clean(v.Target)) && isFolder(v)
 	}) {
-		r.Losef(EndsBackups, "the service %s needs further files or its own entrypoint, so it is left out; give it variables instead, or set spec.backup for %s", backup.Name, server.Name)
+		r.Losef(EndsBackups, "the service %s needs additional files or its own entrypoint, so it is left out; configure it with variables instead, or set spec.backup for %s", backup.Name, server.Name)
 		return true
 	}
 	r.noteLeftOut(backup)

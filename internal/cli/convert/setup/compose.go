@@ -46,7 +46,7 @@ func readCompose(ctx context.Context, in Input, documents []document) (*Setup, e
 	}
 	r := composeReader{Setup: Setup{Compose: terminal.Shell(loader.command...), Passwords: loader.passwords}, project: project}
 	if unset := loader.unset(); len(unset) > 0 {
-		r.Notef("These variables are not set, and are taken as empty: %s. If they should have values, name their file with --env-file.",
+		r.Notef("These variables are not set, and are treated as empty: %s. If they should have values, specify their file with --env-file.",
 			strings.Join(unset, ", "))
 	}
 	var others []types.ServiceConfig
@@ -71,7 +71,7 @@ func checkSize(services map[string]any) error {
 		fields, _ := service.(map[string]any)
 		list, _ := fields["environment"].([]any)
 		if mapping, _ := fields["environment"].(map[string]any); len(list)+len(mapping) > maxVariables {
-			return fmt.Errorf("service %s has more than %d variables; give only those that it needs", name, maxVariables)
+			return fmt.Errorf("service %s has more than %d variables; pass only those that it needs", name, maxVariables)
 		}
 	}
 	return checkCount(len(services))
@@ -147,7 +147,7 @@ func addressesOf(service types.ServiceConfig) []string {
 
 func (r *composeReader) addServer(service types.ServiceConfig) error {
 	if strings.HasPrefix(service.Name, "-") {
-		return fmt.Errorf("docker compose would take the name %q for a flag; rename the service", service.Name)
+		return fmt.Errorf("docker compose would interpret the name %q as a flag; rename the service", service.Name)
 	}
 	if len(service.VolumesFrom) > 0 {
 		return fmt.Errorf("volumes_from hides where the world is; list the volumes of %s in this service", service.VolumesFrom[0])

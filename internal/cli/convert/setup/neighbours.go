@@ -27,7 +27,7 @@ func (r *composeReader) leaveBehind(other types.ServiceConfig) {
 		switch {
 		case !sharesFiles(other, game):
 		case MentionsBackup(other.Name, other.Image):
-			r.Losef(EndsBackups, "the service %s would go on saving the old files of %s; set spec.backup", other.Name, game.Name)
+			r.Losef(EndsBackups, "the service %s would continue to back up the old files of %s; set spec.backup", other.Name, game.Name)
 		default:
 			r.Notef("%s: it keeps the old files of %s, and its changes no longer reach the game. Use kubectl spawnery files, or make it a sidecar.", other.Name, game.Name)
 		}
@@ -56,7 +56,7 @@ func (r *composeReader) addDependency(game, other types.ServiceConfig) {
 		if len(validation.IsDNS1035Label(name)) == 0 {
 			r.Dependencies = append(r.Dependencies, name)
 		} else if name != "" {
-			r.Before.Addf("No Service can have the name %s. Where the manifest or the game's files have it, write the published address instead.", name)
+			r.Before.Addf("%s is not a valid Service name. Where the manifest or the game's files use that name, enter the published address instead.", name)
 		}
 	}
 }

@@ -123,7 +123,7 @@ func (r *objectReader) flatten(documents []document) []*unstructured.Unstructure
 
 func decode(object *unstructured.Unstructured, into any) error {
 	if len(validation.IsDNS1123Subdomain(object.GetName())) > 0 {
-		return fmt.Errorf("%s %q has no valid name; if the input is a template, render it first", object.GetKind(), object.GetName())
+		return fmt.Errorf("%s %q does not have a valid name; if the input is a template, render it first", object.GetKind(), object.GetName())
 	}
 	encoded, err := json.Marshal(object.Object)
 	if err == nil {
@@ -150,14 +150,14 @@ func (r *objectReader) addWorkloads(in Input, objects []*unstructured.Unstructur
 			return err
 		}
 		if len(workload.Spec.Template.Spec.Containers) == 0 {
-			return fmt.Errorf("%s %s has no containers; give the whole object", workload.Kind, workload.Name)
+			return fmt.Errorf("%s %s has no containers; pass the whole object", workload.Kind, workload.Name)
 		}
 		r.workloads = append(r.workloads, workload)
 		if gameOf(in, workload) < 0 || workload.Namespace == "" {
 			continue
 		}
 		if r.Namespace = cmp.Or(r.Namespace, workload.Namespace); r.Namespace != workload.Namespace {
-			return fmt.Errorf("the servers are in the namespaces %q and %q, and a Network has one; choose the servers of one with --only", r.Namespace, workload.Namespace)
+			return fmt.Errorf("the servers are in the namespaces %q and %q, but a Network is limited to one namespace; choose the servers of one namespace with --only", r.Namespace, workload.Namespace)
 		}
 	}
 	return checkCount(len(r.workloads))

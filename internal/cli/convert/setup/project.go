@@ -113,7 +113,7 @@ func readEnvFile(path string, lookup dotenv.LookupFn) (map[string]string, error)
 	variables, err := dotenv.UnmarshalBytesWithLookup(content, lookup)
 	if err != nil {
 		// The parser's message quotes the line, which may hold a password.
-		return nil, fmt.Errorf("%s: %s is not of the form NAME=VALUE, or has an open quote or a bad ${}", path, cmp.Or(lineNumber.FindString(err.Error()), "a line"))
+		return nil, fmt.Errorf("%s: %s is not of the form NAME=VALUE, or has an unclosed quote or an invalid ${}", path, cmp.Or(lineNumber.FindString(err.Error()), "a line"))
 	}
 	return variables, nil
 }
@@ -129,7 +129,7 @@ func (l *projectLoader) substitute(text string, mapping template.Mapping) (strin
 	}
 	result, err := template.SubstituteWithOptions(text, mapping, template.WithReplacementFunction(replace))
 	if _, invalid := errors.AsType[*template.InvalidTemplateError](err); invalid {
-		return "", errors.New("the value has a bad ${}; write $$ for a literal $")
+		return "", errors.New("the value has an invalid ${}; write $$ for a literal $")
 	}
 	return result, err
 }
@@ -202,7 +202,7 @@ func (l *projectLoader) unset() []string {
 // the project again with a value for each such variable.
 func (l *projectLoader) loadSettled(ctx context.Context) (*types.Project, error) {
 	project, err := l.load(ctx)
-	const remedy = "set them, or name their file with --env-file"
+	const remedy = "set them, or specify their file with --env-file"
 	unset := l.unset()
 	switch {
 	case err != nil && len(l.blank) > 0:

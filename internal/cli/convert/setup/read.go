@@ -86,7 +86,7 @@ func Read(ctx context.Context, in Input) (*Setup, error) {
 	case has("services"), has("include"):
 		return readCompose(ctx, in, documents)
 	case slices.ContainsFunc(documents, document.isFirstFormat):
-		return nil, errors.New("this Compose file has the first format, which docker compose no longer reads; indent its content below a line \"services:\"")
+		return nil, errors.New("this Compose file uses the version 1 format, which docker compose no longer reads; indent its content below a line \"services:\"")
 	case has("minecraftServer"):
 		return nil, fmt.Errorf("these are the values of a chart; convert the installed release:\n  %s\nor render them:\n  %s | kubectl spawnery convert -",
 			renderRelease("RELEASE", "NAMESPACE"), terminal.Shell("helm", "template", "RELEASE", "minecraft", "--repo", chartRepository, "-n", "NAMESPACE", "-f", in.File))
@@ -137,7 +137,7 @@ func readText(from io.Reader, name string) ([]byte, error) {
 		return nil, err
 	}
 	if len(content) > maxBytes {
-		return nil, fmt.Errorf("%s is larger than %d MiB; give only the file or the objects of the servers", name, maxBytes>>20)
+		return nil, fmt.Errorf("%s is larger than %d MiB; pass only the file or the objects of the servers", name, maxBytes>>20)
 	}
 	if bytes.HasPrefix(content, []byte{0xFF, 0xFE}) || bytes.HasPrefix(content, []byte{0xFE, 0xFF}) {
 		if content, _, err = transform.Bytes(unicode.BOMOverride(transform.Nop), content); err != nil {
@@ -171,7 +171,7 @@ func split(content []byte) ([]document, error) {
 			documents = append(documents, document{text, fields})
 		}
 	}
-	return nil, fmt.Errorf("the input has more than %d documents; give only the objects of the servers", maxDocuments)
+	return nil, fmt.Errorf("the input has more than %d documents; pass only the objects of the servers", maxDocuments)
 }
 
 var syntaxError = regexp.MustCompile(`^(line \d+:|found |did not find|mapping values|control characters|document contains)`)
@@ -208,14 +208,14 @@ func (in Input) checkServers(found *Setup, names []string) error {
 	case len(found.Servers) > 0:
 		return nil
 	case len(names) == 0:
-		return errors.New("the input has no server: it has no service, Deployment or StatefulSet; itzg's chart renders none until minecraftServer.eula is set")
+		return errors.New("the input has no server: it has no service, Deployment or StatefulSet; itzg's chart does not render a workload until minecraftServer.eula is set")
 	}
-	return fmt.Errorf("the input has no server with the image itzg/minecraft-server; if the image of one is built on it, name that with --only: %s", list)
+	return fmt.Errorf("the input has no server with the image itzg/minecraft-server; if a server's image is based on it, select that server with --only: %s", list)
 }
 
 func checkCount(workloads int) error {
 	if workloads > maxWorkloads {
-		return fmt.Errorf("the input has more than %d services or workloads; give only those of the servers", maxWorkloads)
+		return fmt.Errorf("the input has more than %d services or workloads; pass only those of the servers", maxWorkloads)
 	}
 	return nil
 }

@@ -28,7 +28,7 @@ func (s *Setup) addFront(in Input, workload Workload) bool {
 	if s.Front != nil || len(in.Only) > 0 {
 		return false
 	}
-	s.Notef("The steps stop %s. If it also serves other servers, name those to move with --only.", workload.Name)
+	s.Notef("The steps stop %s. If it also serves other servers, select the servers to migrate with --only.", workload.Name)
 	s.Front = &workload
 	return true
 }
@@ -106,7 +106,7 @@ func (r router) sleepSeconds(own string) int32 {
 }
 
 // noProxyProtocol ends the tasks for a game that expects a header before each connection.
-const noProxyProtocol = "The agent and the proxy connect without it, so turn it off, or the server never becomes Ready."
+const noProxyProtocol = "The agent and the proxy do not use the PROXY protocol, so turn it off, or the server never becomes Ready."
 
 func (r router) noteProxyProtocol(found *Setup) {
 	if itzg.IsTrue(r.settings["USE_PROXY_PROTOCOL"]) {
@@ -126,6 +126,6 @@ func (r router) report(found *Setup) {
 	r.noteProxyProtocol(found)
 	converted := []string{"MAPPING", "DEFAULT", "IN_DOCKER", "IN_DOCKER_SWARM", "IN_KUBE_CLUSTER", "AUTO_SCALE_UP", "AUTO_SCALE_DOWN", "AUTO_SCALE_DOWN_AFTER"}
 	if left := FieldsOf(r.settings, converted...); len(left) > 0 {
-		found.Notef("These settings of mc-router are left out: %s.", strings.Join(left, ", "))
+		found.Notef("These mc-router settings are left out: %s.", strings.Join(left, ", "))
 	}
 }

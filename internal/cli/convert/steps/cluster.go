@@ -27,12 +27,12 @@ func (w writer) moveInCluster() List {
 	w.addHideReleases(&l)
 	l.add("Make the StatefulSet keep its claims. Without this, stopping it can delete the world.", each(w.Servers, w.keepClaims)...)
 	l.add("The world is not on a claim, and may be lost when its pod stops. Ask the players to leave, run save-off and save-all flush "+
-		"in the game's console, and pack the world.", each(w.copiedWorlds(), w.packRunningWorld)...)
-	l.add("Stop the old server, and keep it from starting again. It is down from here on.", each(w.workloads(), w.stop)...)
-	l.add("Point the Services at the new pods. Their addresses stay, although kubectl spawnery status shows an internal one.", each(w.Services, func(service *corev1.Service) []string {
+		"in the game's console, and archive the world.", each(w.copiedWorlds(), w.packRunningWorld)...)
+	l.add("Stop the old server, and prevent it from starting again. The downtime starts here.", each(w.workloads(), w.stop)...)
+	l.add("Point the Services at the new pods. Their addresses do not change, although kubectl spawnery status shows an internal one.", each(w.Services, func(service *corev1.Service) []string {
 		return []string{w.point(service.Name, service.Spec)}
 	})...)
-	l.add("Reset the Services that only your earlier attempt has used.", each(w.abandonedServices(), w.restoreService)...)
+	l.add("Reset the Services that only your earlier attempt used.", each(w.abandonedServices(), w.restoreService)...)
 	l.add("Apply the manifest.", w.anywhere("apply", "-f", manifestFile))
 	l.add("Back up the world to this machine. For a large world, a snapshot of the volume is faster.", each(w.Worlds, w.backUp)...)
 	w.addStart(&l)
@@ -58,7 +58,7 @@ func (w writer) addInputChecks(l *List) {
 	for _, name := range append(namesOf(w.Refs(setup.Service)), w.PolicyNames...) {
 		unseen = append(unseen, "-e", name)
 	}
-	l.add("Check that the input has shown who applies the old server, and every Service and network policy. If this prints anything, convert the output of this instead: "+
+	l.add("Check that the input showed which tool manages the old server, and included every Service and network policy. If this prints anything, convert the output of the following command instead: "+
 		w.kubectl("get", "--show-managed-fields", "-o", "yaml")+` "deploy,sts,cronjob,svc,ing,pvc,cm,`+policyKinds+`"`,
 		append(commands, mustNotPrint(w.kubectl("get", "-l", "!"+naming.LabelManagedBy, "-o", "name")+` "service,`+policyKinds+`"`, unseen...))...)
 }
@@ -134,19 +134,19 @@ func (w writer) neededRefs() []setup.Ref {
 
 func (w writer) backInCluster() List {
 	var l List
-	w.addPackBack(&l, "Stop the game, and pack the world. The old server may start with an empty world, so give it the claim, or unpack this archive into its volume. "+
-		"If there is nothing to pack, take the archive of the move.")
+	w.addPackBack(&l, "Stop the game, and archive the world. The old server may start with an empty world, so give it the claim, or unpack this archive into its volume. "+
+		"If there is nothing to archive, use the archive from the migration.")
 	if w.usesGit() {
 		l.ask("In Git, remove " + manifestFile + ". Push, and wait until that is applied.")
 	}
 	w.addStopNew(&l)
 	l.ask("These keys of server.properties keep Spawnery's values, unless the old server's variables set them: " + strings.Join(reservedNames(gameconfig.ReservedProperties()), ", ") +
-		". If you had set one in the file, take its value from the archive of the move.")
+		". If you had set one in the file, take its value from the migration's archive.")
 	w.addStartOld(&l, append(each(append(w.serviceRefs(), w.abandonedServices()...), w.restoreService), each(w.workloads(), func(old setup.Workload) []string {
 		return []string{w.setFence(old, nil), w.kubectl("scale", old.Ref().String(), "--replicas="+strconv.Itoa(int(old.Replicas)))}
 	})...)...)
 	w.addShowReleases(&l)
-	l.add("Remove the record of the move.", each(w.workloads(), func(old setup.Workload) []string {
+	l.add("Remove the record of the migration.", each(w.workloads(), func(old setup.Workload) []string {
 		return []string{w.annotate([]setup.Ref{old.Ref()}, setup.RollbackAnnotation+"-")}
 	})...)
 	w.addReturnToGit(&l)
@@ -156,7 +156,7 @@ func (w writer) backInCluster() List {
 func (w writer) finishInCluster() List {
 	var l List
 	w.addFinishGit(&l)
-	l.add("Delete the old workload, also from the files or the tool that created it. The new server needs these objects, so keep them and whatever creates them, also in Git: "+
+	l.add("Delete the old workload, and remove it from the files or the tool that created it. The new server needs these objects, so keep them and whatever creates them, including in Git: "+
 		strings.Join(namesOf(w.neededRefs()), ", ")+". Deleting the namespace deletes the world.",
 		each(w.workloads(), func(old setup.Workload) []string {
 			return []string{w.kubectl("delete", old.Ref().String(), "--ignore-not-found")}

@@ -36,11 +36,11 @@ func (w writer) setRestart(policy string) []string {
 
 func (w writer) moveFromCompose() List {
 	var l List
-	l.add("Check that this shell finds the server's files. Run the steps on the host of Docker, and in this directory.", each(w.Servers, checkFolders)...)
+	l.add("Check that this shell finds the server's files. Run the steps on the Docker host, in this directory.", each(w.Servers, checkFolders)...)
 	w.addChecks(&l, ifPrints(w.anywhere("get", "namespace", w.Namespace, "--ignore-not-found"), "true",
 		w.anywhere("create", "namespace", w.Namespace)+" && "+w.anywhere("label", "namespace", w.Namespace, naming.LabelPodSecurity+"=restricted")))
 	w.addNewObjects(&l)
-	l.add("Let the old service names lead to the host of Docker. First set OLD_HOST to a DNS name of the published address.", each(w.Dependencies, func(name string) []string {
+	l.add("Point the old service names at the Docker host. First set OLD_HOST to a DNS name of the published address.", each(w.Dependencies, func(name string) []string {
 		return []string{w.unlessCreated(setup.Ref{Kind: setup.Service, Name: name},
 			w.kubectl("create", "service", "externalname", name, asCreator)+` --external-name "${OLD_HOST:?}"`)}
 	})...)
@@ -48,9 +48,9 @@ func (w writer) moveFromCompose() List {
 		each(w.Worlds, func(world translate.World) []string {
 			return []string{w.files(world, "rm", "--ignore-not-found", "no-such-file")}
 		})...)...)
-	l.add("Stop the old server. It is down from here on. Do not start it with docker compose up, or you have two different worlds.",
+	l.add("Stop the old server. The downtime starts here. Do not start it with docker compose up, or you will have two different worlds.",
 		append(w.setRestart("unless-stopped"), w.stopOldServices())...)
-	l.add("Pack the world and each further mount. Keep the archives as your backup. tar may need sudo.", each(w.Worlds, w.packFolders)...)
+	l.add("Archive the world and each additional mount. Keep the archives as your backup. tar may need sudo.", each(w.Worlds, w.packFolders)...)
 	w.addStart(&l)
 	return l
 }
@@ -140,6 +140,6 @@ func (w writer) copyFolders(world translate.World) []string {
 
 func (w writer) finishCompose() List {
 	var l List
-	l.add("Remove the old containers, and take them out of the Compose file.", w.forOldServices("rm", "--force"))
+	l.add("Remove the old containers, and delete them from the Compose file.", w.forOldServices("rm", "--force"))
 	return l
 }

@@ -24,10 +24,10 @@ func (w writer) backToCompose() List {
 	var l List
 	l.add("Stop the old server, in case it has started again.", w.stopOldServices())
 	for _, world := range w.Worlds {
-		l.add("Check that "+world.Old.Name+" has not run since the move. If this prints files, you have two different worlds, and must choose one in the step that "+
-			"copies the world back. To go on, run: touch "+stampOf(world), w.checkUnchanged(world))
+		l.add("Check that "+world.Old.Name+" has not run since the migration. If this prints files, you have two different worlds, and must choose one in the step that "+
+			"copies the world back. To continue, run: touch "+stampOf(world), w.checkUnchanged(world))
 	}
-	w.addPackBack(&l, "Stop the game, and pack the world.")
+	w.addPackBack(&l, "Stop the game, and archive the world.")
 	w.addStopNew(&l)
 	for _, world := range w.Worlds {
 		w.addCopyBack(&l, world)
@@ -110,6 +110,6 @@ func (w writer) throughDocker(world translate.World, properties string) returnPa
 			w.compose("cp", "-", data) + " < " + stage + ".tar",
 			terminal.Shell("rm", "-rf", stage, stage+".tar"),
 		}, " && "),
-		caveat: "Docker deletes no file, so first move the old worlds and mods away if the old server has run since the move, or if you have removed, reset or upgraded any.",
+		caveat: "Docker does not delete files, so first move the old worlds and mods away if the old server has run since the migration, or if you have removed, reset or upgraded any.",
 	}
 }

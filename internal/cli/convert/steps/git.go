@@ -43,7 +43,7 @@ func (w writer) usesGit() bool { return len(w.gitWorkloads()) > 0 }
 // byHand completes a step in which the owner edits something that Flux or Argo CD may change back.
 func (w writer) byHand(task string) string {
 	if w.usesGit() {
-		return task + " If Git holds what you change, make the change there."
+		return task + " If that configuration is stored in Git, make the change there."
 	}
 	return task
 }
@@ -70,7 +70,7 @@ func (w writer) leaving(old setup.Workload) []setup.Ref {
 
 // addLeaveGit makes the tools let go of the old server, which keeps running.
 func (w writer) addLeaveGit(l *List) {
-	l.add("Protect the old server, and all that the new one needs, against pruning. If Git gives one of these objects the same annotation, add this value there.",
+	l.add("Protect the old server, and everything that the new one needs, against pruning. If one of these objects already has this annotation in Git, add this value there.",
 		each(w.gitWorkloads(), func(old setup.Workload) []string {
 			protection := protectionOf(old.Installer.Tool)
 			return []string{w.annotate(w.neededRefs(), protection), w.annotate([]setup.Ref{old.Ref()}, protection)}
@@ -92,7 +92,7 @@ func (w writer) addLeaveGit(l *List) {
 		case in.FromChart:
 			l.ask("In Git, turn off spec.syncPolicy.automated.prune in the Argo CD Application of " + old.Name + ", so that the chart's other objects stay. " +
 				"Push, and wait until the Application has that setting. Do not delete the Application.")
-			l.ask("In Git, take the chart out of that Application. If it is a source, replace it with a folder of your repository. If it is a dependency of your own chart, " +
+			l.ask("In Git, remove the chart from that Application. If it is a source, replace it with a folder of your repository. If it is a dependency of your own chart, " +
 				"remove the dependency. Nothing may define " + strings.Join(namesOf(refs), ", ") + " any more. " + argoWait(old))
 		default:
 			l.ask(removal(refs) + " " + argoWait(old))
@@ -105,7 +105,7 @@ func removal(refs []setup.Ref) string {
 }
 
 func argoWait(old setup.Workload) string {
-	return "Push, and go on when Argo CD shows that " + old.Ref().String() + " requires pruning."
+	return "Push, and continue when Argo CD shows that " + old.Ref().String() + " requires pruning."
 }
 
 func (w writer) addEnterGit(l *List) {
@@ -113,7 +113,7 @@ func (w writer) addEnterGit(l *List) {
 		return
 	}
 	text := "In Git, add " + manifestFile + " to one folder that your tool applies. List it in the kustomization.yaml, or put it below templates/ in a chart. " +
-		"It has the values that your tool has substituted, so read it first. Keep everything else in Git: the Namespace, the claims, " +
+		"The file contains the values that your tool has substituted, so review it first. Keep everything else in Git: the Namespace, the claims, " +
 		"the Secrets and ConfigMaps, and whatever creates them or backs them up."
 	if secrets := each(w.Worlds, func(world translate.World) []string {
 		return each(world.NewSecrets, func(secret translate.NewSecret) []string { return []string{"secret/" + secret.Name} })
@@ -125,7 +125,7 @@ func (w writer) addEnterGit(l *List) {
 
 func (w writer) addReturnToGit(l *List) {
 	if w.usesGit() {
-		l.ask("In Git, revert the other commits of the move. The annotations against pruning stay until you remove them.")
+		l.ask("In Git, revert the other commits of the migration. The annotations that prevent pruning remain until you remove them.")
 	}
 }
 

@@ -84,7 +84,7 @@ func (w writer) annotateForHelm(annotation string) []string {
 func (w writer) addHideReleases(l *List) {
 	if slices.ContainsFunc(w.releasedWorkloads(), func(old setup.Workload) bool { return old.Installer.Tool == setup.NoTool }) {
 		l.ask("Stop whatever deploys the Helm release, such as a CI pipeline, helmfile or Terraform. After the next step it fails with \"already exists\", " +
-			"which protects the world. Do not delete the release's Secrets to repair that.")
+			"which protects the world. Do not delete the release's Secrets to fix that error.")
 	}
 	l.add("Hide the release from Helm, so that no install, upgrade or uninstall can delete the claim or the namespace. All its objects stay, and Helm no longer updates them.",
 		slices.Concat(w.forReleases(w.blockInstall), w.relabel(hiddenOwner), w.annotateForHelm(keepPolicy+"=keep"))...)
@@ -98,5 +98,5 @@ func (w writer) addHideReleases(l *List) {
 }
 
 func (w writer) addShowReleases(l *List) {
-	l.add("Give the release back to Helm.", slices.Concat(w.annotateForHelm(keepPolicy+"-"), w.relabel(shownOwner), w.forReleases(w.allowInstall))...)
+	l.add("Return the release to Helm.", slices.Concat(w.annotateForHelm(keepPolicy+"-"), w.relabel(shownOwner), w.forReleases(w.allowInstall))...)
 }

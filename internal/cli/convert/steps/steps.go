@@ -80,7 +80,7 @@ func (in Instructions) String() string {
 	}{
 		{"To move in, save these steps and run them. If a command fails, stop, fix the cause, and start again at step 1.", in.Move},
 		{"To go back:", in.Back},
-		{"To stay for good:", in.Finish},
+		{"To stay on Spawnery permanently:", in.Finish},
 	} {
 		fmt.Fprintf(&text, "\n%s\n", part.title)
 		for i, step := range part.steps {

@@ -90,13 +90,13 @@ func TestEachToolLetsGoBeforeTheOldServerStops(t *testing.T) {
 		add    = "In Git, add spawnery.yaml"
 	)
 	for marks, wantInOrder := range map[string][]string{
-		"uid: u":                                           {"grep -Eo", "rollback=", stop, "files get pvc/world", "label pvc world --overwrite --field-manager=spawnery-", "Join the new", "also in Git", "secret/staff"},
+		"uid: u":                                           {"grep -Eo", "rollback=", stop, "files get pvc/world", "label pvc world --overwrite --field-manager=spawnery-", "Join the new", "including in Git", "secret/staff"},
 		"labels: {heritage: Helm, release: r}":             {"grep -Eo", "CI pipeline", "generic --context=c sh.helm.release.v1.r.v1 ", hide, "name=r ", "namespace/games pvc/world service/mc", "policy=keep", stop, "owner=helm ", "type=Opaque"},
 		"labels: {heritage: Helm}":                         {hide, `release-name}' -n games --context=c)"`, stop},
 		"labels: {kustomize.toolkit.fluxcd.io/name: k}":    {"substitute: disabled", flux, remove, "games_mc_apps_deployment", stop, add},
 		"labels: {helm.toolkit.fluxcd.io/name: h}":         {flux, "suspend: true", hide, "storageNamespace", stop, add, "To stay", "remove the HelmRelease h"},
 		"annotations: {argocd.argoproj.io/tracking-id: a}": {argo, remove, stop, add},
-		"uid: u, labels: {heritage: Helm}, managedFields: [{manager: argocd-controller}]": {argo, "automated.prune", "take the chart out", stop, add},
+		"uid: u, labels: {heritage: Helm}, managedFields: [{manager: argocd-controller}]": {argo, "automated.prune", "remove the chart from", stop, add},
 	} {
 		t.Run(marks, func(t *testing.T) {
 			result := translated(t, fmt.Sprintf(objects, marks))

@@ -81,27 +81,27 @@ func (w writer) showAddresses() []string {
 // addStart follows the manifest, because the group gives a copy its user and its node.
 func (w writer) addStart(l *List) {
 	l.add("Copy the world onto the claim.", each(w.copiedWorlds(), w.copyWorld)...)
-	l.add("Hand the claim over. This starts the new server.", each(w.Worlds, w.handOver)...)
-	l.add("Wait for it, for up to 15 minutes. Every 30 seconds, this says why it is not ready. Ctrl-C stops only the waiting.", each(w.groupNames(), w.await)...)
+	l.add("Hand the claim over to Spawnery. This starts the new server.", each(w.Worlds, w.handOver)...)
+	l.add("Wait up to 15 minutes for the new server. Every 30 seconds, this command reports why the server is not ready. Ctrl-C does not stop the server.", each(w.groupNames(), w.await)...)
 	w.addUpstream(l)
 	w.addPlayerLists(l)
 	for _, world := range w.copiedWorlds() {
 		if group := world.Group; group.Spec.Backup.Schedule == "" && len(world.NewClaims) == 1 {
-			l.ask("A job that backs up the old place of " + world.Old.Name + " no longer gets the world. Set spec.backup, or let that job save two files. " +
-				"The zip has the world, with autosave paused. The tar also has the settings, plugins and player lists: " +
+			l.ask("A job that backs up the old location of " + world.Old.Name + " no longer includes the current world. Set spec.backup, or let that job save two files. " +
+				"The zip contains the world, with autosave paused. The tar also contains the settings, plugins and player lists: " +
 				w.kubectl("spawnery", "files", "export", group.Name, "FILE.zip") + " && " + w.kubectl("spawnery", "files", "get", group.Name, "--tar", "/", "FILE.tar"))
 		}
 	}
 	for _, task := range w.After {
 		l.ask(w.byHand(task))
 	}
-	l.add("Join the new server as your players do, and check your buildings and your inventory. If something is missing, go back. This shows the addresses.", w.showAddresses()...)
+	l.add("Join the new server as your players do, and check your buildings and your inventory. If something is missing, go back. This command shows the addresses.", w.showAddresses()...)
 }
 
 func (w writer) addUpstream(l *List) {
 	for _, proxy := range w.Proxies {
 		if secret := proxy.Spec.Upstream.SecretRef.Name; secret != "" {
-			l.add(w.byHand("Connect "+w.Upstream+", and restart it. Give it the servers that this prints in Velocity's format, and the forwarding mode modern, which Gate calls velocity. "+
+			l.add(w.byHand("Connect "+w.Upstream+", and restart it. Configure it with the servers that this command prints in Velocity's format, and with the modern forwarding mode, which Gate calls velocity. "+
 				"Its new forwarding secret is the key "+translate.UpstreamKey+" of the Secret "+secret+". Servers that have not moved need that mode and secret too."),
 				w.kubectl("spawnery", "velocity", proxy.Name))
 		}
@@ -138,12 +138,12 @@ func (w writer) addStopNew(l *List) {
 
 func (w writer) addStartOld(l *List, commands ...string) {
 	if len(w.Before)+len(w.After) > 0 {
-		l.ask("Undo what you have changed by hand for the move, in the game's files and in other programs.")
+		l.ask("Undo your manual changes for the migration, in the game's files and in other programs.")
 	}
 	text := "Start the old server."
 	if slices.ContainsFunc(w.Worlds, func(world translate.World) bool { return world.WasProxied }) {
-		text += " First undo your changes to the old proxy, and Spawnery's changes to the game's files. Put back the old proxy's secret and mode, in spigot.yml, " +
-			"paper-global.yml or the mod's settings. Put back online-mode in server.properties: if it is false without forwarding, anyone can join under any name."
+		text += " First undo your changes to the old proxy, and Spawnery's changes to the game's files. Restore the old proxy's secret and mode, in spigot.yml, " +
+			"paper-global.yml or the mod's settings. Restore online-mode in server.properties: if it is false without forwarding, anyone can join under any name."
 	}
 	l.add(text, commands...)
 }

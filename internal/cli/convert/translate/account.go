@@ -23,12 +23,12 @@ var generatedName = regexp.MustCompile(`-[24-9bcdfghkmt]{10}$`)
 func (t *translation) need(kind, name string, optional *bool) string {
 	ref := setup.Ref{Kind: kind, Name: name}
 	if _, known := t.Objects[ref]; !known && ptr.Deref(optional, false) {
-		t.Notef("The new server uses %s if it exists. Keep it, also in Git.", ref)
+		t.Notef("The new server uses %s if it exists. Keep it in the cluster and in Git.", ref)
 	} else if !slices.Contains(t.needed, ref) {
 		t.needed = append(t.needed, ref)
 	}
 	if generatedName.MatchString(name) {
-		t.Notef("Kustomize renames %s when its content changes, and does not update a ServerGroup. Change the name in the manifest then.", ref)
+		t.Notef("Kustomize renames %s when its content changes, but does not update the reference in a ServerGroup. After each change, update the name in the manifest.", ref)
 	}
 	return name
 }
@@ -54,7 +54,7 @@ func (t *translation) checkNotMoved() error {
 	for _, ref := range t.Refs(setup.Service) {
 		group := strings.TrimSuffix(t.Objects[ref].Service.Selector[naming.LabelGroup], proxySuffix)
 		if slices.ContainsFunc(t.Servers, func(old *setup.Server) bool { return groupName(old.Name) == group }) {
-			return fmt.Errorf("the Service %s already leads to a group named %s, and its old selector is not recorded; go on with the steps that "+
+			return fmt.Errorf("the Service %s already routes to a group named %s, and its old selector is not recorded; continue with the steps that "+
 				"convert printed before, or convert the files or the chart that you installed the old server from", ref.Name, group)
 		}
 	}
@@ -72,7 +72,7 @@ func (g *group) checkPolicies() {
 	for _, policy := range g.old.Policies {
 		switch {
 		case g.options.Network != "":
-			g.Losef(setup.Opens, "the group's own policy would admit clients that the %s keeps out; set networkPolicy: Disabled in the Network", policy)
+			g.Losef(setup.Opens, "the group's own policy would admit clients that the %s blocks; set networkPolicy: Disabled in the Network", policy)
 		case len(g.proxies) > 0 || g.losesLabels:
 			g.Losef(setup.Opens, "the %s may not select the pods that players now connect to; unless it selects all pods, add a copy that selects the label %s=%s", policy, naming.LabelNetwork, g.network)
 		default:

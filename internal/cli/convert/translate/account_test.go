@@ -107,11 +107,11 @@ func TestWhatSurroundsTheGameMovesWithIt(t *testing.T) {
 		"a job that restarts":     {input: deployment("", "") + object("CronJob", "r", "spec: {command: kubectl rollout restart deploy/mc}"), want: []string{"CronJob r calls kubectl"}},
 		"Reloader": {
 			input: strings.Replace(withSecrets, "games", `games, annotations: {reloader.stakater.com/auto: "true"}`, 1),
-			want:  []string{"rolloutOnConfigMapChange: true", "the group mc and the Secrets a,b,c.", "!valuesFrom", "!If Git holds"},
+			want:  []string{"rolloutOnConfigMapChange: true", "the group mc and the Secrets a,b,c.", "!valuesFrom", "!is stored in Git"},
 		},
 		"Reloader with a Secret that Flux gives to the chart": {
 			input: strings.Replace(withSecrets, "games", `games, labels: {helm.toolkit.fluxcd.io/name: mc}, annotations: {secret.reloader.stakater.com/reload: "b, values"}`, 1),
-			want:  []string{"!rolloutOnConfigMapChange", "the Secrets b,values.", "secretKeyRef at values", "!secretKeyRef at b", "If Git holds"},
+			want:  []string{"!rolloutOnConfigMapChange", "the Secrets b,values.", "secretKeyRef at values", "!secretKeyRef at b", "is stored in Git"},
 		},
 		"single keys of a Secret": {input: withSecrets, want: []string{"files in /ca are mounted one by one", "!Reloader"}},
 		"the lists of a sleeping world": {
@@ -136,7 +136,7 @@ func TestWhatSurroundsTheGameMovesWithIt(t *testing.T) {
 func TestWhatCannotBeUndoneComesFirst(t *testing.T) {
 	const first = "\nWARNINGS:\n  - mc: "
 	expectConverted(t, map[string]testCase{
-		"no version":       {input: service("tty: true"), want: []string{first + "the input pins no VERSION", "\nRoutine: mc: left out: tty. mc: maxPlayers"}},
+		"no version":       {input: service("tty: true"), want: []string{first + "the input does not set a fixed VERSION", "\nRoutine: mc: left out: tty. mc: maxPlayers"}},
 		"another version":  {input: service("environment: {VERSION: 1.20.1}"), options: translate.Options{Version: "1.21.4"}, want: []string{first + "--version changes"}},
 		"the same version": {input: service("environment: {VERSION: 1.20.1}"), want: []string{"!WARNINGS"}},
 		"no claim":         {input: deployment("", ""), want: []string{first + "the world is not on a claim"}},

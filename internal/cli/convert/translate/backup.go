@@ -63,7 +63,7 @@ func (g *group) addBackup(old corev1.Container) {
 	if g.Compose != "" {
 		size := claimFor(max(2*g.old.ArchiveBytes, archivesOf(variables)*g.worldBytes()))
 		g.newClaims = append(g.newClaims, NewClaim{g.name + archivesSuffix, size})
-		g.notef("new archives go to the claim %s, and the old ones stay where they are. It has %s, and needs about %d times the size of an archive. "+
+		g.notef("new archives go to the claim %s, and the old ones stay where they are. The claim's size is %s, and it needs about %d times the size of an archive. "+
 			"Backups fail when it is full, so check that size in the step that creates it.", g.name+archivesSuffix, &size, archivesOf(variables))
 	}
 }
@@ -76,7 +76,7 @@ func (g *group) shareRCONPassword(sidecar *v1alpha1.Container, variables setting
 	case hasPassword(g.settings):
 		return
 	case len(g.unreadSources()) > 0 || hasPassword(variables) && !variables.has(rconPassword):
-		g.notef("unless the game has a fixed %s, %s makes no backups. Give both the same one.", rconPassword, sidecar.Name)
+		g.notef("unless the game has a fixed %s, %s cannot make backups. Set the same value in both containers.", rconPassword, sidecar.Name)
 		return
 	}
 	shared := v1alpha1.ContainerEnvVar{Name: rconPassword, ValueFrom: &v1alpha1.EnvVarSource{SecretKeyRef: v1alpha1.KeyReference{Name: g.name + rconSuffix, Key: rconPassword}}}

@@ -144,7 +144,7 @@ func TestConversions(t *testing.T) {
 		},
 		"an old version behind Velocity logs its players in": {
 			input: service("environment: {TYPE: paper, VERSION: 1.16.5, "+offline+"}", velocity), options: online,
-			want: []string{"authentication: Game", "fallbackGroups: [mc]", "Turn off the forwarding"},
+			want: []string{"authentication: Game", "fallbackGroups: [mc]", "Turn off forwarding"},
 		},
 		"an online server beside a proxy needs no flag": {input: service(`environment: {ONLINE_MODE: "true"}`, velocity), want: []string{"authentication: Game"}},
 		"custom properties cannot override the operator's": {
@@ -184,7 +184,7 @@ func TestConversions(t *testing.T) {
 			files: map[string]string{"compose.override.yaml": "services: {mc: {environment: {LEVEL: $L}}}", "other.env": "L=b", ".env": "L=c"},
 			want:  []string{"{name: LEVEL, value: b}", "docker compose -f compose.yaml -f compose.override.yaml --env-file other.env stop"},
 		},
-		"an unset variable that the world does not need is named": {input: service("environment: {MOTD: $GREETING}"), want: []string{"taken as empty: GREETING"}},
+		"an unset variable that the world does not need is named": {input: service("environment: {MOTD: $GREETING}"), want: []string{"treated as empty: GREETING"}},
 		"passwords are found by name, by form and by origin": {
 			input: service(`environment: {db_pass: hunter2, MODS: "https://me:hunter2@example.org/a", JVM_OPTS: -Dpassword=hunter2, ` +
 				`CFG_URL: "x/${API_TOKEN}", ICON: "https://example.org/i?token=hunter2", CUSTOM_SERVER_PROPERTIES: rcon.password=hunter2}`),
@@ -224,7 +224,7 @@ func TestConversions(t *testing.T) {
 		},
 		"a sidecar on NFS is left out whole": {
 			input:   withContainer(onClaim("", "{name: nas, nfs: {server: s, path: /}}"), "{name: b, image: itzg/mc-backup, volumeMounts: [{name: nas, mountPath: /backups}]}"),
-			options: accepting(setup.EndsBackups), want: []string{"no volume of the type nfs", "NO BACKUPS", "!sidecars"},
+			options: accepting(setup.EndsBackups), want: []string{"does not support volumes of type nfs", "NO BACKUPS", "!sidecars"},
 		},
 		"a host that is no name is named":  {input: service(`labels: {mc-router.host: "mc.$${DOMAIN}"}`, router("")), want: []string{`"mc.${domain}" is left out`, "!forcedHosts:"}},
 		"names that look alike stay apart": {input: service("", "MC: {image: itzg/minecraft-server}", "1a: {image: itzg/minecraft-server}"), want: []string{"servergroup/mc-1a servergroup/mc servergroup/mc-2"}},
@@ -245,7 +245,7 @@ func TestRefusals(t *testing.T) {
 		"a mode in a missing file": {
 			input: onClaim("{name: c, mountPath: /data/server.properties, subPath: p}", "{name: c, configMap: {name: files}}"), want: []string{"--online-mode"},
 		},
-		"an offline flag for an online server":      {input: service(`environment: {ONLINE_MODE: "true"}`), options: notOnline, want: []string{"other UUIDs", "--only"}},
+		"an offline flag for an online server":      {input: service(`environment: {ONLINE_MODE: "true"}`), options: notOnline, want: []string{"different UUIDs", "--only"}},
 		"an online flag for offline vanilla":        {input: service("environment: {" + offline + "}"), options: online, want: []string{"offline UUIDs"}},
 		"root":                                      {input: service("environment: {UID: 0}"), want: []string{"service mc: ", "--user-id UID:GID"}},
 		"an unknown user":                           {input: service("user: steve"), want: []string{"--user-id"}},

@@ -33,7 +33,7 @@ func (g *group) addContainers() error {
 		}
 		switch command := strings.Join(slices.Concat(old.Command, old.Args), " "); {
 		case strings.Contains(command, "chown") && onlyOwnership.MatchString(command):
-			g.notef("the container %s is left out, because it needs root. Kubernetes gives the files to server.user.fsGroup.", old.Name)
+			g.notef("the container %s is left out, because it needs root. Kubernetes sets the files' group to server.user.fsGroup.", old.Name)
 		case setup.IsBackup(old) && into == &g.spec.Sidecars:
 			g.addBackup(old)
 		default:
@@ -75,7 +75,7 @@ func (g *group) addContainer(into *[]v1alpha1.Container, old corev1.Container) b
 	}
 	pod := ptr.Deref(g.old.Pod.SecurityContext, corev1.PodSecurityContext{})
 	if user := cmp.Or(ptr.Deref(old.SecurityContext, corev1.SecurityContext{}).RunAsUser, pod.RunAsUser); ptr.Deref(user, 0) != g.user.UID {
-		g.notef("the container %s now runs as user %d. If it needs root, it fails, and may keep the game from starting.", old.Name, g.user.UID)
+		g.notef("the container %s now runs as user %d. If it needs root, it fails, and may prevent the game from starting.", old.Name, g.user.UID)
 	}
 	*into = append(*into, container)
 	return true

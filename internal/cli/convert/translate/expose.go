@@ -88,11 +88,11 @@ func (g *group) checkWayIn(own entrance) error {
 	switch address := g.old.BoundTo[g.gamePort()]; {
 	case reach(own.service) > 0 || g.options.Expose != "":
 	case address != "":
-		return fmt.Errorf("its port is open only on %s, and a Service is open to all who reach it; %s", address, chooseExposure)
+		return fmt.Errorf("its port is open only on %s, but a Service is open to everyone who can reach it; %s", address, chooseExposure)
 	case g.listensOnNode():
-		return fmt.Errorf("players connect to a port of its node, and a group has no hostPort or hostNetwork; %s", chooseExposure)
+		return fmt.Errorf("players connect to a port of its node, but a group does not support hostPort or hostNetwork; %s", chooseExposure)
 	case g.Front != nil || g.wasProxied:
-		return fmt.Errorf("no player could reach it, because its old route ends, and the input gives it no host name; to give it its own address, %s", chooseExposure)
+		return fmt.Errorf("no player could reach it, because its old route is removed, and the input gives it no host name; to give it its own address, %s", chooseExposure)
 	case g.Compose != "" || own.service == nil:
 		g.notef("the input has no public port for the game, so only the cluster reaches the new Service. Point your tunnel or route at it, or use --expose.")
 	}
@@ -130,7 +130,7 @@ func (t *translation) newType(old entrance) v1alpha1.ServiceType {
 	}
 	kind := cmp.Or(t.options.Expose, typeOf(old.service))
 	if kind != v1alpha1.ServiceClusterIP {
-		t.Notef("Players get a new address, from a Service of the type %s. Point your DNS names and port forwards at it. "+
+		t.Notef("Players get a new address, from a Service of type %s. Point your DNS names and port forwards at it. "+
 			"A firewall in front of the old address does not protect it.", kind)
 	}
 	return kind
@@ -141,6 +141,6 @@ func (g *group) expose(own entrance) {
 	// The operator cannot close a Service of the owner for an allowlist.
 	if !g.online || g.spec.Sleep.AfterSeconds > 0 || g.Compose == "" && own.service != nil {
 		g.spec.Expose.ConfirmBypass = new(true)
-		g.routinef("expose.confirmBypass is set, so the game's own whitelist and bans apply, and no JoinRule.")
+		g.routinef("expose.confirmBypass is set, so the game's own whitelist and bans apply, but JoinRules do not.")
 	}
 }

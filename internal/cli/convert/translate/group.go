@@ -110,10 +110,10 @@ func (g *group) translate() error {
 func (g *group) checkWorkload() error {
 	switch game := g.old.Game(); {
 	case g.old.Replicas > 1:
-		return fmt.Errorf("it has %d replicas, and convert moves one world for each; convert it with one replica, "+
+		return fmt.Errorf("it has %d replicas, but convert migrates only one world per workload; convert it with one replica, "+
 			"and add the claims of the others to storage.existingClaims", g.old.Replicas)
 	case g.spec.Image == "":
-		return errors.New("it has no image that a cluster can pull; push one, and name it with --image")
+		return errors.New("it has no image that a cluster can pull; push one, and specify it with --image")
 	case slices.ContainsFunc(slices.Concat(game.Command, game.Args), func(word string) bool { return strings.Contains(word, "lazymc") }):
 		return errors.New("lazymc starts the game inside its container; remove that command from the input, and add spec.sleep to the result")
 	case g.old.Replicas == 0:
@@ -124,7 +124,7 @@ func (g *group) checkWorkload() error {
 
 func (g *group) checkCommand(container corev1.Container) error {
 	if g.HoldsPassword(strings.Join(slices.Concat(container.Command, container.Args), " ")) {
-		return fmt.Errorf("the command of %s holds a password, which convert does not print; move it to a variable", container.Name)
+		return fmt.Errorf("the command of %s contains a password, which convert does not print; move it to a variable", container.Name)
 	}
 	return nil
 }
@@ -180,13 +180,13 @@ func (g *group) addSleep() {
 		return
 	}
 	if shared := g.sharedService(); shared != "" {
-		g.notef("the world no longer pauses without players. A proxy must wake it, and the Service %s cannot lead to both a proxy and the "+
+		g.notef("the world no longer pauses without players. A proxy must wake it, and the Service %s cannot route to both a proxy and the "+
 			"pod's other ports. To keep the pause, give the game a Service of its own, and convert again.", shared)
 		return
 	}
 	g.spec.Sleep.AfterSeconds = seconds
-	g.notef("the world stops after %d seconds without players, and a player who joins through the proxy starts it. Its sidecars and further ports stop with it. "+
-		"The first player waits for a whole start, and may have to join again. To keep the world running, remove spec.sleep.", seconds)
+	g.notef("the world stops after %d seconds without players, and a player who joins through the proxy starts it. Its sidecars and additional ports stop with it. "+
+		"The first player waits until the server has started, and may have to join again. To keep the world running, remove spec.sleep.", seconds)
 }
 
 func (g *group) addPodSettings() {
@@ -229,7 +229,7 @@ func (g *group) ownAnnotations(all map[string]string) map[string]string {
 	own := setup.OwnKeys(all)
 	for _, key := range slices.Sorted(maps.Keys(own)) {
 		if g.HoldsPassword(own[key]) || strings.Contains(key, ".security.") || strings.HasSuffix(key, "/safe-to-evict") || key == "karpenter.sh/do-not-disrupt" {
-			g.notef("the annotation %s is left out.", key)
+			g.notef("the %s annotation is left out.", key)
 			delete(own, key)
 		}
 	}

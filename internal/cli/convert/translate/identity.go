@@ -41,8 +41,8 @@ func (g *group) findUser() error {
 		fsGroup = cmp.Or(ptr.Deref(pod.FSGroup, 0), gid)
 	}
 	if uid <= 0 || gid <= 0 {
-		return errors.New("the game runs as root, or the input gives no number for its user, and a group never runs as root; " +
-			"name a user who can write the world's files with --user-id UID:GID")
+		return errors.New("the game runs as root, or the input has no numeric user ID, but a group never runs as root; " +
+			"specify a user who can write the world's files with --user-id UID:GID")
 	}
 	g.user = v1alpha1.ServerUser{UID: uid, GID: gid, FSGroup: fsGroup}
 	if written := (v1alpha1.ServerUser{UID: unless(uid, defaultID), GID: unless(gid, defaultID), FSGroup: unless(fsGroup, defaultID)}); written != (v1alpha1.ServerUser{}) {
@@ -98,10 +98,10 @@ var installedPins = map[string]string{
 
 func (g *group) warnOfUpgrade() {
 	if pin := g.env().Unpinned(); pin == itzg.VersionVariable {
-		g.warnf("the input pins no VERSION, so a start may upgrade the world, and that cannot be undone. Pin the world's version with --version.")
+		g.warnf("the input does not set a fixed VERSION, so a start may upgrade the world, and that cannot be undone. Set the world's version with --version.")
 	} else if pin != "" {
-		g.warnf("the input pins no %s, so a start may upgrade the world, and that cannot be undone. A step below pins it.", pin)
-		g.Before.Addf("%s: add %s to the manifest's spec.env, or the first start may upgrade the world for good. Take %s.",
+		g.warnf("the input does not set a fixed %s, so a start may upgrade the world, and that cannot be undone. A step below sets it.", pin)
+		g.Before.Addf("%s: add %s to the manifest's spec.env, or the first start may upgrade the world irreversibly. Use %s.",
 			g.old.Name, pin, cmp.Or(installedPins[pin], "the release that runs now"))
 	}
 	if old := g.settings.text(itzg.VersionVariable); releaseNumber.MatchString(old) && old != g.version() {
@@ -146,8 +146,8 @@ func (g *group) chooseSoftware() error {
 		server.Authentication = ""
 		g.notef("players come through Spawnery's proxy, with a new forwarding secret. An old proxy can no longer reach this server directly.")
 	default:
-		g.notef("Spawnery's proxy cannot log players in to this software or version, so the game does, and /server does not reach it. " +
-			"Turn off the forwarding of its mods or of spigot.yml.")
+		g.notef("Spawnery's proxy cannot authenticate players for this software or version, so the server authenticates them itself, and /server cannot reach it. " +
+			"Turn off forwarding in its mods or in spigot.yml.")
 	}
 	g.wasProxied = true
 	g.askToRemoveForwarding()
@@ -199,9 +199,9 @@ func (g *group) findOnlineMode() (bool, error) {
 	case flag != nil:
 		return proxied || *flag && itzg.IsFalse(mode), g.checkOnlineFlag(mode)
 	case proxied:
-		return false, errors.New("the input has a proxy, whose settings decide the players' UUIDs; " + choice)
+		return false, errors.New("the input has a proxy, whose settings determine the players' UUIDs; " + choice)
 	case itzg.IsFalse(mode):
-		return false, errors.New("online-mode is false, which does not settle the players' UUIDs; " + choice)
+		return false, errors.New("online-mode is false, which does not determine the players' UUIDs; " + choice)
 	case !itzg.IsTrue(mode) && g.hidesOnlineMode():
 		return false, errors.New("the input does not show the online mode; " + choice)
 	}
@@ -220,7 +220,7 @@ func (g *group) checkOnlineFlag(mode string) error {
 	isVanilla := g.flavor() == v1alpha1.FlavorVanilla
 	switch {
 	case !g.online && itzg.IsTrue(mode) && !g.isBehindProxy(mode):
-		return errors.New("it runs in online mode, so --online-mode=false would give its players other UUIDs; convert it on its own, with --only")
+		return errors.New("it runs in online mode, so --online-mode=false would give its players different UUIDs; convert it on its own, with --only")
 	case g.online && isVanilla && itzg.IsFalse(mode):
 		return errors.New("vanilla has no forwarding, so its players have offline UUIDs even behind a proxy; use --online-mode=false")
 	}

@@ -74,7 +74,7 @@ func (g *group) freePort(number int32, protocol corev1.Protocol) int32 {
 		return number
 	}
 	moved := number + 100
-	g.Before.Addf("%s: the operator uses port %d. Make its program listen on %d, which the manifest has. FabricExporter has server-port in config/exporter.properties.",
+	g.Before.Addf("%s: the operator uses port %d. Reconfigure the program on that port to listen on %d, as in the manifest. For FabricExporter, set server-port in config/exporter.properties.",
 		g.old.Name, number, moved)
 	return moved
 }
@@ -121,7 +121,7 @@ func (g *group) offer(port *v1alpha1.ServerPort, old entrance, gameService *core
 }
 
 func (g *group) noteService() {
-	g.notef("further ports are in the Service %s-server, which has its own address.", g.name)
+	g.notef("additional ports are in the Service %s-server, which has its own address.", g.name)
 	if g.spec.Sleep.AfterSeconds > 0 {
 		g.notef("traffic to these ports does not wake the world. That includes Bedrock players.")
 	}

@@ -89,7 +89,7 @@ func TestPlayersKeepAWayIn(t *testing.T) {
 		"routes in a file":                   {input: service("", router("ROUTES_CONFIG: /routes.json")), want: []string{"no player could reach", "--expose"}},
 		"a host port":                        {input: deployment("ports: [{containerPort: 25565, hostPort: 25565}]", ""), want: []string{"hostPort", "--expose"}},
 		"a beta":                             {input: service("environment: {VERSION: b1.7.3}"), want: []string{"1.7 or later"}},
-		"a move that has begun":              {input: deployment("", "") + object("Service", "s", "spec: {selector: {spawnery.cloud/group: mc}}"), want: []string{"already leads"}},
+		"a move that has begun":              {input: deployment("", "") + object("Service", "s", "spec: {selector: {spawnery.cloud/group: mc}}"), want: []string{"already routes"}},
 		"another pod that writes to the world": {
 			input: onClaim("", "") + strings.NewReplacer("mc", "files", "itzg/minecraft-server", "browser").Replace(onClaim("", "")), want: []string{"files can write", "readOnly"},
 		},
@@ -110,7 +110,7 @@ func TestAWorldKeepsItsBackups(t *testing.T) {
 	})
 	flag := []string{"--allow-no-backups"}
 	expectRefused(t, map[string]testCase{
-		"further files":                {input: service("volumes: [world:/data]", "b: {image: itzg/mc-backup, volumes: [world:/data, ./r:/config/rclone]}"), want: flag},
+		"additional files":             {input: service("volumes: [world:/data]", "b: {image: itzg/mc-backup, volumes: [world:/data, ./r:/config/rclone]}"), want: flag},
 		"another program":              {input: service("volumes: [./all/w:/data]", "b: {image: example.org/borg, volumes: [./all:/source]}"), want: flag},
 		"a job that looks for the pod": {input: onClaim("", "") + object("CronJob", "backup", "spec: {command: kubectl exec deploy/mc}"), want: flag},
 	})
@@ -141,7 +141,7 @@ func TestTheGameFits(t *testing.T) {
 	expectConverted(t, map[string]testCase{
 		"a heap":              {input: service("environment: {MEMORY: 12G}"), want: []string{"requests:\n      memory: 15Gi"}},
 		"a limit":             {input: service("mem_limit: 6g, environment: {MEMORY: 4G}"), want: []string{"!requests:\n"}},
-		"a share of the host": {input: service("environment: {MEMORY: 75%}"), want: []string{"requests no memory"}},
+		"a share of the host": {input: service("environment: {MEMORY: 75%}"), want: []string{"does not request memory"}},
 		"a long value":        {input: service("environment: {MODS: " + strings.Repeat("a", 5000) + "$$(B)}"), want: []string{"kind: ConfigMap", `a$(B)"`, "name: mc-variables"}},
 		"many variables":      {input: variables(70), want: []string{"{name: VERSION", "{name: A0062", "A0063: a"}},
 	})

@@ -30,10 +30,10 @@ func (g *group) checkOldProxy() {
 	if !g.wasProxied || g.Upstream != "" && g.Front == nil && !g.gameAuthenticates() {
 		return
 	}
-	g.notef(`the old proxy no longer leads to it. Its plugins, their bans and allowlists, and its check for VPNs end for these players. ` +
+	g.notef(`the old proxy no longer routes to this server. Its plugins, their bans and allowlists, and its VPN check no longer apply to these players. ` +
 		`See "Keep Velocity: Bedrock, old clients and proxy plugins" in the manual.`)
 	if !g.online {
-		g.Losef(setup.Opens, "in offline mode anyone can join %s under any name, and no login plugin of the old proxy applies; put such a plugin into the game", g.old.Name)
+		g.Losef(setup.Opens, "in offline mode anyone can join %s under any name, and no login plugin of the old proxy applies; install a login plugin in the game", g.old.Name)
 	}
 }
 
@@ -76,7 +76,7 @@ func (t *translation) noteFurtherPorts(front setup.Workload, old entrance) {
 	for _, service := range front.Services {
 		for _, port := range service.Spec.Ports {
 			if !leadsTo(port, old.port.TargetPort.IntVal) {
-				t.Notef("Port %d of %s is left out, because a ProxyGroup has only the game's port. Run what it served, such as Geyser or voice chat, in the game.",
+				t.Notef("Port %d of %s is left out, because a ProxyGroup has only the game's port. Run the service that used this port, such as Geyser or voice chat, in the game.",
 					port.Port, front.Name)
 			}
 		}
@@ -101,7 +101,7 @@ func (t *translation) routingFor(routed []*group) (*group, v1alpha1.Routing) {
 		for _, host := range g.old.Hosts {
 			host = strings.TrimSuffix(strings.ToLower(host), ".")
 			if strings.ContainsAny(host, "${}_:/") {
-				g.notef("the host %q is left out, because it is no DNS name. Add the real name to routing.forcedHosts.", host)
+				g.notef("the host %q is left out, because it is not a DNS name. Add the real name to routing.forcedHosts.", host)
 			} else if !slices.ContainsFunc(routing.ForcedHosts, func(other v1alpha1.ForcedHost) bool { return other.Host == host }) {
 				routing.ForcedHosts = append(routing.ForcedHosts, v1alpha1.ForcedHost{Host: host, Groups: []string{g.name}})
 			}

@@ -36,5 +36,5 @@ func TestAMoveThatHasBegunConvertsAsBefore(t *testing.T) {
 		"the way back":                      {input: during, want: []string{"has begun", "--replicas=1", `"value":{"app":"mc"}`, `autoScaleDown":null`, "resource-policy-", "!Reset the Services"}},
 		"flags that leave a Service behind": {input: strings.Replace(during, `,{"port":25575,"targetPort":0}`, "", 1), options: nodePort, want: []string{"Reset the Services", `"value":{"app":"mc"}`}},
 	})
-	expectRefused(t, map[string]testCase{"a damaged record": {input: strings.Replace(during, record, "{", 1), want: []string{"spawnery.cloud/rollback of statefulset/mc"}}})
+	expectRefused(t, map[string]testCase{"a damaged record": {input: strings.Replace(during, record, "{", 1), want: []string{"spawnery.cloud/rollback annotation of statefulset/mc"}}})
 }

@@ -94,7 +94,7 @@ func (g *group) dropLabelsOfOldServices() {
 		}
 		g.losesLabels = true
 		remedy := "select " + naming.LabelGroup + "=" + g.name
-		g.notef("the Service %s no longer leads to the game, so the pod loses the labels %s. Policies and monitors must now %s.", service.Name, strings.Join(keys, ", "), remedy)
+		g.notef("the Service %s no longer routes to the game, so the pod loses the labels %s. Policies and monitors must now %s.", service.Name, strings.Join(keys, ", "), remedy)
 		for _, job := range g.Followers {
 			g.Losef(setup.EndsBackups, "the CronJob %s may look for a label that the new pod lacks; make its podAffinity %s", job, remedy)
 		}
@@ -127,5 +127,5 @@ func (g *group) keepService(old corev1.Service, ports []corev1.ServicePort, sele
 	for _, ingress := range old.Status.LoadBalancer.Ingress {
 		address = append(address, cmp.Or(ingress.IP, ingress.Hostname))
 	}
-	g.Routine.Addf("The Service %s keeps %s, and leads to the %s group %s.", old.Name, strings.Join(address, " "), selector[naming.LabelRole], selector[naming.LabelGroup])
+	g.Routine.Addf("The Service %s keeps %s, and routes to the %s group %s.", old.Name, strings.Join(address, " "), selector[naming.LabelRole], selector[naming.LabelGroup])
 }

@@ -46,10 +46,10 @@ func (g *group) sizeNewClaim() error {
 	bytes := g.worldBytes()
 	size := cmp.Or(g.options.Size, new(claimFor(2*bytes)))
 	if size.Value() < bytes {
-		return fmt.Errorf("its files take %dMi, which is more than --size; leave out that flag, or raise it", bytes>>20)
+		return fmt.Errorf("its files take %dMi, which is more than --size; omit that flag, or increase it", bytes>>20)
 	}
 	if g.options.Size == nil && (bytes == 0 || slices.ContainsFunc(g.old.Folders, func(f setup.Folder) bool { return f.Bytes == 0 })) {
-		g.notef("the new claim has %s, because convert cannot measure all of the files. Check their size before the move, and set --size if they need more.", size)
+		g.notef("the new claim has %s, because convert cannot measure all of the files. Check their size before the migration, and set --size if they need more.", size)
 	}
 	g.spec.Storage.Size, g.newClaims = size, append(g.newClaims, NewClaim{g.world.claim, *size})
 	return nil
@@ -63,7 +63,7 @@ func (g *group) requestHeap() {
 	}
 	heap := itzg.Container{Env: g.env()}.MaxHeapBytes()
 	if heap == 0 {
-		g.Before.Addf("%s: set resources.limits.memory in the manifest. The heap has no fixed size, so the pod requests no memory. "+
+		g.Before.Addf("%s: set resources.limits.memory in the manifest. The heap has no fixed size, so the pod does not request memory. "+
 			"With a limit, Java sizes the heap from that limit instead of the host's memory. To choose the heap yourself, set MEMORY in spec.env, such as 4G.", g.old.Name)
 		return
 	}

@@ -97,13 +97,13 @@ func (t *translation) findNamespace() error {
 	t.Namespace = cmp.Or(t.options.Namespace, old)
 	switch {
 	case t.Namespace == "" && t.Compose == "":
-		return errors.New("the input does not say in which namespace the server and its claim are; name it with -n")
+		return errors.New("the input does not specify the namespace of the server and its claim; set it with -n")
 	case t.Namespace == "":
 		t.Namespace = defaultNamespace
 	case old != "" && t.Namespace != old:
-		return fmt.Errorf("the server is in namespace %q, and its claim cannot move to %q; leave out -n", old, t.Namespace)
+		return fmt.Errorf("the server is in namespace %q, and its claim cannot move to %q; omit -n", old, t.Namespace)
 	case len(validation.IsDNS1123Label(t.Namespace)) > 0:
-		return fmt.Errorf("the namespace %q is not a valid name; use lower case letters, digits and dashes", t.Namespace)
+		return fmt.Errorf("the namespace %q is not a valid name; use lowercase letters, digits and dashes", t.Namespace)
 	}
 	return nil
 }
@@ -112,13 +112,13 @@ func (t *translation) checkClaims() error {
 	owners := map[string]*group{}
 	for _, g := range t.groups {
 		if other := owners[g.world.claim]; other != nil {
-			return fmt.Errorf("%s and %s keep their worlds on the claim %s, and a claim belongs to one group; "+
+			return fmt.Errorf("%s and %s keep their worlds on the claim %s, but a claim can belong to only one group; "+
 				"copy one world to another claim, or convert only one with --only", other.old.Name, g.old.Name, g.world.claim)
 		}
 		owners[g.world.claim] = g
 		if writer := (claims.Mount{Claim: g.world.claim, SubPath: g.world.subPath, Existing: true}).FindUser(t.Neighbours); writer != nil {
-			return fmt.Errorf("%s can write to the world of %s, and a Server does not start beside such a pod; "+
-				"make its mount readOnly, move its container into the game's pod, or scale it to 0", writer.Name, g.old.Name)
+			return fmt.Errorf("%s can write to the world of %s, and a Server does not start while another pod can "+
+				"do so; make its mount readOnly, move its container into the game's pod, or scale it to 0", writer.Name, g.old.Name)
 		}
 	}
 	return nil
@@ -129,7 +129,7 @@ func (t *translation) objects() []metav1.Object {
 	if network := t.newNetwork(); t.options.Network == "" {
 		objects = append(objects, network)
 	} else {
-		t.Warnings.Addf("The Network %s must have onlineMode: %t, or players get other UUIDs.", t.network, t.online)
+		t.Warnings.Addf("The Network %s must have onlineMode: %t, or players get different UUIDs.", t.network, t.online)
 		if network.Spec.Defaults != nil {
 			t.Notef("Add the old imagePullSecrets to spec.defaults of the Network %s.", t.network)
 		}

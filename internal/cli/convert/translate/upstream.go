@@ -31,6 +31,6 @@ func (t *translation) addBehindUpstream(routed []*group) {
 	t.Notef(`%s keeps its address and its plugins, and sends its players to the ProxyGroup %s. Old clients, Bedrock and voice chat have limits there, `+
 		`and Gate has not been tested. See "Keep Velocity: Bedrock, old clients and proxy plugins" in the manual.`, t.Upstream, name)
 	t.Before.Addf("In the manifest's ProxyGroup, give each of upstream.entries the name that %s has for that server, in lower case. Copy the servers that it tries into "+
-		"routing.fallbackGroups, and its forced hosts into routing.forcedHosts, both as groups. Narrow upstream.trustedCIDRs to the range of your pods. "+
-		"If it passes pings through, put the game's message and icon into config.motd and config.favicon.", t.Upstream)
+		"routing.fallbackGroups, and its forced hosts into routing.forcedHosts, both as groups. Restrict upstream.trustedCIDRs to the IP range of your pods. "+
+		"If the old proxy uses ping passthrough, put the game's message and icon into config.motd and config.favicon.", t.Upstream)
 }

@@ -101,7 +101,7 @@ func reserved(keys []gameconfig.ReservedKey, name string) string {
 func (g *group) whyLeftOut(name string) string {
 	switch {
 	case name == "ENABLE_RCON" && itzg.IsFalse(g.settings.text(name)):
-		return "the console and backups need RCON, and no Service gets its port"
+		return "the console and backups need RCON, and no Service exposes its port"
 	case strings.HasPrefix(name, "AUTOPAUSE_"), strings.HasPrefix(name, "AUTOSTOP_"):
 		return "spec.sleep has only one timeout"
 	case strings.HasPrefix(name, "FABRIC_PROXY_SECRET"):
@@ -168,7 +168,7 @@ func (g *group) splitSources(sources []corev1.EnvFromSource) ([]corev1.EnvVar, [
 			kept = append(kept, source)
 			continue
 		}
-		g.notef("spec.env lists the keys of %s one by one. Edit the values that it repeats, and add new keys, in the manifest.", ref)
+		g.notef("spec.env lists the keys of %s one by one. To add a key, or to change a value that was copied to spec.env, edit the manifest.", ref)
 		for _, key := range keys {
 			variables = append(variables, g.variableFor(source.Prefix+key, ref, key))
 		}
@@ -250,7 +250,7 @@ func (g *group) variable(container corev1.Container, old corev1.EnvVar) (v1alpha
 	case from.FieldRef != nil:
 		converted.FieldRef.FieldPath = from.FieldRef.FieldPath
 	default:
-		g.notef("%s is left out, because a group has no such valueFrom.", old.Name)
+		g.notef("%s is left out, because a group does not support this type of valueFrom.", old.Name)
 		return converted, false
 	}
 	return converted, true

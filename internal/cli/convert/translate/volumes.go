@@ -53,7 +53,7 @@ func (g *group) findWorld() error {
 	}
 	if claim := g.volume(g.world.mount.Name).PersistentVolumeClaim; claim != nil {
 		if g.world.mount.SubPathExpr != "" && g.options.SubPath == "" {
-			return errors.New("subPathExpr hides the world's directory on its claim; name that directory with --sub-path")
+			return errors.New("subPathExpr hides the world's directory on its claim; specify that directory with --sub-path")
 		}
 		g.world.mount.SubPath = strings.Trim(path.Clean("/"+cmp.Or(g.options.SubPath, g.world.mount.SubPath)), "/")
 		g.world.claim, g.world.subPath, g.world.isCopied = g.need(setup.Claim, claim.ClaimName, nil), g.world.mount.SubPath, false
@@ -62,7 +62,7 @@ func (g *group) findWorld() error {
 		g.spec.Storage.StorageClassName = &g.options.StorageClass
 	}
 	if g.world.isCopied && g.Compose == "" {
-		g.warnf("the world is not on a claim, so stopping the old pod may delete it. Do not skip the step that packs it.")
+		g.warnf("the world is not on a claim, so stopping the old pod may delete it. Do not skip the step that archives it.")
 	}
 	g.spec.Storage.ExistingClaims = []v1alpha1.ExistingClaim{{Ordinal: new(int32(0)), Name: g.world.claim, SubPath: g.world.subPath}}
 	return nil
@@ -78,7 +78,7 @@ func (g *group) claimSize() resource.Quantity {
 		return *size
 	}
 	if g.options.Size == nil {
-		g.notef("storage.size is 1Gi, because the input lacks the claim %s. Give its size with --size. A larger size expands the claim.", g.world.claim)
+		g.notef("storage.size is 1Gi, because the input lacks the claim %s. Specify its size with --size. A larger size expands the claim.", g.world.claim)
 	}
 	return resource.MustParse("1Gi")
 }
@@ -109,7 +109,7 @@ func (g *group) addMounts() error {
 		g.spec.VolumeMounts = append(g.spec.VolumeMounts, converted...)
 		g.addVolume(mount.Name, converted)
 		if claim := g.volume(mount.Name).PersistentVolumeClaim; claim != nil && claim.ClaimName != g.world.claim && isBelow(mount.MountPath, setup.DataDir) {
-			g.notef("%s stays on its own claim, which spec.backup and kubectl spawnery files do not reach.", mount.MountPath)
+			g.notef("%s stays on its own claim, which spec.backup and kubectl spawnery files cannot access.", mount.MountPath)
 		}
 	}
 	return nil
@@ -121,7 +121,7 @@ func (g *group) addFolders() {
 		if folder.Target == setup.DataDir {
 			continue
 		}
-		g.notef("%s is copied into the world's directory, as %s. Later edits on the old host do not reach it.", folder.Target, PlaceOf(folder))
+		g.notef("%s is copied into the world's directory, as %s. Later edits on the old host do not affect the copy.", folder.Target, PlaceOf(folder))
 		if !isBelow(folder.Target, setup.DataDir) {
 			g.spec.VolumeMounts = append(g.spec.VolumeMounts, v1alpha1.VolumeMount{Name: v1alpha1.DataVolume, MountPath: folder.Target, SubPath: PlaceOf(folder)})
 		}
@@ -152,8 +152,8 @@ func (g *group) addOverlay(mount corev1.VolumeMount) bool {
 	if file == "server.properties" {
 		g.properties, g.hidesProperties = gameconfig.ReadProperties([]byte(content)), !known
 	}
-	g.notef("the mount %s becomes an overlay. The start fails if it gives one of the operator's keys another value. "+
-		`See "Keys that the operator owns" in the manual.`, mount.MountPath)
+	g.notef("the mount %s becomes an overlay. The server fails to start if the overlay changes a key "+
+		`that the operator owns. See "Keys that the operator owns" in the manual.`, mount.MountPath)
 	return true
 }
 
@@ -179,7 +179,7 @@ func (g *group) mountsFor(old corev1.VolumeMount) ([]v1alpha1.VolumeMount, error
 	case volume.Secret != nil:
 		return g.mountsOfItems(mount, volume.Secret.Items), nil
 	case volume.EmptyDir == nil && volume.PersistentVolumeClaim == nil:
-		return nil, fmt.Errorf("a group has no volume of the type %s", cmp.Or(strings.Join(setup.FieldsOf(volume.VolumeSource), ""), "that "+old.Name+" has"))
+		return nil, fmt.Errorf("a group does not support volumes of type %s", cmp.Or(strings.Join(setup.FieldsOf(volume.VolumeSource), ""), "that "+old.Name+" has"))
 	}
 	return []v1alpha1.VolumeMount{mount}, nil
 }
@@ -219,7 +219,7 @@ func (g *group) mountsOfItems(mount v1alpha1.VolumeMount, items []corev1.KeyToPa
 		mount.SubPath = keyFor(items, mount.SubPath)
 		return []v1alpha1.VolumeMount{mount}
 	}
-	g.notef("the files in %s are mounted one by one, so an edit reaches them only after a restart.", mount.MountPath)
+	g.notef("the files in %s are mounted one by one, so an edit takes effect only after a restart.", mount.MountPath)
 	var mounts []v1alpha1.VolumeMount
 	for _, item := range items {
 		mounts = append(mounts, v1alpha1.VolumeMount{Name: mount.Name, MountPath: path.Join(mount.MountPath, item.Path), SubPath: item.Key})
