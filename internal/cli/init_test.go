@@ -69,18 +69,18 @@ func TestInitRefusesInvalidFlags(t *testing.T) {
 	for name, row := range map[string]struct{ flags, want string }{
 		"no EULA":                 {"--accept-eula=false", "read https://aka.ms/MinecraftEULA, then add --accept-eula"},
 		"an unknown type":         {"--type spgiot", `--type "spgiot" is unknown; use one of arclight, `},
-		"an old version":          {"--version 1.6.4", `--version "1.6.4" is not supported; use a version from 1.7 on`},
+		"an old version":          {"--version 1.6.4", `--version "1.6.4" is not supported; use version 1.7 or later`},
 		"no version":              {"--version newest", `--version "newest" is not supported`},
 		"a proxy for an old one":  {"--version 1.20.4 --authentication proxy", "only for the releases from 1.20.5 to "},
-		"a proxy for Forge":       {"--type forge --authentication proxy", "no forwarding for the type forge; use --authentication game"},
+		"a proxy for Forge":       {"--type forge --authentication proxy", "cannot configure forwarding for the type forge; use --authentication game"},
 		"an unknown mode":         {"--authentication mojang", "use proxy or game"},
 		"a modpack's version":     {"--type modrinth", "--type modrinth needs --version"},
 		"another version of GTNH": {"--type gtnh --version 1.20.1", "runs only Minecraft 1.7.10"},
 		"a moving version":        {"--version latest --authentication proxy", "--authentication proxy does not work"},
 		"a name in upper case":    {"--name MyNet", `--name "MyNet" is not a valid name`},
-		"a name that is long":     {"--name " + strings.Repeat("a", 60), "the flags give an invalid Network: the name must be"},
+		"a name that is long":     {"--name " + strings.Repeat("a", 60), "the flags produce an invalid Network: the name must be"},
 		"an invalid namespace":    {"-n my_net", `--namespace "my_net" is not a valid name`},
-		"memory without a unit":   {"--memory 4096", `--memory is "4096"; give at least 256Mi, with a unit such as 4Gi`},
+		"memory without a unit":   {"--memory 4096", `--memory is "4096"; specify at least 256Mi, with a unit such as 4Gi`},
 		"an unknown unit":         {"--world-size 10GB", `--world-size is "10GB"`},
 		"no port":                 {"--node-port 0", "--node-port is 0"},
 		"two ways to expose":      {"--node-port 30001 --load-balancer", "none of the others can be"},
@@ -100,7 +100,7 @@ func TestInitNeverOverwrites(t *testing.T) {
 	if printed, err := runCommand(t, line, ""); err != nil || !strings.Contains(printed, "kubectl apply -f network.yaml") {
 		t.Fatalf("output = %q, %v, want the next steps", printed, err)
 	}
-	if _, err := runCommand(t, line+" --type folia", ""); err == nil || !strings.Contains(err.Error(), "network.yaml exists already") {
+	if _, err := runCommand(t, line+" --type folia", ""); err == nil || !strings.Contains(err.Error(), "network.yaml already exists") {
 		t.Errorf("error = %v, want a refusal", err)
 	}
 	if content, err := os.ReadFile("network.yaml"); err != nil || !strings.Contains(string(content), "value: PAPER") {

@@ -74,7 +74,7 @@ func addCommands(root *cobra.Command, connection *cluster.Connection) {
 		simulate.NewCommand(),
 		uninstall.NewCommand(connection),
 	)
-	addGroup(root, "Look at a network:",
+	addGroup(root, "Inspect a network:",
 		status.NewCommand(connection),
 		why.NewCommand(connection),
 		ui.NewCommand(connection),

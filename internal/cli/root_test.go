@@ -139,7 +139,7 @@ func TestOrphansHelpStatesThatNothingIsRemoved(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, word := range []string{"It removes nothing.", "--all-namespaces", "--namespace", "--context", "--kubeconfig", "--commands", "--output"} {
+	for _, word := range []string{"The command does not delete anything.", "--all-namespaces", "--namespace", "--context", "--kubeconfig", "--commands", "--output"} {
 		if !strings.Contains(printed, word) {
 			t.Errorf("the help does not contain %q:\n%s", word, printed)
 		}

@@ -39,7 +39,7 @@ type Command struct {
 // AddFlags adds --wait and --timeout.
 func (c *Command) AddFlags(cmd *cobra.Command) {
 	c.Cmd = cmd
-	cmd.Flags().BoolVar(&c.Wait, "wait", true, "show the progress until it is done")
+	cmd.Flags().BoolVar(&c.Wait, "wait", true, "show progress until the operation finishes")
 	cmd.Flags().DurationVar(&c.timeout, "timeout", 0, "stop waiting and fail after this time; 0 means no limit")
 }
 
@@ -80,7 +80,7 @@ func (c *Command) Follow(ctx context.Context, task Task) error {
 		limited, cancel = context.WithDeadline(ctx, task.Started.Add(c.timeout))
 		defer cancel()
 	}
-	sayWaiting := sync.OnceFunc(func() { c.Cmd.PrintErrln("  Waiting for the manager, which has not applied this yet.") })
+	sayWaiting := sync.OnceFunc(func() { c.Cmd.PrintErrln("  Waiting for the manager to apply the change.") })
 	for limited.Err() == nil {
 		if ended, err := task.Poll(limited); ended || err != nil {
 			return err

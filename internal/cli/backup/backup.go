@@ -42,8 +42,8 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 		Short: "Back up the worlds of a group, or one world, now",
 		Long: "Creates a Backup for each world of a Persistent group, or for one world, and shows the\n" +
 			"progress. Players stay connected. The repository is the group's spec.backup.repository,\n" +
-			"unless --secret names another. The command fails if a backup fails, and prints the cause.\n" +
-			"Ctrl-C stops only the waiting.",
+			"unless --secret specifies another. The command fails if a backup fails, and prints the cause.\n" +
+			"Ctrl-C does not cancel the operation.",
 		Example: "  kubectl spawnery backup survival\n" +
 			"  kubectl spawnery backup survival-0\n" +
 			"  kubectl spawnery backup survival --ordinal 2\n" +
@@ -54,7 +54,7 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 	}
 	cmd.Flags().Var(&o.ordinal, "ordinal", "back up only this ordinal of GROUP, which may be stopped")
 	cmd.Flags().StringVar(&o.title, "title", "", "back up only the private world of GROUP that has this title")
-	cmd.Flags().StringVar(&o.claim, "claim", "", "back up the world on this claim, such as an orphan, instead of GROUP or SERVER")
+	cmd.Flags().StringVar(&o.claim, "claim", "", "back up the world on this claim, such as an orphaned claim, instead of GROUP or SERVER")
 	o.repository.addTo(cmd)
 	o.AddFlags(cmd)
 	return cmd
@@ -113,7 +113,7 @@ func (o *backupOptions) plan(ctx context.Context, args []string) ([]v1alpha1.Bac
 		return o.eachWorld(spec, group)
 	}
 	if spec.Ordinal != nil {
-		return nil, errors.New("--title selects the world; name its group, and leave out --ordinal")
+		return nil, errors.New("--title selects the world; specify its group, and leave out --ordinal")
 	}
 	spec.Ordinal, err = o.ordinalOfTitle(ctx, name, group, o.title)
 	return []v1alpha1.BackupSpec{spec}, err
@@ -139,10 +139,10 @@ func (f *follower) eachWorld(spec v1alpha1.BackupSpec, group *v1alpha1.ServerGro
 		}
 	}
 	if len(unvisited) > 0 {
-		f.Say("These worlds have no claim yet, and are left out: %s.", shorten.Join(unvisited, maxNamed))
+		f.Say("These worlds have no claim yet, and are skipped: %s.", shorten.Join(unvisited, maxNamed))
 	}
 	if len(specs) == 0 {
-		return nil, fmt.Errorf("no world of %s has been visited, so there is nothing to copy", group.Name)
+		return nil, fmt.Errorf("no world of %s has been visited, so there is nothing to back up", group.Name)
 	}
 	return specs, nil
 }
@@ -165,7 +165,7 @@ func (o *backupOptions) findWorld(ctx context.Context, args []string) (v1alpha1.
 			return spec, fmt.Errorf("%s is a Server, which has its own ordinal; leave out --ordinal, or name a group", server.Name)
 		}
 		if server.Spec.Ordinal == nil {
-			return spec, fmt.Errorf("%s is a server of an Ephemeral group, and keeps no world; name a server of a Persistent group", server.Name)
+			return spec, fmt.Errorf("%s is a server of an Ephemeral group, and keeps no world; specify a server of a Persistent group", server.Name)
 		}
 		spec.GroupRef, spec.Ordinal = server.Spec.GroupRef, server.Spec.Ordinal
 	}
@@ -179,7 +179,7 @@ func (o *backupOptions) groupOfClaim(ctx context.Context) (string, error) {
 	}
 	group := naming.GroupOfClaim(&claim)
 	if group == "" {
-		return "", fmt.Errorf("claim %s belongs to no group; to hand it over, label it %s=%s and %s=GROUP",
+		return "", fmt.Errorf("claim %s does not belong to a group; to assign it to one, label it %s=%s and %s=GROUP",
 			o.claim, naming.LabelManagedBy, naming.ManagedBy, v1alpha1.LabelWorldOf)
 	}
 	return group, nil

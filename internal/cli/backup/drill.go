@@ -24,9 +24,9 @@ func NewDrillCommand(connection *cluster.Connection) *cobra.Command {
 		Use:   "drill GROUP|SERVER",
 		Short: "Test that the newest snapshot of each world can be restored",
 		Long: "Reads the newest snapshot of each world of a Persistent group, or of one world, and compares\n" +
-			"it with what its backup recorded. It creates no claim, and touches no world and no server.\n" +
+			"it with what its backup recorded. It does not create a claim or affect any world or server.\n" +
 			"The command fails if a drill does not pass, and prints the cause. The result is also in the\n" +
-			"group's status. Ctrl-C stops only the waiting.",
+			"group's status. Ctrl-C does not cancel the operation.",
 		Example: "  kubectl spawnery drill survival\n" +
 			"  kubectl spawnery drill survival-0\n" +
 			"  kubectl spawnery drill survival --ordinal 2",

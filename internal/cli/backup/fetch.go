@@ -39,13 +39,13 @@ func (o *restoreOptions) parsePaths() ([]string, error) {
 	case len(o.paths) == 0 && flags.Changed("to"):
 		return nil, errors.New("--to needs --file, because a whole world is restored to a claim")
 	case len(o.paths) > 0 && (!o.Wait || slices.ContainsFunc([]string{"new-claim", "size", "storage-class"}, flags.Changed)):
-		return nil, errors.New("--file creates no claim, and waits for its files; leave out --new-claim, --size, --storage-class and --wait")
+		return nil, errors.New("--file creates no claim, and waits for its files; omit --new-claim, --size, --storage-class and --wait")
 	}
 	var paths []string
 	for _, given := range o.paths {
 		name := path.Clean(strings.TrimLeft(filepath.ToSlash(given), "/"))
 		if !fs.ValidPath(name) || name == "." {
-			return nil, fmt.Errorf("--file is %q; name a file inside the data directory, such as world/level.dat", given)
+			return nil, fmt.Errorf("--file is %q; specify a file inside the data directory, such as world/level.dat", given)
 		}
 		paths = append(paths, name)
 	}
@@ -78,7 +78,7 @@ func (o *restoreOptions) fetch(ctx context.Context, spec v1alpha1.RestoreSpec) e
 // awaitFiles asks for the files until the Restore ends. Its pod may not listen yet, and only its status
 // says why it has sent nothing.
 func (o *restoreOptions) awaitFiles(ctx context.Context, restore *v1alpha1.Restore) error {
-	run, missing := restoreRun(restore), errors.New("the pod has sent no file")
+	run, missing := restoreRun(restore), errors.New("the pod did not send a file")
 	var fatal error
 	err := o.Follow(ctx, await.Task{
 		Started: o.started, Reacted: func() bool { return *run.phase != "" },
@@ -97,7 +97,7 @@ func (o *restoreOptions) awaitFiles(ctx context.Context, restore *v1alpha1.Resto
 	case fatal != nil, errors.Is(err, await.ErrNoManager):
 		return err
 	}
-	return errors.New("the copy was interrupted or has timed out; no local file is incomplete")
+	return errors.New("the copy was interrupted or timed out; no partial files were left on this machine")
 }
 
 // outcomeOf adds the download's error only if the pod cannot know the cause.
@@ -142,7 +142,7 @@ func (o *restoreOptions) receive(archive *tar.Reader, paths []string) error {
 			return err
 		}
 		if header.Name != name || header.Typeflag != tar.TypeReg {
-			return fmt.Errorf("the pod has sent %q instead of the file %s; check repository.image", header.Name, name)
+			return fmt.Errorf("the pod sent %q instead of the file %s; check repository.image", header.Name, name)
 		}
 		o.Cmd.PrintErrf("Copying %s (%s).\n", name, describeSize(&header.Size))
 		if err := o.store(header, archive); err != nil {

@@ -39,9 +39,9 @@ func NewListCommand(connection *cluster.Connection) *cobra.Command {
 		Short: "List the backups, with their snapshots and the causes of failures",
 		Long: "Lists the Backup objects of a namespace, a group or one world, the newest last. A Backup\n" +
 			"is shown as Removed once backup.keep has removed its snapshot, and as Lost once a scheduled\n" +
-			"check or a drill has missed it. The command itself does not read the repository.\n" +
+			"check or a drill has failed to find the snapshot. The command itself does not read the repository.\n" +
 			"Scheduled Backups stay in the list for as long as backup.keep, keepDaily, keepWeekly or\n" +
-			"keepMonthly keeps their snapshots. The role spawnery-viewer is enough.",
+			"keepMonthly keeps their snapshots. It needs only the spawnery-viewer role.",
 		Example:           "  kubectl spawnery backups\n  kubectl spawnery backups survival-0\n  kubectl spawnery backups -A -o json",
 		Args:              cluster.OptionalArgument,
 		ValidArgsFunction: connection.CompleteNames(0, cluster.ServerGroup, cluster.Worlds),
@@ -68,7 +68,7 @@ func (o *listOptions) run(cmd *cobra.Command, c *cluster.Client, args []string) 
 		list.Items = slices.DeleteFunc(list.Items, func(b v1alpha1.Backup) bool { return b.Spec.GroupRef.Name != name && worldOf(&b.Spec) != name })
 	}
 	if len(list.Items) == 0 && o.format == "" {
-		cmd.PrintErrln(terminal.Clean(scope) + ". Snapshots in a repository can be restored without one.")
+		cmd.PrintErrln(terminal.Clean(scope) + ". Snapshots in a repository can be restored without a Backup object.")
 		return nil
 	}
 	arrange(&list)

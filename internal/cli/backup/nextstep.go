@@ -40,19 +40,19 @@ func (n nextStep) text() string {
 	case way == nil:
 		return n.claimOnly()
 	case n.user() != nil:
-		return way.notice() + n.claimOnly() + "If that server has started, going back needs another restore.\n"
+		return way.notice() + n.claimOnly() + "If that server has started, rolling back requires another restore.\n"
 	case n.ordinal == nil || n.lacksTitle():
-		return way.notice() + n.claimOnly() + "\nTo take the software of all worlds of the group back, change this in the same edit:\n\n" + way.manifest(nil)
+		return way.notice() + n.claimOnly() + "\nTo roll back the server software for the whole group, change this in the same edit:\n\n" + way.manifest(nil)
 	case way.hasOtherWorlds(*n.ordinal):
 		return way.notice() + otherWorldsWarning + " Restore them all, and add their entries to this one edit:\n\n" + way.manifest(n.entries()) +
-			"\nThe rest is for keeping the group's software.\n" + n.claimOnly()
+			"\nTo keep the group's current software instead, follow the steps below.\n" + n.claimOnly()
 	default:
-		return way.notice() + "To take the claim and the software back, make this one edit in the group's manifest.\n" +
+		return way.notice() + "To use the new claim and roll back the server software, make this one edit in the group's manifest.\n" +
 			"To keep the group's software, change only existingClaims.\n\n" + way.edit(n.entries(), n.command) + n.outcome()
 	}
 }
 
-const otherWorldsWarning = "Going back changes the software of all worlds of the group, and an older version can damage\nthose that a newer one has opened."
+const otherWorldsWarning = "A rollback changes the software of all worlds of the group, and an older version can damage\nworlds that a newer version has opened."
 
 func (n nextStep) lacksTitle() bool {
 	return n.title == "" && n.group != nil && n.group.HasPrivateWorlds()
@@ -77,8 +77,8 @@ func (n nextStep) claimOnly() string {
 	}
 	patch := fmt.Sprintf("patch servergroup %s --type merge -p %s", n.name,
 		quoteJSON(map[string]any{"spec": map[string]any{"storage": map[string]any{"existingClaims": entries}}}))
-	text += fmt.Sprintf("If no tool applies that manifest, this command makes the same change. Edit the manifest too,\n"+
-		"because a group that is created again without the entry uses %s.\n\n%s\n\n", naming.DataClaimName(server), n.command(patch))
+	text += fmt.Sprintf("Unless a tool such as Flux applies that manifest, you can use this command. Edit the manifest too,\n"+
+		"because a group that is recreated without the entry uses %s.\n\n%s\n\n", naming.DataClaimName(server), n.command(patch))
 	return text + n.outcome()
 }
 
@@ -89,7 +89,7 @@ func (n nextStep) outcome() string {
 		return fmt.Sprintf("%s starts when replicas is at least %d.\n", server, *n.ordinal+1)
 	}
 	if n.title != "" && !hasClaim(claims.WorldStatus(n.group, *n.ordinal)) || claims.WorldStatus(n.group, *n.ordinal).State == v1alpha1.WorldUnassigned {
-		return server + " uses the new claim at its next visit.\n"
+		return server + " uses the new claim the next time a player visits it.\n"
 	}
 	old := claims.MountOf(n.group, *n.ordinal).Claim
 	return fmt.Sprintf("%s %s. Its claim %s is kept, so you can undo the change.\n", server, n.effect(), old)
@@ -113,7 +113,7 @@ func (n nextStep) user() *int32 {
 func (n nextStep) withoutOrdinal() string {
 	entry := fmt.Sprintf("%s    - {ordinal: ORDINAL, name: %q}\n", listStart, n.claim)
 	if n.title != "" {
-		return fmt.Sprintf("The claim holds the private world %s, which has no valid WorldAssignment. Write one with that title and an\n"+
+		return fmt.Sprintf("The claim holds the private world %s, which has no valid WorldAssignment. Create one with that title and an\n"+
 			"ordinal that no other world has. Then add this entry with that ordinal to the manifest of ServerGroup %s.\n\n%s", n.title, n.name, entry)
 	}
 	return fmt.Sprintf("No server uses the claim yet. Add this entry to the manifest of ServerGroup %s, in place of any other\n"+

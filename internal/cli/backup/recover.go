@@ -48,8 +48,8 @@ func NewRecoverCommand(connection *cluster.Connection) *cobra.Command {
 		Use:   "recover GROUP [-f FILE]",
 		Short: "Restore all missing worlds of a group, with their assignments",
 		Long: "Restores the newest snapshot of each ordinal that has no claim, and writes the assignments\n" +
-			"of private worlds. If the group does not exist, it is created from FILE. The group creates\n" +
-			"no new world until the command has succeeded. No claim is overwritten. After an interruption\n" +
+			"of private worlds. If the group does not exist, it is created from FILE. The group does not\n" +
+			"create new worlds until the command has succeeded. No claim is overwritten. After an interruption\n" +
 			"or a failure, run the same command again.",
 		Example:           "  kubectl spawnery recover survival -f survival.yaml\n  kubectl spawnery recover islands --source-namespace minecraft",
 		Args:              cluster.Arguments("GROUP"),
@@ -58,10 +58,10 @@ func NewRecoverCommand(connection *cluster.Connection) *cobra.Command {
 	}
 	flags := cmd.Flags()
 	flags.StringVarP(&o.file, "filename", "f", "", "the file with the group's manifest, or - for standard input; its other objects are ignored")
-	flags.StringVar(&o.before, "before", "", `ignore snapshots after this local time, such as "2026-10-09 17:00", or younger than an age, such as 3h or 2d`)
+	flags.StringVar(&o.before, "before", "", `ignore snapshots after this local time, such as "2026-10-09 17:00", or newer than an age, such as 3h or 2d`)
 	flags.StringVar(&o.source.Namespace, "source-namespace", "", "the namespace in which the snapshots were made; the default is the current one")
 	flags.StringVar(&o.source.Group, "source-group", "", "the group in which the snapshots were made; the default is GROUP")
-	flags.BoolVar(&o.allowOtherSoftware, "allow-other-software", false, "go on if the group has another image, version or modpack than its newest snapshot")
+	flags.BoolVar(&o.allowOtherSoftware, "allow-other-software", false, "continue even if the group's image, version or modpack differs from that of its newest snapshot")
 	o.Cmd = cmd
 	return cmd
 }
@@ -84,13 +84,13 @@ func (o *recoverOptions) run(ctx context.Context, connection *cluster.Connection
 		o.repeatWarnings(plan)
 	}
 	if err != nil {
-		return fmt.Errorf("%w\nThe recovery is not complete, so %s creates no new world. Run this command again to go on. To give up the missing worlds: %s",
+		return fmt.Errorf("%w\nThe recovery is not complete, so %s does not create new worlds. Run this command again to continue. To abandon the missing worlds: %s",
 			err, name, o.command("annotate servergroup "+name+" "+v1alpha1.AnnotationRecovering+"-"))
 	}
 	if err := o.annotate(ctx, group, "null"); err != nil || !plan.isInVain() {
 		return err
 	}
-	return fmt.Errorf("nothing was restored, because the claims exist. If the group has started with an empty world, get the old one with: %s",
+	return fmt.Errorf("nothing was restored, because the claims exist. If the group has started with an empty world, restore the old one with: %s",
 		o.command("spawnery restore "+plan.occupied[0]))
 }
 
@@ -104,14 +104,14 @@ func (o *recoverOptions) checkSoftware(group *v1alpha1.ServerGroup) error {
 	out := o.Cmd.OutOrStdout()
 	_, _ = fmt.Fprint(out, terminal.CleanLines(way.notice()))
 	if o.allowOtherSoftware || cmp.Or(o.source.Group, group.Name) != group.Name {
-		o.Say("The worlds start with the group's software. The snapshots stay as they are.")
+		o.Say("The worlds start with the group's software. The snapshots are not changed.")
 		return nil
 	}
 	if way.hasOtherWorlds(0) {
 		_, _ = fmt.Fprintln(out, otherWorldsWarning)
 	}
-	_, _ = fmt.Fprint(out, "To take the software back, make this edit in the group's manifest:\n\n", terminal.CleanLines(way.edit(nil, o.command)))
-	return errors.New("nothing was restored; take the software back, or add --allow-other-software")
+	_, _ = fmt.Fprint(out, "To roll back the server software, make this edit in the group's manifest:\n\n", terminal.CleanLines(way.edit(nil, o.command)))
+	return errors.New("nothing was restored; roll back the server software, or add --allow-other-software")
 }
 
 // hold makes sure that the group exists, and that it creates no world. It returns the group as it will be
@@ -130,7 +130,7 @@ func (o *recoverOptions) hold(ctx context.Context, name string) (*v1alpha1.Serve
 	case group.Spec.Backup.Repository.SecretRef.Name == "":
 		err = fmt.Errorf("ServerGroup %s has no repository; set spec.backup.repository", name)
 	default:
-		o.Say("ServerGroup %s exists, and its spec stays as it is.", name)
+		o.Say("ServerGroup %s already exists, so its spec is not changed.", name)
 		err = o.annotate(ctx, group, `"true"`)
 	}
 	if err != nil {
@@ -144,7 +144,7 @@ func (o *recoverOptions) hold(ctx context.Context, name string) (*v1alpha1.Serve
 func (o *recoverOptions) annotate(ctx context.Context, group *v1alpha1.ServerGroup, value string) error {
 	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%s}}}`, v1alpha1.AnnotationRecovering, value)
 	if err := o.Client.Patch(ctx, group, client.RawPatch(types.MergePatchType, patch)); err != nil {
-		return fmt.Errorf("changing the annotation %s of ServerGroup %s: %w", v1alpha1.AnnotationRecovering, group.Name, explainRefusal(err))
+		return fmt.Errorf("changing the %s annotation of ServerGroup %s: %w", v1alpha1.AnnotationRecovering, group.Name, explainRefusal(err))
 	}
 	return nil
 }
@@ -153,7 +153,7 @@ func (o *recoverOptions) annotate(ctx context.Context, group *v1alpha1.ServerGro
 func (o *recoverOptions) list(ctx context.Context, group *v1alpha1.ServerGroup) ([]v1alpha1.StoredWorld, error) {
 	var stored []v1alpha1.StoredWorld
 	for from := int32(0); from <= claims.MaxOrdinal; from = *stored[len(stored)-1].Ordinal + 1 {
-		o.Cmd.PrintErrf("Listing the repository's worlds from ordinal %d on.\n", from)
+		o.Cmd.PrintErrf("Listing the repository's worlds, starting at ordinal %d.\n", from)
 		page, err := o.listPage(ctx, group, from, "")
 		if err != nil {
 			return nil, err

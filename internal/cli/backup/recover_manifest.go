@@ -34,7 +34,7 @@ const applyOwner = client.FieldOwner("kubectl-client-side-apply")
 // createGroup creates the group of --filename with AnnotationRecovering, so that it never runs without it.
 func (o *recoverOptions) createGroup(ctx context.Context, name string) (*v1alpha1.ServerGroup, error) {
 	if o.file == "" {
-		return nil, fmt.Errorf("ServerGroup %s does not exist in namespace %s; name its manifest with -f, or check -n", name, o.Client.Namespace)
+		return nil, fmt.Errorf("ServerGroup %s does not exist in namespace %s; specify its manifest with -f, or check -n", name, o.Client.Namespace)
 	}
 	manifest, err := o.readFile(name)
 	if err != nil {
@@ -93,7 +93,7 @@ func readManifest(file io.Reader, name string) (*unstructured.Unstructured, erro
 		}
 		var object map[string]any
 		if err := cmp.Or(err, yaml.Unmarshal(document, &object)); err != nil {
-			return nil, fmt.Errorf("document %d is no valid manifest: %w", number, err)
+			return nil, fmt.Errorf("document %d is not a valid manifest: %w", number, err)
 		}
 		if group := findGroup(object, name); group != nil {
 			return group, nil

@@ -73,7 +73,7 @@ func planRecovery(in recoveryInput) recovery {
 		// A saved assignment is newer than the snapshot.
 		world := in.survey.World(*cmp.Or(in.survey.OrdinalTitled(stored.Title), stored.Ordinal))
 		if cause := in.whyLeftOut(&world, stored); cause != "" {
-			plan.notes = append(plan.notes, fmt.Sprintf("Snapshot %s of %s is left out, because %s.", shortID(stored.SnapshotID), withTitle(world.Name, stored.Title), cause))
+			plan.notes = append(plan.notes, fmt.Sprintf("Snapshot %s of %s is skipped, because %s.", shortID(stored.SnapshotID), withTitle(world.Name, stored.Title), cause))
 			if world.NextClaim != nil && world.Title() == stored.Title {
 				plan.occupied = append(plan.occupied, world.Name+" --snapshot "+stored.SnapshotID)
 			}
@@ -140,7 +140,7 @@ func (p *recovery) add(in recoveryInput, world *claims.World, stored v1alpha1.St
 			claim.Name, in.group.Name))
 		return
 	case claim.CreationTimestamp.Before(&in.group.CreationTimestamp):
-		p.notes = append(p.notes, fmt.Sprintf("%s keeps claim %s, which is older than the group. For the newest snapshot, use kubectl spawnery restore.", step.name, claim.Name))
+		p.notes = append(p.notes, fmt.Sprintf("%s keeps claim %s, which is older than the group. To restore the newest snapshot, use kubectl spawnery restore.", step.name, claim.Name))
 	}
 	p.addWithMembers(step, world, stored)
 	p.addEarlier(in, step.name, world)
@@ -161,10 +161,10 @@ func (p *recovery) addWithMembers(step recoveryStep, world *claims.World, stored
 	switch {
 	case stored.Title == "" || world.Assignment != nil:
 	case len(stored.Players) == 0:
-		p.notes = append(p.notes, "The members of "+step.name+" are not known. Write its WorldAssignment.")
+		p.notes = append(p.notes, "The members of "+step.name+" are not known. Create its WorldAssignment.")
 	case step.restore == nil:
 		// The owner may have taken the world away since an earlier recovery.
-		p.notes = append(p.notes, step.name+" has a claim and no WorldAssignment, and stays as it is.")
+		p.notes = append(p.notes, step.name+" has a claim but no WorldAssignment, and is not changed.")
 	default:
 		step.assignment = buildAssignment(world, stored)
 	}

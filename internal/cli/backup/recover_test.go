@@ -65,7 +65,7 @@ func TestWhatARecoveryDoesForAWorld(t *testing.T) {
 		"fewer replicas":                {func(p *pool) { *p.group.Spec.Replicas = 0 }, "", "not below spec.replicas"},
 		"a Restore that still runs":     {func(p *pool) { p.restore(v1alpha1.RunRunning); p.assign(0, "ada") }, "earlier/islands-0-data/false", "[] []"},
 		"a Restore that has failed":     {func(p *pool) { p.restore(v1alpha1.RunFailed) }, "", "kubectl delete pvc islands-0-data"},
-		"a world taken away after that": {func(p *pool) { p.restore(v1alpha1.RunSucceeded) }, "", "stays as it is"},
+		"a world taken away after that": {func(p *pool) { p.restore(v1alpha1.RunSucceeded) }, "", "is not changed"},
 		"a restored claim of another group": {func(p *pool) {
 			p.restore(v1alpha1.RunSucceeded)
 			p.claims[0].Labels[v1alpha1.LabelWorldOf] = "original"
@@ -113,7 +113,7 @@ func TestManifestIsReadAsOwnersSaveIt(t *testing.T) {
 		"UTF-16":                         {file: wide},
 		"the output of kubectl get":      {file: `{"kind":"List","items":[7,{"kind":"ServerGroup","metadata":{"name":"smp","uid":"1"},"spec":{"replicas":2},"status":{}}]}`},
 		"another group":                  {strings.ReplaceAll(group, "smp", "hub"), "no ServerGroup named smp"},
-		"no YAML":                        {"kind: Network\n---\n\t{", "document 2 is no valid manifest"},
+		"no YAML":                        {"kind: Network\n---\n\t{", "document 2 is not a valid manifest"},
 		"too large":                      {strings.Repeat("#", maxManifestBytes+1), "larger than 8 MiB"},
 	} {
 		got, err := readManifest(strings.NewReader(test.file), "smp")

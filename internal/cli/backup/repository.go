@@ -25,7 +25,7 @@ func (r *repositoryFlags) addTo(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringVar(&r.secret, "secret", "", "the Secret of a repository to use instead of the group's")
 	flags.StringVar(&r.claim, "repository-claim", "", "with --secret: the claim that holds the repository")
-	flags.StringVar(&r.image, "restic-image", "", "with --secret: the image of restic; the default is the group's")
+	flags.StringVar(&r.image, "restic-image", "", "with --secret: the restic image; the default is the group's")
 }
 
 func (r *repositoryFlags) validate() error {
@@ -74,7 +74,7 @@ func readGroup(ctx context.Context, c *cluster.Client, name string) (*v1alpha1.S
 	case err != nil:
 		return nil, fmt.Errorf("reading ServerGroup %s: %w", name, cluster.Explain(err))
 	case group.IsEphemeral():
-		return nil, fmt.Errorf("%s is an Ephemeral group, whose servers keep no worlds; name a Persistent group", name)
+		return nil, fmt.Errorf("%s is an Ephemeral group, whose servers have no persistent worlds; specify a Persistent group", name)
 	}
 	return group, nil
 }

@@ -43,12 +43,12 @@ func NewRestoreCommand(connection *cluster.Connection) *cobra.Command {
 	var o restoreOptions
 	cmd := &cobra.Command{
 		Use:   "restore BACKUP|GROUP|SERVER",
-		Short: "Restore a world to a new claim, or fetch single files from a snapshot",
-		Long: "Fills a new claim from a snapshot, and verifies the files. Name a Backup, a server, a group with\n" +
+		Short: "Restore a world to a new claim, or fetch individual files from a snapshot",
+		Long: "Restores a snapshot to a new claim, and verifies the files. Specify a Backup, a server, a group with\n" +
 			"one world, or a group with --ordinal or --snapshot. No existing claim is changed, and no server is\n" +
 			"stopped. The command then prints the edit that starts a server on the new claim, with the software\n" +
-			"that last ran the world. With --file, it only copies files to this machine, and creates no claim.\n" +
-			"With --secret and --size, the group does not have to exist. Ctrl-C stops only the waiting.",
+			"that last ran the world. With --file, it only copies files to this machine, and does not create a claim.\n" +
+			"With --secret and --size, the group does not have to exist. Ctrl-C does not cancel the operation.",
 		Example: "  kubectl spawnery restore survival-0-manual-x7k2p\n" +
 			"  kubectl spawnery restore survival-0 --before 2d\n" +
 			"  kubectl spawnery restore survival --before 24h --file world/players/data/UUID.dat\n" +
@@ -62,7 +62,7 @@ func NewRestoreCommand(connection *cluster.Connection) *cobra.Command {
 	flags.Var(&o.ordinal, "ordinal", "restore the newest snapshot of this ordinal of GROUP; with --snapshot, the ordinal that will use the claim")
 	flags.StringVar(&o.title, "title", "", "restore the private world of GROUP that has this title; the default is the title that the ordinal has now")
 	flags.StringVar(&o.snapshot, "snapshot", "", "restore the snapshot with this ID for GROUP")
-	flags.StringVar(&o.before, "before", "", `ignore snapshots after this local time, such as "2026-10-09 17:00", or younger than an age, such as 3h or 2d`)
+	flags.StringVar(&o.before, "before", "", `ignore snapshots after this local time, such as "2026-10-09 17:00", or newer than an age, such as 3h or 2d`)
 	flags.StringVar(&o.sourceNamespace, "source-namespace", "", "the namespace in which the snapshot was made; the default is the current one")
 	flags.StringVar(&o.sourceGroup, "source-group", "", "the group in which the snapshot was made; the default is GROUP")
 	flags.StringVar(&o.claim, "new-claim", "", "the name of the new claim; the default is the name of the Restore")
@@ -126,7 +126,7 @@ func (o *restoreOptions) findWorld(ctx context.Context, name string) (string, er
 	case ptr.Deref(group.Spec.Replicas, 0) == 1:
 		o.ordinal.value = new(int32(0))
 	case o.snapshot == "":
-		return "", fmt.Errorf("ServerGroup %s has %d worlds; name a server, such as %[1]s-0, or name a group with --ordinal or --snapshot",
+		return "", fmt.Errorf("ServerGroup %s has %d worlds; specify a server, such as %[1]s-0, or name a group with --ordinal or --snapshot",
 			name, ptr.Deref(group.Spec.Replicas, 0))
 	}
 	return name, nil
@@ -144,7 +144,7 @@ func (o *restoreOptions) findServer(ctx context.Context, name string) (string, e
 	if o.snapshot != "" {
 		return name, nil
 	}
-	return "", fmt.Errorf("namespace %s has no Backup, group or world named %q; for a group that is gone, add --ordinal or --snapshot, or list the Backups: %s",
+	return "", fmt.Errorf("namespace %s has no Backup, group or world named %q; for a group that was deleted, add --ordinal or --snapshot, or list the Backups: %s",
 		o.Client.Namespace, name, cluster.Hint(o.Cmd, "backups"))
 }
 
@@ -171,7 +171,7 @@ func (o *restoreOptions) parse(now time.Time) (v1alpha1.RestoreSpec, error) {
 	spec := v1alpha1.RestoreSpec{ClaimName: o.claim}
 	if serverClaim.MatchString(o.claim) {
 		return spec, fmt.Errorf("--new-claim is %q, but a server creates the claims named GROUP-ORDINAL-data itself; "+
-			"choose another name, or leave the flag out. After the restore, the command shows how to give the claim to a server", o.claim)
+			"choose another name, or omit the flag. After the restore, the command shows how to assign the claim to a server", o.claim)
 	}
 	if o.Cmd.Flags().Changed("storage-class") {
 		spec.StorageClassName = &o.storageClass
@@ -193,7 +193,7 @@ func (o *restoreOptions) parse(now time.Time) (v1alpha1.RestoreSpec, error) {
 func (o *restoreOptions) parseSource(now time.Time) (v1alpha1.RestoreSource, error) {
 	source := v1alpha1.RestoreSource{SnapshotID: o.snapshot}
 	if o.snapshot != "" && !snapshotID.MatchString(o.snapshot) {
-		return source, fmt.Errorf("--snapshot is %q; use 8 to 64 hexadecimal digits, as in the column SNAPSHOT of kubectl spawnery backups", o.snapshot)
+		return source, fmt.Errorf("--snapshot is %q; use 8 to 64 hexadecimal digits, as in the SNAPSHOT column of kubectl spawnery backups", o.snapshot)
 	}
 	if o.snapshot != "" || o.ordinal.value == nil {
 		if o.before+o.sourceGroup+o.sourceNamespace != "" {
@@ -299,7 +299,7 @@ func (o *restoreOptions) report(ctx context.Context, restore *v1alpha1.Restore) 
 	o.Say("Restored snapshot %s%s to claim %s: %s.", shortID(status.SnapshotID), madeAt(status.SnapshotTime), status.ClaimName, describeFiles(status.Files, status.SizeBytes))
 	group, err := readGroup(ctx, o.Client, restore.Spec.GroupRef.Name)
 	if err != nil {
-		return fmt.Errorf("the restore is complete; to use it, name the claim in storage.existingClaims. The entry cannot be shown: %w", err)
+		return fmt.Errorf("the restore is complete; to use it, add the claim to storage.existingClaims. The entry cannot be shown: %w", err)
 	}
 	next := nextStep{
 		name: restore.Spec.GroupRef.Name, group: group, ordinal: o.targetOf(ctx, restore, group), claim: status.ClaimName,

@@ -32,7 +32,7 @@ func TestBackupOfAPoolSelectsTheWorldsWithAClaim(t *testing.T) {
 	if err != nil || !slices.EqualFunc(specs, []int32{1, 3, 4}, func(spec v1alpha1.BackupSpec, want int32) bool { return *spec.Ordinal == want }) {
 		t.Errorf("backups of the group = %v, %v, want those of 1, 3 and 4", specs, err)
 	}
-	if !strings.HasSuffix(said.String(), "left out: islands-2.\n") {
+	if !strings.HasSuffix(said.String(), "skipped: islands-2.\n") {
 		t.Errorf("the command says %q", said.String())
 	}
 }

@@ -43,7 +43,7 @@ type createOptions struct {
 func NewBoostCommand(connection *cluster.Connection) *cobra.Command {
 	return newCreateCommand(connection, v1alpha1.BoostAdd, &cobra.Command{
 		Use:   "boost GROUP SERVERS [--for DURATION]",
-		Short: "Add servers to a group for a while",
+		Short: "Temporarily add servers to a group",
 		Long: "Raises the minimum size of an Ephemeral group with a ScaleBoost. Boosts add up, and\n" +
 			"cannot exceed maxReplicas. The group's spec is not changed.",
 		Example: "  kubectl spawnery boost hub 2 --for 3h",
@@ -54,10 +54,10 @@ func NewBoostCommand(connection *cluster.Connection) *cobra.Command {
 func NewPinCommand(connection *cluster.Connection) *cobra.Command {
 	return newCreateCommand(connection, v1alpha1.BoostExact, &cobra.Command{
 		Use:   "pin GROUP SERVERS [--for DURATION]",
-		Short: "Hold a group at an exact size for a while",
-		Long: "Holds an Ephemeral group at a size with a ScaleBoost of mode Exact. Empty servers above\n" +
+		Short: "Temporarily keep a group at an exact size",
+		Long: "Keeps an Ephemeral group at a fixed size with a ScaleBoost of mode Exact. Empty servers above\n" +
 			"that size are deleted, and occupied ones are retired. A pin to 0 closes the group to\n" +
-			"new players. The newest pin applies, and boosts pause meanwhile.",
+			"new players. The newest pin applies, and boosts have no effect until it ends.",
 		Example: "  kubectl spawnery pin hub 3 --for 2d\n  kubectl spawnery pin duels 0 --for 30m",
 	})
 }
@@ -67,8 +67,8 @@ func newCreateCommand(connection *cluster.Connection, mode v1alpha1.BoostMode, c
 	cmd.Args = cluster.Arguments("GROUP", "SERVERS")
 	cmd.ValidArgsFunction = connection.CompleteNames(0, cluster.ServerGroup)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error { return o.run(cmd, connection, args) }
-	cmd.Flags().StringVar(&o.Duration, "for", DefaultDuration, "how long it lasts, such as 90m, 3h or 2d; at most 7d")
-	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "check the request and show its effect, but create nothing")
+	cmd.Flags().StringVar(&o.Duration, "for", DefaultDuration, "how long the boost or pin lasts, such as 90m, 3h or 2d; at most 7d")
+	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "check the request and show its effect, without creating anything")
 	o.format.AddFlag(cmd)
 	o.AddFlags(cmd)
 	return cmd

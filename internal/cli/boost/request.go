@@ -93,7 +93,7 @@ func (r *request) describe(boost *v1alpha1.ScaleBoost) string {
 		text += "No new player can join the group. If it is the only fallback group, none can join the network.\n"
 	}
 	if len(r.active) > 0 {
-		text += "The group's other boosts and pins pause meanwhile.\n"
+		text += "The group's other boosts and pins have no effect until this pin ends.\n"
 	}
 	return text
 }

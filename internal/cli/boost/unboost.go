@@ -44,7 +44,7 @@ func NewUnboostCommand(connection *cluster.Connection) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "unboost GROUP|BOOST",
 		Short: "End one boost, or all boosts and pins of a group",
-		Long: "Deletes one ScaleBoost, or all active ones of a group, whoever created them. The group\n" +
+		Long: "Deletes one ScaleBoost, or all active ones of a group, regardless of who created them. The group\n" +
 			"then scales down as usual. A boost that Flux, Argo CD or Helm tracks is kept, and the\n" +
 			"command fails, because that tool would create it again.",
 		Example:           "  kubectl spawnery unboost hub\n  kubectl spawnery unboost hub-friday",
@@ -53,7 +53,7 @@ func NewUnboostCommand(connection *cluster.Connection) *cobra.Command {
 		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd, connection, args) },
 	}
 	cmd.Flags().BoolVar(&o.force, "force", false, "also delete boosts that a GitOps tool tracks")
-	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "show the effect, but delete nothing")
+	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "show the effect without deleting anything")
 	o.format.AddFlag(cmd)
 	o.AddFlags(cmd)
 	return cmd

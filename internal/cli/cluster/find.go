@@ -112,7 +112,7 @@ func parseArgument(argument string, kinds []Kind) (string, []Kind, error) {
 		name, kinds = rest, kinds[i:i+1]
 	}
 	if len(validation.IsDNS1123Subdomain(name)) > 0 {
-		return "", nil, fmt.Errorf("%q is not the name of a %s; a name has lower case letters, digits and dashes", name, anyOf(kinds))
+		return "", nil, fmt.Errorf("%q is not the name of a %s; a name has lowercase letters, digits and dashes", name, anyOf(kinds))
 	}
 	return name, kinds, nil
 }

@@ -92,7 +92,7 @@ func (e *NoServerError) Error() string {
 	case e.World.Status().State == v1alpha1.WorldAsleep:
 		return fmt.Sprintf("%s is asleep, so it has no server; to wake it: kubectl spawnery wake %[1]s", name)
 	default:
-		return fmt.Sprintf("%s has no server yet; kubectl spawnery why %[1]s gives the reason", name)
+		return fmt.Sprintf("%s has no server yet; kubectl spawnery why %[1]s shows the reason", name)
 	}
 }
 

@@ -98,11 +98,11 @@ succeeded, so an answer such as "Unknown command" counts as an answer.`,
 		Example: `  # Add a player to the whitelist of one server.
   kubectl spawnery exec survival-0 -- whitelist add Ada
 
-  # Send a message to every server of the group hub.
+  # Send a message to every server of the hub group.
   kubectl spawnery exec hub -- say The event starts in five minutes`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if cmd.ArgsLenAtDash() > 1 {
-				return fmt.Errorf("unexpected argument %q; name one server or group before --", args[1])
+				return fmt.Errorf("unexpected argument %q; specify one server or group before --", args[1])
 			}
 			return cluster.Arguments("SERVER|GROUP", "COMMAND")(cmd, args[:min(len(args), 2)])
 		},
@@ -167,7 +167,7 @@ func findGames(ctx context.Context, c *cluster.Client, target client.Object) (re
 		found.skipWorlds(group, pods)
 	}
 	if len(found.Servers) == 0 {
-		return report{}, fmt.Errorf("%s has no running game; kubectl spawnery why %[1]s gives the reason", target.GetName())
+		return report{}, fmt.Errorf("%s has no running game; kubectl spawnery why %[1]s shows the reason", target.GetName())
 	}
 	return found, nil
 }

@@ -30,7 +30,7 @@ func checkAddresses(_ *Facts, namespace *Namespace, found *findings) {
 		group := &namespace.ProxyGroups[i]
 		remedy := seeConditions("proxygroup", group)
 		if checkService(namespace, naming.ProxyServiceName(group.Name), remedy, found) && group.Status.Address == "" {
-			found.warn(describe("ProxyGroup", group), "It has no address, which it gets when a proxy is ready.", remedy)
+			found.warn(describe("ProxyGroup", group), "It has no address. It gets one when a proxy is ready.", remedy)
 		}
 	}
 	for i := range exposed {
@@ -39,7 +39,7 @@ func checkAddresses(_ *Facts, namespace *Namespace, found *findings) {
 }
 
 func seeConditions(resource string, group metav1.Object) string {
-	return fmt.Sprintf("The group's conditions name the cause: kubectl describe %s %s -n %s", resource, group.GetName(), group.GetNamespace())
+	return fmt.Sprintf("The group's conditions show the cause: kubectl describe %s %s -n %s", resource, group.GetName(), group.GetNamespace())
 }
 
 // checkService reports whether players can reach a Service.
@@ -52,7 +52,7 @@ func checkService(namespace *Namespace, name, remedy string, found *findings) bo
 		found.fail(object, "The manager keeps it closed, so players cannot connect.", remedy)
 	case services[at].Spec.Type == corev1.ServiceTypeLoadBalancer && len(services[at].Status.LoadBalancer.Ingress) == 0:
 		found.fail(object, "Its load balancer has no address, so players cannot connect.",
-			"A cloud needs a few minutes for that. If the cluster has no load balancers, install one or use expose.type NodePort.")
+			"A cloud provider needs a few minutes to assign an address. If the cluster has no load balancers, install one or use expose.type NodePort.")
 	default:
 		return true
 	}
@@ -64,12 +64,12 @@ func checkExternals(namespace *Namespace, found *findings) {
 		external := &namespace.Externals[i]
 		object, conditions := describe("ExternalServer", external), external.Status.Conditions
 		if len(conditions) == 0 {
-			found.warn(object, "No manager has processed it.", "See the checks manager and roles.")
+			found.warn(object, "No manager has processed it.", "See the results of the manager and roles checks.")
 		}
 		for _, kind := range []string{v1alpha1.ConditionAccepted, v1alpha1.ConditionReachable, v1alpha1.ConditionForwardingActive, v1alpha1.ConditionReady} {
 			if problem := apimeta.FindStatusCondition(conditions, kind); problem != nil && problem.Status == metav1.ConditionFalse {
 				found.reporterFor(catalogue.Lookup(*problem).Severity)(object, "The manager reports that "+sentence(problem.Message),
-					fmt.Sprintf("For more, run: kubectl spawnery why externalserver/%s -n %s", external.Name, external.Namespace))
+					fmt.Sprintf("For details, run: kubectl spawnery why externalserver/%s -n %s", external.Name, external.Namespace))
 				break
 			}
 		}

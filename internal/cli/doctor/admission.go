@@ -115,7 +115,7 @@ func trialOf(group, namespace string, err error) trial {
 }
 
 func checkQuotas(_ *Facts, namespace *Namespace, found *findings) {
-	const raise = "Raise the ResourceQuota, or lower what the groups request."
+	const raise = "Raise the ResourceQuota, or lower the groups' resource requests."
 	if namespace.Quotas.Gap == "" && len(namespace.Quotas.Items) == 0 {
 		return
 	}

@@ -6,7 +6,7 @@ import "github.com/spawnery/spawnery-operator/internal/manager/health"
 
 func checkBackups(facts *Facts, namespace *Namespace, found *findings) {
 	if namespace.silentNetwork(facts.Now) != nil {
-		found.skip("the manager is silent, so the status of the backups is stale")
+		found.skip("the manager has stopped reporting, so the status of the backups is stale")
 		return
 	}
 	for i := range namespace.ServerGroups {

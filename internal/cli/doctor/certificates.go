@@ -17,7 +17,7 @@ const overdue = 29 * 24 * time.Hour
 
 // checkCertificates reads the public CA. The serving certificate is in a Secret, and is not checked.
 func checkCertificates(facts *Facts, namespace *Namespace, found *findings) {
-	const remedy = "A running manager repairs this. If it does not, read its log and the Network's condition NamespacePrepared."
+	const remedy = "A running manager repairs this. If it does not, read its log and the Network's NamespacePrepared condition."
 	object := named("ConfigMap", namespace.Name, naming.ChannelConfigMap)
 	if found.skip(namespace.Channel.Gap) {
 		return
@@ -28,7 +28,7 @@ func checkCertificates(facts *Facts, namespace *Namespace, found *findings) {
 	}
 	bundle, err := cert.ParseCertsPEM([]byte(namespace.Channel.Object.Data[naming.ChannelCAKey]))
 	if err != nil {
-		found.fail(object, "Its key ca.crt holds no certificate, so pods cannot verify the manager.", remedy)
+		found.fail(object, "Its ca.crt key does not contain a certificate, so pods cannot verify the manager.", remedy)
 		return
 	}
 	// During a rotation, the bundle also holds the previous CA.

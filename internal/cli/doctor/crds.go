@@ -58,7 +58,7 @@ func checkCRDs(facts *Facts, found *findings) {
 				`Finish the removal, and install the operator again. See "If the operator was removed first" in the manual.`)
 		case !apihelpers.IsCRDConditionTrue(installed, apiextensionsv1.Established):
 			found.fail(object, "It is not established, so the API server does not serve it.",
-				"Its conditions name the cause: kubectl describe crd "+installed.Name)
+				"Its conditions show the cause: kubectl describe crd "+installed.Name)
 		default:
 			checkSchema(facts, crd, found)
 		}
@@ -79,7 +79,7 @@ func checkSchema(facts *Facts, crd CRD, found *findings) {
 	}
 	found.fail(describe("CustomResourceDefinition", crd.Known),
 		fmt.Sprintf("It is older than the manager (%s). It lacks %s.", facts.Selected[current].Version(), some(missing)),
-		"Apply the CRDs of the manager's version. The API server drops or refuses what they lack.")
+		"Apply the CRDs of the manager's version. The API server drops or rejects fields and values that the CRDs lack.")
 }
 
 // fieldsOf returns the paths of a CRD's fields, and "path=value" for the values of its enums.

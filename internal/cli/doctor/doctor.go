@@ -32,7 +32,7 @@ var checks = []struct {
 	{"addresses", perNamespace(checkAddresses), "Every ProxyGroup and every exposed world has a Service and an address."},
 	{"games", perNamespace(checkGames), "No spec.env shows a moving version or too large a heap, and no game is reported as unsupported or unreachable."},
 	{"platform", perNamespace(checkPlatform), "No setting is known to be missing for this platform."},
-	{"velocity", checkVelocity, "velocity.toml leads to the proxies and to each entry."},
+	{"velocity", checkVelocity, "velocity.toml routes to the proxies and to each entry."},
 	{"versions", checkVersions, "Kubernetes, the manager, the plugin, agents and proxies are compatible."},
 	{healthCheck, perNamespace(checkHealth), "No other Network, group or server has an Error."},
 }
@@ -76,11 +76,11 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 	var format terminal.Format
 	cmd := &cobra.Command{
 		Use:   "doctor [-n NAMESPACE | -A] [--velocity-config FILE]",
-		Short: "Check the installation and say what to do about each problem",
+		Short: "Check the installation and suggest a fix for each problem",
 		Long: "Checks the CRDs, the manager and its roles, certificates, images, storage classes, backups, quotas,\n" +
-			"Pod Security, Service addresses, games, the platform, versions and the Errors of status.\n" +
-			"It changes nothing and reads no Secret.\n" +
-			"A check that you may not run is shown as skipped. The exit code is 1 if a check fails.",
+			"Pod Security, Service addresses, games, the platform, versions and the errors that status reports.\n" +
+			"It does not change anything or read Secrets.\n" +
+			"A check that you lack permission to run is shown as skipped. The exit code is 1 if a check fails.",
 		Example:           "  kubectl spawnery doctor -n minecraft\n  kubectl spawnery doctor -A -o json",
 		Args:              cluster.Arguments(),
 		ValidArgsFunction: cobra.NoFileCompletions,
@@ -108,7 +108,7 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 		}),
 	}
 	cmd.Flags().BoolVarP(&allNamespaces, "all-namespaces", "A", false, "check the networks of all namespaces")
-	cmd.Flags().StringVar(&velocityConfig, "velocity-config", "", "compare this velocity.toml with the ProxyGroups; - is the standard input")
+	cmd.Flags().StringVar(&velocityConfig, "velocity-config", "", "compare this velocity.toml with the ProxyGroups; - reads from stdin")
 	format.AddFlag(cmd)
 	return cmd
 }

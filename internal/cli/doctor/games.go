@@ -28,7 +28,7 @@ func checkGames(_ *Facts, namespace *Namespace, found *findings) {
 		}
 		if takesOtherUUIDs(group, namespace.Networks) {
 			found.warn(object, "It runs an existing world with forwarding: None. If that world comes from a server in online mode, "+
-				"its players get other UUIDs, and seem to lose their inventories.", "Set server.authentication: Game. "+seeAuthentication)
+				"its players get different UUIDs, and seem to lose their inventories.", "Set server.authentication: Game. "+seeAuthentication)
 		}
 		checkSoftware(group, podspec.GameOf(overview.NetworkOf(group, namespace.Networks), group), found)
 	}
@@ -57,7 +57,7 @@ func checkSoftware(group *v1alpha1.ServerGroup, game itzg.Container, found *find
 	const seeModpacks = `See "Run a modpack or an old version" in the manual.`
 	object := describe("ServerGroup", group)
 	if pin := game.Unpinned(); pin == itzg.VersionVariable {
-		found.warn(object, "Each start installs the newest Minecraft, without a backup and even if no proxy admits it. That converts a world for good.",
+		found.warn(object, "Each start installs the newest Minecraft, without a backup and even if no proxy supports that version. That converts a world irreversibly.",
 			"Set VERSION in spec.env to "+cmp.Or(group.Status.Game.Version, "the version that the servers run now")+".")
 	} else if pin != "" {
 		found.warn(object, "Each start installs the newest release of its modpack or server, without a backup. That can remove mods from a world.",
@@ -73,6 +73,6 @@ func checkSoftware(group *v1alpha1.ServerGroup, game itzg.Container, found *find
 	// MinecraftForge/MinecraftForge d3f0184 (1.12.2) does not correct the game's bug MC-72390.
 	if group.Spec.Backup.Repository.SecretRef.Name != "" && itzg.IsBefore(cmp.Or(group.Status.Game.Version, game.Env.Version()), "1.13") {
 		found.warn(object, "A backup of the running world can crash the game, because Minecraft 1.12.2 and older run RCON commands outside their main thread.",
-			"Back the world up while it is stopped or asleep, unless your server or a mod corrects MC-72390. "+seeModpacks)
+			"Back up the world while it is stopped or asleep, unless your server or a mod fixes MC-72390. "+seeModpacks)
 	}
 }

@@ -54,7 +54,7 @@ func checkManagers(facts *Facts, found *findings) {
 	if len(facts.Selected) == 0 {
 		if !found.skip(facts.Gap) {
 			found.fail(named("Deployment", installation.DefaultNamespace, "spawnery-manager"),
-				"No namespace has a manager, so no group scales and no server is replaced.",
+				"No namespace has a manager, so groups do not scale and servers are not replaced.",
 				`Install the operator. See "Install on an existing cluster" in the manual.`)
 		}
 		return
@@ -77,7 +77,7 @@ func checkReplicas(manager *Manager, found *findings) bool {
 	cause, remedy := podProblem(manager)
 	switch ready := manager.Status.ReadyReplicas; {
 	case wanted == 0:
-		found.fail(object, "It is scaled to zero, so no group scales and no server is replaced.",
+		found.fail(object, "It is scaled to zero, so groups do not scale and servers are not replaced.",
 			fmt.Sprintf("Start it: kubectl scale deployment %s -n %s --replicas=1", manager.Name, manager.Namespace))
 		return false
 	case ready == 0:
@@ -89,7 +89,7 @@ func checkReplicas(manager *Manager, found *findings) bool {
 		found.skip(manager.Pods.Gap)
 	}
 	if wanted > 1 && !manager.ElectsLeader {
-		found.fail(object, "It has several replicas without leader election, so they work against each other.", "Add the argument --leader-elect.")
+		found.fail(object, "It has several replicas without leader election, so they conflict with each other.", "Add the --leader-elect argument.")
 	}
 	return true
 }
@@ -108,12 +108,12 @@ func podProblem(manager *Manager) (string, string) {
 			}
 		}
 	}
-	return "", "The events of its pods name the cause: kubectl describe pods -n " + manager.Namespace
+	return "", "The events of its pods show the cause: kubectl describe pods -n " + manager.Namespace
 }
 
 func problemOf(pod *corev1.Pod) (string, string) {
 	if scheduled := podstatus.Condition(pod, corev1.PodScheduled); scheduled.Status == corev1.ConditionFalse {
-		return "has no node: " + sentence(scheduled.Message), "Add a node that fits, or change the Deployment's requests, affinity or replicas."
+		return "cannot be scheduled: " + sentence(scheduled.Message), "Add a node that can run the pod, or change the Deployment's requests, affinity or replicas."
 	}
 	container := podstatus.Container(pod.Status.ContainerStatuses, installation.ManagerContainer)
 	if container == nil || container.Ready {
@@ -162,7 +162,7 @@ func checkLease(facts *Facts, manager *Manager, found *findings) {
 		return
 	}
 	if problem := manager.LeaseProblem(facts.Now); problem != "" {
-		found.fail(named("Lease", manager.Namespace, leaderversion.LeaseName), "No manager works, because "+problem+".",
+		found.fail(named("Lease", manager.Namespace, leaderversion.LeaseName), "No manager is active, because "+problem+".",
 			fmt.Sprintf("Read the manager's log: kubectl logs deployment/%s -n %s", manager.Name, manager.Namespace))
 	}
 }
@@ -199,7 +199,7 @@ func checkWatchers(facts *Facts, namespace *Namespace, found *findings) {
 		degraded := apimeta.FindStatusCondition(network.Status.Conditions, v1alpha1.ConditionChannelDegraded)
 		if degraded != nil && degraded.Status == metav1.ConditionTrue {
 			found.fail(describe("Network", network), "Most agents cannot reach the manager: "+sentence(degraded.Message),
-				"Check that pods can resolve the Service spawnery-agent and connect to its port 9443.")
+				"Check that pods can resolve the spawnery-agent Service and connect to its port 9443.")
 		}
 	}
 }

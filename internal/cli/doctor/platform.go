@@ -47,7 +47,7 @@ func checkMesh(namespace *Namespace, found *findings) {
 			if slices.Contains(meshSidecars, container.Name) {
 				found.warn(named("Namespace", "", namespace.Name),
 					"Its pods have the sidecar "+container.Name+". Proxies and backups connect to pod addresses, which a service mesh may refuse.",
-					"Turn the injection off for this namespace, and restart its groups."+platformsPage)
+					"Disable sidecar injection for this namespace, and restart its groups."+platformsPage)
 			}
 		}
 	}
@@ -65,7 +65,7 @@ func checkSELinux(facts *Facts, namespace *Namespace, found *findings) {
 	for i := range namespace.ServerGroups {
 		group := &namespace.ServerGroups[i]
 		if group.Spec.Backup.Repository.SecretRef.Name != "" && !namespace.hasSELinuxLevel() && !found.skip(facts.Nodes.Gap) && slices.ContainsFunc(facts.Nodes.Items, enforces) {
-			found.warn(describe("ServerGroup", group), "On the cluster's Bottlerocket nodes, SELinux keeps a backup from reading its world.",
+			found.warn(describe("ServerGroup", group), "On the cluster's Bottlerocket nodes, SELinux prevents a backup from reading its world.",
 				"Set defaults.seLinuxLevel in the Network."+platformsPage)
 		}
 	}
@@ -82,7 +82,7 @@ func checkOpenShift(facts *Facts, namespace *Namespace, found *findings) {
 	for _, manager := range facts.Selected {
 		if lease := manager.Lease.Object; lease != nil && ptr.Deref(lease.Spec.LeaseDurationSeconds, 0) < openShiftLeaseSeconds {
 			found.warn(describe("Deployment", manager), "The manager restarts if an upgrade of OpenShift interrupts the API server.",
-				"Set its variable LEADER_ELECT_RENEW_DEADLINE to 107s."+platformsPage)
+				"Set its LEADER_ELECT_RENEW_DEADLINE variable to 107s."+platformsPage)
 		}
 	}
 }
@@ -108,7 +108,7 @@ func checkAWSLoadBalancer(group *v1alpha1.ProxyGroup, service *corev1.Service, p
 		message, remedy string
 	}{
 		{attributes != "", isNLB, "Its Service does not belong to the AWS Load Balancer Controller, so its annotations may be ignored.", "Create a group with loadBalancerClass."},
-		{isNLB, setting("scheme") != "", "Its load balancer has no scheme, and is private by default.", "Set the scheme."},
+		{isNLB, setting("scheme") != "", "Its load balancer has no scheme, and is private by default.", "Set the load balancer's scheme annotation."},
 		{isNLB, strings.Contains(attributes, "connection_termination.enabled=false"), "Its load balancer disconnects the players of a proxy that is replaced.", "Turn connection termination off."},
 		{ipTargets, keepsAddresses, "Its IP targets hide the players' addresses.", "Preserve client addresses."},
 		{ipTargets, waits, "A rollout can transfer players before the load balancer has added the new proxy.", "Set update.minReadySeconds."},

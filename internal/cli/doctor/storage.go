@@ -73,7 +73,7 @@ func checkSecondMounts(namespace *Namespace, found *findings) {
 		if driver := claims.SingleMountDriver(claim); driver != "" {
 			obstacles[claim.Name] = "the storage driver " + driver
 		} else if slices.Contains(claim.Spec.AccessModes, corev1.ReadWriteOncePod) {
-			obstacles[claim.Name] = "the access mode ReadWriteOncePod"
+			obstacles[claim.Name] = "the ReadWriteOncePod access mode"
 		}
 	}
 	for i := range namespace.ServerGroups {
@@ -102,7 +102,7 @@ func checkPendingClaim(facts *Facts, claim *corev1.PersistentVolumeClaim, found 
 		found.fail(object, "It gets no volume, because "+problem+".", facts.classRemedy(claim.Spec.StorageClassName))
 	} else if facts.Now.Sub(claim.CreationTimestamp.Time) > provisioningTime {
 		found.warn(object, "It has had no volume for more than five minutes.",
-			fmt.Sprintf("Its events name the cause: kubectl describe pvc %s -n %s", claim.Name, claim.Namespace))
+			fmt.Sprintf("Its events show the cause: kubectl describe pvc %s -n %s", claim.Name, claim.Namespace))
 	}
 }
 

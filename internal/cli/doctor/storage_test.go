@@ -19,7 +19,7 @@ func TestVolumesThatCannotBeMountedTwice(t *testing.T) {
 	for name, tt := range map[string]struct{ spec, driver, mode, want string }{
 		"ZFS":              {backedUp, "zfs.csi.openebs.io", "ReadWriteOnce", "zfs.csi.openebs.io refuses"},
 		"LVM":              {backedUp, "local.csi.openebs.io", "ReadWriteOnce", "local.csi.openebs.io refuses"},
-		"ReadWriteOncePod": {backedUp, "other", "ReadWriteOncePod", "ReadWriteOncePod refuses"},
+		"ReadWriteOncePod": {backedUp, "other", "ReadWriteOncePod", "ReadWriteOncePod access mode refuses"},
 		"another driver":   {backedUp, "other", "ReadWriteOnce", ""},
 		"no backups":       {"", "zfs.csi.openebs.io", "ReadWriteOnce", ""},
 		"a moved world":    {backedUp + ", storage: {existingClaims: [{ordinal: 0, name: moved}]}", "zfs.csi.openebs.io", "ReadWriteOnce", ""},

@@ -68,7 +68,7 @@ func (f *Facts) usesVelocity() bool { return f.Velocity != nil || len(f.velocity
 
 func checkVelocity(facts *Facts, found *findings) {
 	if facts.Velocity == nil {
-		found.skip(installation.Gap("--velocity-config does not name your velocity.toml"))
+		found.skip(installation.Gap("--velocity-config is not set to the path of your velocity.toml"))
 		return
 	}
 	if found.skip(facts.NamespacesGap) {
@@ -83,7 +83,7 @@ func checkVelocity(facts *Facts, found *findings) {
 		targets = slices.DeleteFunc(targets, func(target velocity.Target) bool { return !facts.Velocity.Names(target) })
 	}
 	if len(targets) == 0 {
-		found.skip(installation.Gap("several ProxyGroups have spec.upstream, and velocity.toml names the Service of none"))
+		found.skip(installation.Gap("several ProxyGroups have spec.upstream, and velocity.toml does not refer to any of their Services"))
 	}
 	for _, target := range targets {
 		for _, problem := range facts.Velocity.Compare(target) {

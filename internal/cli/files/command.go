@@ -30,8 +30,8 @@ func newCommand(connection *cluster.Connection, newRunner func(*cluster.Client) 
 		Use:   "files",
 		Short: "List, copy, edit and remove the files of a world, or import and export it",
 		Long: "TARGET is a world such as survival-0, a group with one world, or a claim as pvc/NAME. The world may\n" +
-			"be running, crashing, asleep or stopped. An ephemeral server can only be read. Paths start at the\n" +
-			"game's data directory. A change in the world's own folders needs a stopped game, or --restart.",
+			"be running, crashing, asleep or stopped. An ephemeral server can only be read. Paths are relative to the\n" +
+			"game's data directory. To change files in the world folders, stop the game or add --restart.",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
@@ -139,7 +139,7 @@ func (in *invocation) change(ctx context.Context, request files.Request, work fu
 	world := in.target.World
 	switch {
 	case world == nil && in.restart.Wanted:
-		return fmt.Errorf("%s is no world of a Persistent group, so there is nothing to restart; leave out --restart", in.target.Name)
+		return fmt.Errorf("%s is not a world of a Persistent group, so there is nothing to restart; omit --restart", in.target.Name)
 	case in.restart.Wanted:
 		if err := in.dryRun(ctx, request); err != nil {
 			return err
@@ -152,7 +152,7 @@ func (in *invocation) change(ctx context.Context, request files.Request, work fu
 	case world.IsStopped():
 		in.say("To start the world: %s", in.hint("start", world.Name()))
 	case in.target.Server() != "":
-		in.say("The game reads most files only at its start. To restart it: %s", in.hint("restart", world.Name()))
+		in.say("The game reads most files only at startup. To restart it: %s", in.hint("restart", world.Name()))
 	}
 	return err
 }
@@ -200,4 +200,4 @@ func receivePaths(stream files.Stream, count int) ([]string, error) {
 	return reply.Paths, nil
 }
 
-var errBadReply = errors.New("the pod's answer does not fit the request; use the plugin of the operator's version")
+var errBadReply = errors.New("the pod's response does not match the request; use the plugin of the operator's version")

@@ -27,8 +27,8 @@ func editCommand(in *invocation) (*cobra.Command, action) {
 	cmd := &cobra.Command{
 		Use:   "edit TARGET PATH",
 		Short: "Edit a file",
-		Long: "Opens a copy in $KUBE_EDITOR or $EDITOR, and saves it when the editor ends. If the file has changed\n" +
-			"meanwhile, or cannot be saved, your copy is kept on this machine.",
+		Long: "Opens a copy in $KUBE_EDITOR or $EDITOR, and saves it when the editor exits. If the file has changed\n" +
+			"on the server, or cannot be saved, your copy is kept on this machine.",
 		Example: "  kubectl spawnery files edit survival plugins/Chunky/config.yml --restart",
 		Args:    arguments(0, "TARGET", "PATH"),
 	}
@@ -56,7 +56,7 @@ func readInto(content *bytes.Buffer) func(files.Stream) error {
 			return err
 		}
 		if entry.Size > maxEditBytes {
-			return fmt.Errorf("%s has %s, and edit takes up to %s; use files get and files put", entry.Name, size(entry.Size), size(maxEditBytes))
+			return fmt.Errorf("%s is %s, but edit supports files of up to %s; use files get and files put", entry.Name, size(entry.Size), size(maxEditBytes))
 		}
 		_, err = io.CopyN(content, stream, entry.Size)
 		return err
@@ -127,7 +127,7 @@ func (in *invocation) runEditor(file string) error {
 	command := exec.Command(words[0], append(words[1:], file)...)
 	command.Stdin, command.Stdout, command.Stderr = in.cmd.InOrStdin(), in.cmd.OutOrStdout(), in.cmd.ErrOrStderr()
 	if err := command.Run(); err != nil {
-		return fmt.Errorf("the editor failed, so nothing was saved; check the variable EDITOR: %w", err)
+		return fmt.Errorf("the editor failed, so nothing was saved; check the EDITOR variable: %w", err)
 	}
 	return nil
 }

@@ -24,8 +24,8 @@ func exportCommand(in *invocation) (*cobra.Command, action) {
 	cmd := &cobra.Command{
 		Use:   "export TARGET [ZIP]",
 		Short: "Save the world as a zip on this machine",
-		Long: "The zip has the world's folders alone, without plugins or settings. A running game saves first, and\n" +
-			"pauses autosave as for a backup. Its players stay. The zip appears only if the copy is consistent.",
+		Long: "The zip contains only the world folders, without plugins or settings. A running game saves first, and\n" +
+			"pauses autosave as for a backup. Its players stay connected. The zip is created only if the copy is consistent.",
 		Example: "  kubectl spawnery files export survival survival.zip",
 		Args:    arguments(1, "TARGET"),
 	}
@@ -40,7 +40,7 @@ func exportCommand(in *invocation) (*cobra.Command, action) {
 		return in.with(ctx, remote.ReadStill, func(s *remote.Session) error {
 			if request.SinglePlayer = *singlePlayer; request.SinglePlayer {
 				if err := requireRevision(ctx, s); err != nil {
-					return fmt.Errorf("%w, or leave out --single-player", err)
+					return fmt.Errorf("%w, or omit --single-player", err)
 				}
 			}
 			return s.Call(ctx, request, func(stream files.Stream) error {

@@ -65,7 +65,7 @@ func getCommand(in *invocation) (*cobra.Command, action) {
 		Use:   "get TARGET PATH [LOCAL]",
 		Short: "Copy a file or a folder to this machine",
 		Long: "If LOCAL is a folder, the copy goes into it. The default is the current folder. Each file is\n" +
-			"replaced whole, so an interrupted copy leaves the old one.",
+			"replaced atomically, so an interrupted copy leaves the old file intact.",
 		Example: "  kubectl spawnery files get survival crash-reports",
 		Args:    arguments(1, "TARGET", "PATH"),
 	}
@@ -127,7 +127,7 @@ func (in *invocation) save(entry files.Entry, content io.Reader, local string) e
 	}
 	defer dir.Close()
 	if entry.IsWorld && dir.IsWorld(".") {
-		return fmt.Errorf("%s holds a world already, and a copy would mix the two; name another folder", local)
+		return fmt.Errorf("%s already contains a world, and a copy would mix the two; specify another folder", local)
 	}
 	dir.Note = in.note
 	return dir.Unpack(content)
@@ -135,7 +135,7 @@ func (in *invocation) save(entry files.Entry, content io.Reader, local string) e
 
 func saveTar(entry files.Entry, content io.Reader, local string) error {
 	if !entry.Mode.IsDir() {
-		return fmt.Errorf("%s is a file, and --tar takes a folder", entry.Name)
+		return fmt.Errorf("%s is a file, but --tar requires a folder", entry.Name)
 	}
 	return writeLocal(local, files.Entry{}, func(out io.Writer) error {
 		packer := files.NewPacker(out)

@@ -20,7 +20,7 @@ func importCommand(in *invocation) (*cobra.Command, action) {
 		Use:   "import TARGET ZIP_OR_FOLDER",
 		Short: "Replace the world with one from this machine",
 		Long: "Finds the world in a zip, a .tar.gz, a .tar or a folder, at any depth, with Bukkit's Nether and End\n" +
-			"beside it. The world is replaced whole or not at all, and plugin worlds are kept. The old one stays in\n" +
+			"beside it. The world is replaced completely or not at all, and plugin worlds are kept. The old world is kept in\n" +
 			"replaced-worlds/, so the claim needs room for both.",
 		Example: "  kubectl spawnery files import survival castle.zip --restart\n" +
 			"  kubectl spawnery files import survival arena.tar.gz --into arena --restart\n" +
@@ -28,11 +28,11 @@ func importCommand(in *invocation) (*cobra.Command, action) {
 	}
 	in.restart.AddFlags(cmd)
 	options := worldsource.Options{Warn: in.note}
-	cmd.Flags().StringVar(&options.World, "world", "", "the world's folder in ZIP_OR_FOLDER, if that has several")
+	cmd.Flags().StringVar(&options.World, "world", "", "the world's folder in ZIP_OR_FOLDER, if it contains several worlds")
 	cmd.Flags().StringVar(&options.Encoding, "encoding", "", "the encoding of names in a zip that are not UTF-8, such as cp866 or Shift_JIS (default cp437)")
 	into := cmd.Flags().String("into", "", "the folder on the server to create or replace (default: the main world)")
-	force := cmd.Flags().Bool("force", false, "import even a single dimension, a newer world, or one with the name of another world")
-	undo := cmd.Flags().String("undo", "", "instead of ZIP_OR_FOLDER, move back the world in this folder of replaced-worlds/")
+	force := cmd.Flags().Bool("force", false, "import even if the world is a single dimension, is from a newer version, or has the name of another world")
+	undo := cmd.Flags().String("undo", "", "restore the world from this folder of replaced-worlds/, instead of importing ZIP_OR_FOLDER")
 	cmd.MarkFlagsMutuallyExclusive("undo", "world")
 	cmd.Args = func(cmd *cobra.Command, args []string) error {
 		if *undo != "" {
@@ -87,7 +87,7 @@ func (in *invocation) importWorld(ctx context.Context, request files.Request, wo
 			if err := in.send(stream, []source{{Entry: world.Total, pack: world.Pack}}, []string{files.ImportedWorld}); err != nil {
 				return err
 			}
-			outcome = "\nThe server has the whole old world or the whole new one. To be sure, import again."
+			outcome = "\nThe server has either the complete old world or the complete new one. To be sure, import again."
 			if paths, err = receivePaths(stream, 2); err == nil {
 				in.say("Imported %s into %s/ of %s.", amount(world.Total), paths[0], in.target.Name)
 				in.sayReplaced(request, paths[1])

@@ -23,14 +23,14 @@ func putCommand(in *invocation) (*cobra.Command, action) {
 		Use:   "put TARGET LOCAL... PATH",
 		Short: "Copy files or folders from this machine",
 		Long: "If PATH is a folder or ends with a slash, the copies go into it. LOCAL/. stands for a folder's content.\n" +
-			"All paths and the free space are checked first. Each file and each world is written whole, so an\n" +
+			"All paths and the free space are checked first. Each file and each world is written completely or not at all, so an\n" +
 			"interrupted copy can be repeated. The files belong to the game's user.",
 		Example: "  kubectl spawnery files put survival Chunky.jar plugins/ --restart\n  kubectl spawnery files put pvc/maps lobby /",
 		Args:    arguments(math.MaxInt, "TARGET", "LOCAL", "PATH"),
 	}
 	in.restart.AddFlags(cmd)
 	fromTar := cmd.Flags().Bool("tar", false, "unpack the tar archive LOCAL into PATH, with all its links")
-	replace := cmd.Flags().Bool("replace-worlds", false, "if the copy has a world that exists, move the old one to replaced-worlds/")
+	replace := cmd.Flags().Bool("replace-worlds", false, "if a copied world already exists on the server, move the old world to replaced-worlds/")
 	return cmd, func(ctx context.Context, args []string) error {
 		locals, to := args[:len(args)-1], args[len(args)-1]
 		request, err := in.request(files.Put, to)

@@ -91,7 +91,7 @@ func inspectTar(local string) (source, error) {
 		})
 	})
 	if errors.Is(err, tar.ErrHeader) || errors.Is(err, files.ErrCut) {
-		return source{}, fmt.Errorf("%w; --tar takes a complete archive without compression", err)
+		return source{}, fmt.Errorf("%w; --tar requires a complete, uncompressed archive", err)
 	}
 	return found, err
 }

@@ -16,13 +16,13 @@ func removeCommand(in *invocation) (*cobra.Command, action) {
 	cmd := &cobra.Command{
 		Use:     "rm TARGET PATH...",
 		Short:   "Remove files or folders",
-		Long:    "Removes the paths for good. If one of them is missing or in use, it removes none. It works on a full disk.",
+		Long:    "Permanently removes the paths. If one of them is missing or in use, nothing is removed.\nThe command works even if the disk is full.",
 		Example: "  kubectl spawnery files rm survival mods/broken.jar --restart",
 		Args:    arguments(math.MaxInt, "TARGET", "PATH"),
 	}
 	in.restart.AddFlags(cmd)
 	recursive := cmd.Flags().BoolP("recursive", "r", false, "also remove folders, with all their files")
-	ignoreMissing := cmd.Flags().Bool("ignore-not-found", false, "pass over paths that do not exist")
+	ignoreMissing := cmd.Flags().Bool("ignore-not-found", false, "ignore paths that do not exist")
 	return cmd, func(ctx context.Context, args []string) error {
 		request, err := in.request(files.Remove, args...)
 		if err != nil {

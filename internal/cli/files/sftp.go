@@ -28,13 +28,13 @@ const (
 func sftpCommand(in *invocation) (*cobra.Command, action) {
 	cmd := &cobra.Command{
 		Use:   "sftp TARGET",
-		Short: "Offer the files to FileZilla, WinSCP or an editor",
+		Short: "Serve the files over SFTP to FileZilla, WinSCP or an editor",
 		Long: "Runs an SFTP server on 127.0.0.1 until Ctrl-C. The password is new each time, and the host key stays\n" +
 			"the same. A sleeping or stopped world does not start while a client is connected.",
 		Example: "  kubectl spawnery files sftp survival",
 		Args:    arguments(0, "TARGET"),
 	}
-	port := cmd.Flags().Uint16("port", 2022, "the port on 127.0.0.1; 0 takes a free one")
+	port := cmd.Flags().Uint16("port", 2022, "the port on 127.0.0.1; 0 selects a free port")
 	return cmd, func(ctx context.Context, _ []string) error {
 		listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", "127.0.0.1:"+strconv.Itoa(int(*port)))
 		if err != nil {
@@ -91,9 +91,9 @@ func (r *relay) session(ctx context.Context) (*remote.Session, error) {
 	case t.IsEphemeral():
 		r.in.note(t.Name + " is ephemeral, so its files are read-only.")
 	case t.Server() != "":
-		r.in.note("The game runs, so the world's own folders are read-only.")
+		r.in.note("The game is running, so the world folders are read-only.")
 	case t.World != nil:
-		r.in.note("No game runs. The world starts only after Ctrl-C, or a minute after the last client has left.")
+		r.in.note("The game is not running. The world starts only after Ctrl-C, or a minute after the last client has left.")
 	}
 	return opened, nil
 }
@@ -103,7 +103,7 @@ func (r *relay) serve(ctx context.Context, client io.ReadWriter) {
 	case r.slots <- struct{}{}:
 		defer func() { <-r.slots }()
 	default:
-		r.in.note(fmt.Sprintf("A connection was refused. Let your client open at most %d.", cap(r.slots)))
+		r.in.note(fmt.Sprintf("A connection was refused. Limit your client to %d connections.", cap(r.slots)))
 		return
 	}
 	session, err := r.session(ctx)

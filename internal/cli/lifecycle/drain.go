@@ -24,8 +24,8 @@ func NewDrainCommand(connection *cluster.Connection) *cobra.Command {
 		Use:   "drain SERVER",
 		Short: "Move a server's players to the fallback groups, and stop it",
 		Long: "Deletes a Server, which cannot be undone. Its players are moved first, and its world is\n" +
-			"saved. The group starts another server if it needs one. The command asks first if the\n" +
-			"fallback groups have too few free seats, or if the players cannot be moved. Ctrl-C stops only the waiting.",
+			"saved. The group starts another server if it needs one. The command asks for confirmation if the\n" +
+			"fallback groups have too few free seats, or if the players cannot be moved. Ctrl-C does not cancel the operation.",
 		Example: "  kubectl spawnery drain hub-x7k2",
 		Args:    cluster.Arguments("SERVER"),
 	}

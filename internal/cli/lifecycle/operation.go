@@ -54,7 +54,7 @@ func (o *operation) bind(cmd *cobra.Command, connection *cluster.Connection, act
 // addStopFlags adds the flags that override approveStop.
 func (o *operation) addStopFlags(cmd *cobra.Command) {
 	worlds.AddForceFlag(cmd, &o.force)
-	cmd.Flags().BoolVarP(&o.yes, "yes", "y", false, "do not ask if players may be disconnected")
+	cmd.Flags().BoolVarP(&o.yes, "yes", "y", false, "do not ask for confirmation, even if players may be disconnected")
 }
 
 // approveStop comes before every stop. It protects the worlds first, and then their players.
@@ -91,7 +91,7 @@ func (o *operation) confirm(ctx context.Context, risk string) error {
 	if !terminal.IsTerminal(o.Cmd.InOrStdin()) {
 		return &RiskError{risk}
 	}
-	o.Cmd.PrintErrf("%s\nGo on? [y/N] ", terminal.ColoursFor(o.Cmd.ErrOrStderr()).Yellow(terminal.Clean(risk)))
+	o.Cmd.PrintErrf("%s\nContinue? [y/N] ", terminal.ColoursFor(o.Cmd.ErrOrStderr()).Yellow(terminal.Clean(risk)))
 	if answer := strings.ToLower(terminal.ReadAnswer(ctx, o.Cmd.InOrStdin())); answer == "y" || answer == "yes" {
 		return nil
 	}

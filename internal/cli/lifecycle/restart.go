@@ -37,8 +37,8 @@ func NewRestartCommand(connection *cluster.Connection) *cobra.Command {
 		Use:   "restart SERVER|GROUP",
 		Short: "Replace a server, or all servers or proxies of a group",
 		Long: "For a server, drains it and waits for its replacement. For a ServerGroup or a ProxyGroup,\n" +
-			"sets the annotation spawnery.cloud/restartedAt, which starts the group's normal rollout.\n" +
-			"The command asks first if players would have nowhere to go. Ctrl-C stops only the waiting.",
+			"sets the spawnery.cloud/restartedAt annotation, which starts the group's normal rollout.\n" +
+			"The command asks for confirmation if players would have nowhere to go. Ctrl-C does not cancel the operation.",
 		Example: "  kubectl spawnery restart survival-0\n  kubectl spawnery restart hub --timeout 30m\n  kubectl spawnery restart proxygroup/edge",
 		Args:    cluster.Arguments("SERVER or GROUP"),
 	}
@@ -143,7 +143,7 @@ var rolloutReasons = []string{v1alpha1.ReasonRollingOut, v1alpha1.ReasonNoNodeTo
 func rolloutProgress(before, current groupState, version string) progress {
 	name, key := current.object.GetName(), v1alpha1.AnnotationRestartedAt
 	if current.object.GetAnnotations()[key] == before.object.GetAnnotations()[key] {
-		return progress{undone, fmt.Sprintf("the annotation %s of %s was reverted; if a GitOps tool sets it, change it at the source", key, name)}
+		return progress{undone, fmt.Sprintf("the %s annotation of %s was reverted; if a GitOps tool sets it, change it at the source", key, name)}
 	}
 	old, ready := current.count(before)
 	if old == 0 && ready >= current.minimum {

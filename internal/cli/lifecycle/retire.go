@@ -24,7 +24,7 @@ func NewRetireCommand(connection *cluster.Connection) *cobra.Command {
 		Use:   "retire SERVER",
 		Short: "Close a server to new players, and stop it when it is empty",
 		Long: "Retires a server of an Ephemeral group. Its players stay until they leave, and the group\n" +
-			"starts another server if it needs one. Ctrl-C stops only the waiting.",
+			"starts another server if it needs one. Ctrl-C does not cancel the operation.",
 		Example: "  kubectl spawnery retire hub-x7k2 --wait=false",
 		Args:    cluster.Arguments("SERVER"),
 	}, connection, requesting(retirement.Retire), cluster.Server)
@@ -36,7 +36,7 @@ func NewUnretireCommand(connection *cluster.Connection) *cobra.Command {
 		Use:   "unretire SERVER",
 		Short: "Let a retired server accept players again",
 		Long: "Cancels a retirement that a user or a plugin requested, while the server still runs.\n" +
-			"It cannot cancel a retirement for a pin, a rollout or a node drain.",
+			"It cannot cancel a retirement caused by a pin, a rollout or a node drain.",
 		Example: "  kubectl spawnery unretire hub-x7k2",
 		Args:    cluster.Arguments("SERVER"),
 	}, connection, requesting(retirement.Unretire), cluster.Server)
@@ -102,7 +102,7 @@ func (r *retirementChange) check(ctx context.Context) (progress, error) {
 	again := retirement.Decide(r.request, server, r.group)
 	switch {
 	case again.Next != retirement.StateOf(server):
-		return progress{undone, "another request has undone this one for " + server.Name}, nil
+		return progress{undone, "another request has overridden this request for " + server.Name}, nil
 	case again.Denial != nil && r.note == "":
 		return progress{undone, again.Denial.Message}, nil
 	}

@@ -27,8 +27,8 @@ func NewStopCommand(connection *cluster.Connection) *cobra.Command {
 		Use:   "stop WORLD",
 		Short: "Stop one world, and keep its claim",
 		Long: "Adds a world of a Persistent group to the group's spec.stoppedOrdinals. Its players are moved\n" +
-			"to the fallback groups, and it saves and stops. No player can wake it. The command asks first\n" +
-			"if the fallback groups have too few free seats, or if the players cannot be moved. Ctrl-C stops only the waiting.",
+			"to the fallback groups, and it saves and stops. No player can wake it. The command asks for confirmation\n" +
+			"if the fallback groups have too few free seats, or if the players cannot be moved. Ctrl-C does not cancel the operation.",
 		Example:           "  kubectl spawnery stop survival-1",
 		Args:              cluster.Arguments("WORLD"),
 		ValidArgsFunction: connection.CompleteNames(0, cluster.Worlds),
@@ -44,7 +44,7 @@ func NewStartCommand(connection *cluster.Connection) *cobra.Command {
 		Use:   "start WORLD",
 		Short: "Let a stopped world run again",
 		Long: "Removes a world from its group's spec.stoppedOrdinals, and waits until it is ready. In a group\n" +
-			"with spec.sleep, the world then sleeps until a player joins. Ctrl-C stops only the waiting.",
+			"with spec.sleep, the world then sleeps until a player joins. Ctrl-C does not cancel the operation.",
 		Example:           "  kubectl spawnery start survival-1",
 		Args:              cluster.Arguments("WORLD"),
 		ValidArgsFunction: connection.CompleteNames(0, cluster.Worlds),

@@ -37,7 +37,7 @@ func NewWakeCommand(connection *cluster.Connection) *cobra.Command {
 		Short: "Wake a sleeping world, and keep it awake for a while",
 		Long: "Wakes one world of a group with spec.sleep, or all of its worlds that are not stopped, and\n" +
 			"waits until they are ready. The request is an annotation of the group, and replaces an earlier\n" +
-			"one for the same world. Ctrl-C stops only the waiting.",
+			"one for the same world. Ctrl-C does not cancel the operation.",
 		Example: "  kubectl spawnery wake survival-0 --for 2h\n" +
 			"  kubectl spawnery wake survival --for 2d\n" +
 			"  kubectl spawnery wake survival-0 --end",
@@ -47,7 +47,7 @@ func NewWakeCommand(connection *cluster.Connection) *cobra.Command {
 	flags := cmd.Flags()
 	flags.StringVar(&o.duration, "for", "1h", "how long the worlds stay awake, such as 90m, 3h or 2d; at most 7d")
 	flags.BoolVar(&o.end, "end", false, "end the request, so that the worlds can sleep again")
-	flags.BoolVarP(&o.yes, "yes", "y", false, fmt.Sprintf("do not ask before more than %d worlds start", manyWorlds))
+	flags.BoolVarP(&o.yes, "yes", "y", false, fmt.Sprintf("do not ask for confirmation before more than %d worlds start", manyWorlds))
 	cmd.MarkFlagsMutuallyExclusive("for", "end")
 	return o.bindWorlds(cmd, connection, o.run)
 }

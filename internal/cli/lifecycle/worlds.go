@@ -111,9 +111,9 @@ func (v worldsView) bootProgress(world cluster.World) progress {
 	case server != nil && isReady(server) && server.Spec.RetireReason == v1alpha1.RetireNone && !world.IsAtRest():
 		return progress{done, name + " is ready."}
 	case v.cannotStart(world):
-		return progress{undone, fmt.Sprintf("%s cannot start; kubectl spawnery why %[1]s gives the reason and the remedy", name)}
+		return progress{undone, fmt.Sprintf("%s cannot start; kubectl spawnery why %[1]s shows the reason and how to fix it", name)}
 	case status.Delay == v1alpha1.WakeAfterBackup:
-		return progress{running, name + " waits for its backup to end"}
+		return progress{running, name + " is waiting for its backup to finish"}
 	case status.Delay == v1alpha1.WakeAfterBackOff:
 		return progress{running, name + " waits, because a start has failed"}
 	case server != nil:

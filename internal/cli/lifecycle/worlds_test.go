@@ -60,7 +60,7 @@ func TestWakeSucceedsOnlyForAWorldThatStays(t *testing.T) {
 		"the manager has not reacted": {firstWorld("state: Asleep"), "", progress{stage: requested}},
 		"about to fall asleep":        {firstWorld(`state: Awake, awakeUntil: "2026-10-09T18:00:01Z"`), ready, progress{stage: requested}},
 		"the old server still saves":  {firstWorld("state: Stopping"), ready, progress{stage: running}},
-		"behind a backup":             {firstWorld("state: Waking, delay: Backup"), "", progress{running, "waits for its backup"}},
+		"behind a backup":             {firstWorld("state: Waking, delay: Backup"), "", progress{running, "is waiting for its backup"}},
 		"after a failed start":        {firstWorld("state: Waking, delay: BackOff"), "", progress{running, "a start has failed"}},
 		"it cannot start":             {firstWorld("state: Waking, delay: Failed"), "", progress{undone, "kubectl spawnery why survival-0"}},
 		"starting":                    {firstWorld("state: Waking"), v1alpha1.ServerStarting, progress{running, "survival-0 is Starting"}},

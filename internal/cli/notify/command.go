@@ -24,12 +24,12 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "notify [--test | --manifest]",
 		Short: "Post errors and crashes to Discord, Slack, ntfy or a webhook",
-		Long: `Watches a namespace, and posts when an Error of status begins or ends, or a game crashes.
-While all is well, it can call a heartbeat URL once a minute. The role spawnery-viewer is enough.
+		Long: `Watches a namespace, and posts a message when an Error in status appears or is resolved, or when a game crashes.
+While the network is healthy, it can call a heartbeat URL once a minute. It needs only the spawnery-viewer role.
 
 It reads its URLs from these variables, and never prints them:
 SPAWNERY_DISCORD_URL, SPAWNERY_SLACK_URL, SPAWNERY_NTFY_URL, SPAWNERY_WEBHOOK_URL, SPAWNERY_HEARTBEAT_URL.
-In the cluster, they are the keys of the Secret spawnery-notify.`,
+In the cluster, they are the keys of the spawnery-notify Secret.`,
 		Example: `  # Run it in the cluster. It sends a test message when it starts.
   kubectl create secret generic spawnery-notify -n minecraft --from-literal=SPAWNERY_DISCORD_URL=URL
   kubectl spawnery notify --manifest -n minecraft | kubectl apply -f -

@@ -65,7 +65,7 @@ func (d *destination) deliver(ctx context.Context, m message, now time.Time) err
 	wait = max(wait, doubled(interval, d.failures))
 	d.failures, d.notBefore = d.failures+1, now.Add(wait)
 	if d.deleted = d.finalNotFound && answer.status == http.StatusNotFound; d.deleted {
-		return fmt.Errorf("%w. The webhook does not exist, so it is not tried again until the notifier restarts", err)
+		return fmt.Errorf("%w. The webhook does not exist, so it is not retried until the notifier restarts", err)
 	}
 	return fmt.Errorf("%w. The next attempt is in %s", err, wait.Round(time.Second))
 }

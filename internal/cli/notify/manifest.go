@@ -35,7 +35,7 @@ func printManifest(ctx context.Context, c *cluster.Client, image string, out io.
 			return fmt.Errorf("finding the operator's image: %w; set --image instead", err)
 		}
 		if image = config.Data[naming.ChannelImageKey]; image == "" {
-			return fmt.Errorf("the ConfigMap %s names no image; wait until the manager has accepted the Network, or set --image", naming.ChannelConfigMap)
+			return fmt.Errorf("the ConfigMap %s does not specify an image; wait until the manager has accepted the Network, or set --image", naming.ChannelConfigMap)
 		}
 	}
 	for _, object := range manifest(&networks.Items[0], image) {

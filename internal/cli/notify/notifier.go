@@ -152,7 +152,7 @@ func (n *Notifier) note(last *string, text string) {
 // test leaves the heartbeat out, because a call would claim that all is well.
 func (n *Notifier) test(ctx context.Context) error {
 	if len(n.destinations) == 0 {
-		return errors.New("--test does not call the heartbeat URL, and no other URL is set; leave out --test")
+		return errors.New("--test does not call the heartbeat URL, and no other URL is set; omit --test")
 	}
 	m := message{Namespace: n.namespace}.with([]event{{Type: tested, Time: time.Now().UTC(), Summary: "this URL works"}})
 	var failures []error

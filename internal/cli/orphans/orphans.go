@@ -34,7 +34,7 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 		Use:   "orphans [-n NAMESPACE | -A] [-o FORMAT | --commands]",
 		Short: "List the world claims that no server uses and no group requires",
 		Long: "Lists the claims that no server uses and no group requires. They may contain\n" +
-			"worlds that you still need. It removes nothing.",
+			"worlds that you still need. The command does not delete anything.",
 		Example: "  kubectl spawnery orphans -A",
 		Args:    cluster.Arguments(),
 		RunE:    func(cmd *cobra.Command, _ []string) error { return o.run(cmd, connection) },

@@ -107,7 +107,7 @@ func commandFor(problem *Problem) string {
 }
 
 func ofState(state State) []Problem {
-	const cause = " If this lasts, no manager is running, or the manager does not watch this namespace."
+	const cause = " If this persists, no manager is running, or the manager does not watch this namespace."
 	switch state {
 	case NoStatus:
 		return warning(ReasonNoStatus, "The manager has not written a status yet."+cause)

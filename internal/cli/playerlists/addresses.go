@@ -20,10 +20,10 @@ func NewBanAddressCommand(connection *cluster.Connection) *cobra.Command {
 	return r.addTerms(r.bind(connection, r.banAddress, &cobra.Command{
 		Use:   "ban-ip ADDRESS [--for DURATION] [--reason TEXT]",
 		Short: "Ban an IP address or a range from the network",
-		Long: "Creates a JoinRule that disconnects the players from an address or a range, and refuses their\n" +
-			"logins. It refuses ranges wider than /16, or /32 for IPv6, and addresses that all players may\n" +
+		Long: "Creates a JoinRule that disconnects players who connect from an address or a range, and refuses their\n" +
+			"logins. The command rejects ranges wider than /16, or /32 for IPv6, and addresses that all players may\n" +
 			"share: private ones, the address and the trustedCIDRs of a ProxyGroup, and those of nodes if you\n" +
-			"may list nodes. Check the address yourself too, because the command does not know every load balancer.",
+			"can list nodes. Check the address yourself too, because the command does not know every load balancer.",
 		Example: "  kubectl spawnery ban-ip 203.0.113.7 --for 7d\n  kubectl spawnery ban-ip 2001:db8:1::/48",
 		Args:    cluster.Arguments("ADDRESS"),
 	}))
@@ -36,7 +36,7 @@ func NewUnbanAddressCommand(connection *cluster.Connection) *cobra.Command {
 		Use:   "unban-ip ADDRESS",
 		Short: "Lift the ban of an IP address or a range",
 		Long: "Deletes the bans of exactly this address or range that a command or an import created. If\n" +
-			"another rule still covers a part of it, the command names that rule, and fails.",
+			"another rule still covers a part of it, the command reports that rule and fails.",
 		Example: "  kubectl spawnery unban-ip 203.0.113.7",
 		Args:    cluster.Arguments("ADDRESS"),
 	})

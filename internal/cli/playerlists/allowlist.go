@@ -18,11 +18,11 @@ func NewAllowlistCommand(connection *cluster.Connection) *cobra.Command {
 	r := &ruleChange{}
 	return r.addTerms(r.bind(connection, r.changeAllowlist, &cobra.Command{
 		Use:   "allowlist on|off|add PLAYER|remove PLAYER [--for DURATION] [--reason TEXT]",
-		Short: "Switch the allowlist, or add or remove a player",
-		Long: "Creates or deletes a JoinRule of the type AllowlistOnly or Allow. While the allowlist is on,\n" +
+		Short: "Turn the allowlist on or off, or add or remove a player",
+		Long: "Creates or deletes a JoinRule of type AllowlistOnly or Allow. While the allowlist is on,\n" +
 			"other players are disconnected after a warning. It cannot be on and empty, so its last player\n" +
 			"cannot be removed. It is not switched on if that would close a group's spec.expose. A rule from\n" +
-			"a manifest is kept. The command then names it, and fails.",
+			"a manifest is not deleted; the command reports it and fails.",
 		Example: "  kubectl spawnery allowlist add Ada\n  kubectl spawnery allowlist on --reason 'The beta is closed.'",
 		Args: func(cmd *cobra.Command, args []string) error {
 			const first = "on, off, add or remove"
@@ -47,7 +47,7 @@ func (r *ruleChange) changeAllowlist(ctx context.Context, args []string) error {
 		return r.add(ctx)
 	case "off", "remove":
 		if r.duration+r.reason != "" {
-			return errors.New("--for and --reason are only for on and add; leave them out")
+			return errors.New("--for and --reason are only for on and add; omit them")
 		}
 		return r.remove(ctx)
 	}

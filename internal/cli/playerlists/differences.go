@@ -151,7 +151,7 @@ func (c *comparison) compareMode(e *entry) {
 	foreign := c.onlineMode != nil && e.id.Version() == map[bool]uuid.Version{true: offlineVersion, false: onlineVersion}[*c.onlineMode]
 	switch {
 	case foreign && e.name == "":
-		c.note(e, "the rule matches no player, because %s, and the UUID is from the other mode", c.describeMode())
+		c.note(e, "the rule does not match any player, because %s, and the UUID is from the other mode", c.describeMode())
 	case foreign:
 		c.otherMode++
 	case e.name != "":
@@ -174,10 +174,10 @@ func (c *comparison) compareTerms(e *entry) {
 		c.note(e, "the game ignores an entry without a name, but the rule admits the UUID %s", e.id)
 	}
 	if string(e.BypassesPlayerLimit) == "true" {
-		c.note(e, "this operator may join a full server; in a network, that needs the permission spawnery.join.full.<group>")
+		c.note(e, "this operator may join a full server; in a network, that needs the spawnery.join.full.<group> permission")
 	}
 	if truncate(e.Reason) != strings.TrimSpace(e.Reason) {
-		c.note(e, "the reason is cut to %d characters", joinrules.MaxReasonLength)
+		c.note(e, "the reason is truncated to %d characters", joinrules.MaxReasonLength)
 	}
 }
 
@@ -188,11 +188,11 @@ func (c *comparison) totals() []string {
 		notes = append(notes, "skipped "+english.Plural(c.expired, "expired ban", ""))
 	}
 	if c.otherMode > 0 {
-		notes = append(notes, fmt.Sprintf("%s, and %s a UUID from the other mode; such a rule applies to whoever logs in with its name",
+		notes = append(notes, fmt.Sprintf("%s, and %s a UUID from the other mode; the rule for each such entry applies to anyone who logs in with that name",
 			c.describeMode(), english.Plural(c.otherMode, "entry has", "entries have")))
 	}
 	if c.namesBesideUUIDs > 0 {
-		notes = append(notes, "the rules match names as well as UUIDs, so they also apply to a player who has taken over a name; --uuid-only leaves the names out")
+		notes = append(notes, "the rules match names as well as UUIDs, so they also apply to a player who has taken over a name; --uuid-only omits the names")
 	}
 	return notes
 }

@@ -103,7 +103,7 @@ func TestUUIDOfTheOtherModeIsNamed(t *testing.T) {
 	}{
 		"an offline server":  {true, listOf("Ada", offlineID), "is in online mode, and 1 entry has a UUID from the other mode"},
 		"an offline network": {false, listOf("Ada", evesID), "is in offline mode, and 1 entry has a UUID from the other mode"},
-		"no name":            {false, listOf("", evesID), "whitelist.json:1: the rule matches no player"},
+		"no name":            {false, listOf("", evesID), "whitelist.json:1: the rule does not match any player"},
 		"both offline":       {false, listOf("Ada", offlineID), ""},
 		"both online":        {true, listOf("Ada", evesID), ""},
 		"a Bedrock player":   {false, listOf(".Ada", "00000000-0000-0000-0009-000000000001"), ""},

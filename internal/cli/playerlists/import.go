@@ -45,9 +45,9 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 		Use:   "import FILE...",
 		Short: "Import the bans and the whitelist of a Minecraft server",
 		Long: "Creates a JoinRule for each entry of banned-players.json, banned-ips.json, whitelist.json and\n" +
-			"ops.json, or of the older .txt files. Operators join the allowlist. A note names each difference\n" +
-			"from the game. It skips expired bans and entries that a rule already covers, so you can repeat\n" +
-			"it. It never changes or deletes a rule. If an entry is invalid, it imports nothing.",
+			"ops.json, or of the older .txt files. Server operators are added to the allowlist. A note reports each\n" +
+			"difference from the game. The command skips expired bans and entries that a rule already covers, so you can run\n" +
+			"it again. It never changes or deletes a rule. If an entry is invalid, nothing is imported.",
 		Example: "  kubectl spawnery import banned-players.json banned-ips.json whitelist.json ops.json\n" +
 			"  kubectl spawnery import banned-players.json --print --network production > bans.yaml",
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -58,8 +58,8 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 	flags := cmd.Flags()
 	flags.StringVar(&o.network, "network", "", "the Network that gets the rules; the default is the only one in the namespace")
 	flags.StringVar(&o.listType, "type", "", "bans or whitelist; needed for a file with another name, and for - (stdin)")
-	flags.BoolVar(&o.uuidOnly, "uuid-only", false, "leave out the name of an entry that has a UUID")
-	flags.BoolVar(&o.dryRun, "dry-run", false, "compare the files with the cluster, but create nothing")
+	flags.BoolVar(&o.uuidOnly, "uuid-only", false, "omit the name of an entry that has a UUID")
+	flags.BoolVar(&o.dryRun, "dry-run", false, "compare the files with the cluster, without creating anything")
 	flags.BoolVar(&o.print, "print", false, "print the manifests and do not contact the cluster; needs --network")
 	cmd.MarkFlagsMutuallyExclusive("print", "dry-run")
 	return cmd
@@ -72,7 +72,7 @@ func (o *options) check() error {
 	case o.print && o.network == "":
 		return errors.New("--print needs --network; set it to the name of the Network")
 	case o.network != "" && len(validation.IsDNS1123Subdomain(o.network)) > 0:
-		return fmt.Errorf("--network is %q; a name has lower case letters, digits and dashes", o.network)
+		return fmt.Errorf("--network is %q; a name has lowercase letters, digits and dashes", o.network)
 	}
 	return nil
 }
@@ -124,10 +124,10 @@ func (o *options) read(stdin io.Reader, path string, lists *serverLists) error {
 	listType := cmp.Or(o.listType, implied)
 	if listType == "" {
 		return fmt.Errorf("%s is not named banned-players.json, banned-ips.json, whitelist.json or ops.json; "+
-			"give those files, or add --type bans or --type whitelist", path)
+			"pass those files, or add --type bans or --type whitelist", path)
 	}
 	if implied != "" && implied != listType {
-		return fmt.Errorf("the name of %s contradicts --type %s; leave out --type, or rename the file", path, listType)
+		return fmt.Errorf("the name of %s contradicts --type %s; omit --type, or rename the file", path, listType)
 	}
 	content, err := terminal.ReadFile(path, stdin)
 	if err != nil {
@@ -160,7 +160,7 @@ func (o *options) printManifests(cmd *cobra.Command, lists *serverLists) error {
 		return err
 	}
 	if lists.has(v1alpha1.JoinRuleAllow) {
-		cmd.PrintErrln("note: the manifests do not switch the allowlist on; that needs a JoinRule of the type AllowlistOnly, " +
+		cmd.PrintErrln("note: the manifests do not switch the allowlist on; that needs a JoinRule of type AllowlistOnly, " +
 			"which also closes each spec.expose that lacks confirmBypass")
 	}
 	format := terminal.YAML
@@ -228,7 +228,7 @@ func create(cmd *cobra.Command, c *cluster.Client, rules []v1alpha1.JoinRule) er
 			case apierrors.IsInvalid(err), apierrors.IsBadRequest(err):
 				remedy = "if kubectl spawnery version shows an older operator, upgrade it, and " + remedy
 			}
-			return fmt.Errorf("created %d of %d rules, and not %s: %w; %s", i, len(rules), rule.Name, cluster.NameRole(err, "spawnery-admin"), remedy)
+			return fmt.Errorf("created %d of %d rules, but failed to create %s: %w; %s", i, len(rules), rule.Name, cluster.NameRole(err, "spawnery-admin"), remedy)
 		}
 		if (i+1)%progressStep == 0 {
 			_, _ = fmt.Fprintf(cmd.ErrOrStderr(), "Created %d of %d rules.\n", i+1, len(rules))

@@ -114,7 +114,7 @@ func TestListsBecomeRules(t *testing.T) {
 		},
 		"a long reason": {
 			file: bannedFile, content: `[{"name": "max-m", "reason": "` + strings.Repeat("ü", 300) + `"}]`,
-			want: []string{"BanName [max-m] forever " + strings.Repeat("ü", 256)}, note: "json:1: the reason is cut",
+			want: []string{"BanName [max-m] forever " + strings.Repeat("ü", 256)}, note: "json:1: the reason is truncated",
 		},
 		"addresses": {
 			file: "banned-ips.json", content: `[{"ip": "2001:db8:0:0:0:0:0:7", "expires": "forever"},` + "\n" + `{"ip": "10.0.0.1"}]`,

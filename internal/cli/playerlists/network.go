@@ -96,7 +96,7 @@ func (n *network) readForwarders(ctx context.Context, c *cluster.Client) error {
 		n.Forwarders = append(n.Forwarders, iprange.Forwarder{Name: "the addresses of node " + all.Items[i].Name, Ranges: nodes.RangesOf(&all.Items[i])})
 	}
 	if len(forbidden) > 0 {
-		n.unchecked = strings.Join(forbidden, " and ") + ", because you may not list them"
+		n.unchecked = strings.Join(forbidden, " and ") + ", because you are not allowed to list them"
 	}
 	return nil
 }
@@ -107,7 +107,7 @@ func (n *network) readReach(ctx context.Context, c *cluster.Client, object *v1al
 	var proxies v1alpha1.ProxyGroupList
 	for _, list := range []client.ObjectList{&groups, &proxies} {
 		if err := c.List(ctx, list, client.InNamespace(c.Namespace)); apierrors.IsForbidden(err) {
-			n.warnings = []string{"you may not list the groups, so the effect on worlds with server.authentication: Game was not checked"}
+			n.warnings = []string{"you are not allowed to list the groups, so the effect on worlds with server.authentication: Game was not checked"}
 		} else if err != nil {
 			return fmt.Errorf("listing the groups: %w", cluster.Explain(err))
 		}

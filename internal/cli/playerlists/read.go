@@ -79,13 +79,13 @@ func decode(path string, content []byte) ([]record, error) {
 	case len(start) == 0:
 		return nil, nil
 	case bytes.IndexByte(content, 0) >= 0:
-		return nil, fmt.Errorf("%s is not text in UTF-8; give the file as the server wrote it", path)
+		return nil, fmt.Errorf("%s is not UTF-8 text; pass the file as the server wrote it", path)
 	case start[0] == '[':
 		return decodeJSON(path, content)
 	case strings.EqualFold(filepath.Ext(path), ".txt"):
 		return decodeLines(path, string(content)), nil
 	}
-	return nil, fmt.Errorf("%s does not start with [, so it is not a list in JSON; give the file as the server wrote it", path)
+	return nil, fmt.Errorf("%s does not start with [, so it is not a JSON list; pass the file as the server wrote it", path)
 }
 
 func decodeJSON(path string, content []byte) ([]record, error) {
@@ -116,7 +116,7 @@ func decodeItem(item []byte, place string) record {
 	r.lacksName = keys.Name == nil
 	err := json.Unmarshal(item, &r)
 	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok && wrong.Field != "" {
-		r.err = fmt.Errorf("%s is a JSON %s; write it as a text in double quotes", wrong.Field, wrong.Value)
+		r.err = fmt.Errorf("%s is a JSON %s; write it as a string in double quotes", wrong.Field, wrong.Value)
 	} else if err != nil {
 		r.err = errors.New(`the entry is not an object; write it like {"name": "Steve"}`)
 	}

@@ -38,7 +38,7 @@ func NewBanCommand(connection *cluster.Connection) *cobra.Command {
 		Example: "  kubectl spawnery ban Mallory --for 7d --reason 'Griefing the spawn'",
 		Args:    cluster.Arguments("PLAYER"),
 	})
-	cmd.Flags().StringVar(&r.uuid, "uuid", "", "also ban this UUID, so that the ban holds after a change of name")
+	cmd.Flags().StringVar(&r.uuid, "uuid", "", "also ban this UUID, so that the ban still applies after a name change")
 	return r.addTerms(cmd)
 }
 
@@ -49,7 +49,7 @@ func NewUnbanCommand(connection *cluster.Connection) *cobra.Command {
 		Use:   "unban PLAYER",
 		Short: "Lift the ban of a player",
 		Long: "Deletes the bans of a name or a UUID that a command or an import created. A rule from a\n" +
-			"manifest is kept. The command then names it, and fails.",
+			"manifest is not deleted; the command reports it and fails.",
 		Example: "  kubectl spawnery unban Mallory",
 		Args:    cluster.Arguments("PLAYER"),
 	})
@@ -61,9 +61,9 @@ func NewMaintenanceCommand(connection *cluster.Connection) *cobra.Command {
 	return r.addTerms(r.bind(connection, r.maintain, &cobra.Command{
 		Use:   "maintenance on|off [GROUP] [--for DURATION] [--reason TEXT]",
 		Short: "Close the network or a group for maintenance, or open it again",
-		Long: "Creates or deletes a JoinRule of the type Maintenance. Players without the bypass permission\n" +
-			"are disconnected after a warning, or with GROUP moved to a fallback group. GROUP can also\n" +
-			"be an ExternalServer. A rule from a manifest is kept. The command then names it, and fails.",
+		Long: "Creates or deletes a JoinRule of type Maintenance. Players without the bypass permission\n" +
+			"are disconnected after a warning, or moved to a fallback group if you specify GROUP. GROUP can also\n" +
+			"be an ExternalServer. A rule from a manifest is not deleted; the command reports it and fails.",
 		Example: "  kubectl spawnery maintenance on survival --for 2h --reason 'We are upgrading the world.'\n" +
 			"  kubectl spawnery maintenance off survival",
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -89,7 +89,7 @@ func (r *ruleChange) bind(connection *cluster.Connection, run func(context.Conte
 }
 
 func (r *ruleChange) addTerms(cmd *cobra.Command) *cobra.Command {
-	cmd.Flags().StringVar(&r.duration, "for", "", "how long the rule lasts, such as 90m, 3h or 7d; the default is for ever")
+	cmd.Flags().StringVar(&r.duration, "for", "", "how long the rule lasts, such as 90m, 3h or 7d; by default, it does not expire")
 	cmd.Flags().StringVar(&r.reason, "reason", "", "the text that refused players see")
 	return cmd
 }
@@ -113,7 +113,7 @@ func (r *ruleChange) ban(ctx context.Context, args []string) error {
 		r.uuid = id.String()
 	}
 	if r.MistakesAddress() {
-		r.Cmd.PrintErrln("Warning: this bans a player of that name, and no address. The command ban-ip bans an address.")
+		r.Cmd.PrintErrln("Warning: this bans a player of that name, not an address. To ban an address, use ban-ip.")
 	}
 	return r.add(ctx)
 }

@@ -29,7 +29,7 @@ it prints the players of the others, names that proxy, and exits with code 1.`,
 		Example: `  # List all players.
   kubectl spawnery players
 
-  # List who is in the group hub or waits for it.
+  # List who is in the hub group or waits for it.
   kubectl spawnery players hub
 
   # Find one player.

@@ -38,15 +38,15 @@ A refused player stays on their server, and the command exits with code 1. If th
 or the world sleeps, the player keeps playing and is moved when a server is ready.
 
 Several players are a party: all get playable seats on one server, or none is moved.
-A party that fits nowhere waits until the group has started a server. A party has at most
-32 players, does not pass a queue, and needs the manager.`,
+A party that does not fit on any server waits until the group has started a server. A party has at most
+32 players, does not skip a queue, and needs the manager.`,
 		Example: `  # Move Ada to one server.
   kubectl spawnery send Ada survival-0
 
-  # Move her to any server of the group hub.
+  # Move her to any server of the hub group.
   kubectl spawnery send Ada hub
 
-  # Move three players to the same server of the group arena.
+  # Move three players to the same server of the arena group.
   kubectl spawnery send Ada Ben Cleo arena`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			return cluster.Arguments("PLAYER", "SERVER|GROUP")(cmd, args[max(0, len(args)-2):])
@@ -99,7 +99,7 @@ func findDestination(ctx context.Context, c *cluster.Client, argument string) (s
 	case *v1alpha1.ServerGroup:
 		// A proxy would choose the Server.
 		if _, err := c.FindWithWorlds(ctx, typed.Name, cluster.Server); err == nil {
-			return "", "", fmt.Errorf("a Server has the same name as the group %s; name one of the group's servers instead", typed.Name)
+			return "", "", fmt.Errorf("a Server has the same name as the group %s; specify one of the group's servers instead", typed.Name)
 		}
 	}
 	return target.GetName(), target.GetName(), nil

@@ -66,7 +66,7 @@ func (c *collection) chooseLogs(pods []corev1.Pod) []*containerLog {
 	if c.gameLogs {
 		containers = slices.Concat(containers, naming.PreparingContainers(), []string{naming.ContainerServer})
 	} else {
-		c.leaveOut("the logs of games and of the containers that prepare their files", "they can hold chat and configuration; --game-logs adds them")
+		c.leaveOut("the logs of games and of the containers that prepare their files", "they can contain chat and configuration; --game-logs adds them")
 	}
 	var logs []*containerLog
 	for i := range pods {
@@ -111,7 +111,7 @@ func (c *collection) readLogs(ctx context.Context, pods []corev1.Pod) {
 		if len(log.text) >= maxLogBytes {
 			// A part of a line could hold a part of a secret, which the scrubber would not recognize.
 			log.text = log.text[:strings.LastIndex(log.text, "\n")+1]
-			c.leaveOut("the end of "+log.path(), "a log may have 1 MiB; lower --tail")
+			c.leaveOut("the end of "+log.path(), "each log is limited to 1 MiB; lower --tail")
 		}
 		c.logs[log.path()] = log.text
 	}

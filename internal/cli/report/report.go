@@ -42,11 +42,11 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 	var o options
 	cmd := &cobra.Command{
 		Use:   "report [-n NAMESPACE | -A] [-f FILE]",
-		Short: "Write one archive for a bug report, with no secret in it",
+		Short: "Create an archive for a bug report, without secrets",
 		Long: "Writes the versions, the findings of doctor, Spawnery's objects, their pods, claims, Services\n" +
 			"and events, and the logs of the manager, the proxies and the agents into one archive.\n" +
-			"It reads no Secret. It keeps only the texts that are known to be harmless, and replaces\n" +
-			"players' names and IP addresses with numbers. It sends the archive nowhere.",
+			"It does not read Secrets. It keeps only text that is known to be harmless, and replaces\n" +
+			"players' names and IP addresses with numbers. It does not upload the archive.",
 		Example:           "  kubectl spawnery report -n minecraft\n  kubectl spawnery report -A -f report.tar.gz --tail 5000",
 		Args:              cluster.Arguments(),
 		ValidArgsFunction: cobra.NoFileCompletions,
@@ -55,9 +55,9 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 	flags := cmd.Flags()
 	flags.BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "report the networks of all namespaces")
 	flags.StringVarP(&o.file, "file", "f", "", "the archive to create; the default is spawnery-report-TIME.tar.gz")
-	flags.Int64Var(&o.tail, "tail", 1000, "how many of the last lines of each log to include")
-	flags.IntVar(&o.maxPods, "max-pods", 50, "of how many pods to include the logs; pods that are not ready come first")
-	flags.BoolVar(&o.gameLogs, "game-logs", false, "also include the games' logs, which can hold chat, names and secrets")
+	flags.Int64Var(&o.tail, "tail", 1000, "number of lines to include from the end of each log")
+	flags.IntVar(&o.maxPods, "max-pods", 50, "maximum number of pods whose logs are included; pods that are not ready come first")
+	flags.BoolVar(&o.gameLogs, "game-logs", false, "also include the games' logs, which can contain chat, names and secrets")
 	return cmd
 }
 
@@ -84,12 +84,12 @@ func (o *options) run(cmd *cobra.Command, connection *cluster.Connection) error 
 	if err := errors.Join(err, file.Close()); err != nil {
 		return errors.Join(err, os.Remove(name))
 	}
-	text := "Wrote " + name + ". Look through it before you share it.\n"
+	text := "Wrote " + name + ". Review it before you share it.\n"
 	if leftOut != "\n" {
-		text += "It does not have:\n  " + strings.ReplaceAll(strings.TrimSpace(leftOut), "\n", "\n  ") + "\n"
+		text += "It does not include:\n  " + strings.ReplaceAll(strings.TrimSpace(leftOut), "\n", "\n  ") + "\n"
 	}
 	if o.gameLogs {
-		text += "The games' logs can still hold chat, names and secrets.\n"
+		text += "The games' logs can still contain chat, names and secrets.\n"
 	}
 	_, err = io.WriteString(cmd.OutOrStdout(), terminal.CleanLines(text))
 	return err

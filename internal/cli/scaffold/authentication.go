@@ -19,9 +19,9 @@ func (n *network) chooseAuthentication(flag string) (string, error) {
 	var obstacle, note string
 	switch {
 	case !supported.Has(n.Version):
-		obstacle = fmt.Sprintf("the proxy logs players in only for the releases from %s to %s", supported[0], supported[len(supported)-1])
+		obstacle = fmt.Sprintf("the proxy authenticates players only for the releases from %s to %s", supported[0], supported[len(supported)-1])
 	case !n.Software.forwards:
-		obstacle = "init knows no forwarding for the type " + strings.ToLower(n.Software.Type)
+		obstacle = "init cannot configure forwarding for the type " + strings.ToLower(n.Software.Type)
 	}
 	switch {
 	case strings.EqualFold(flag, string(v1alpha1.AuthenticationGame)):
@@ -34,7 +34,7 @@ func (n *network) chooseAuthentication(flag string) (string, error) {
 	case flag != "":
 		return "", fmt.Errorf("--authentication %q is unknown; use proxy or game", flag)
 	case obstacle != "":
-		n.OneServer, note = true, "the manifest has one server that logs its players in, and no proxy, because "+obstacle
+		n.OneServer, note = true, "the manifest has one server that authenticates players itself, and no proxy, because "+obstacle
 	}
 	return note, nil
 }

@@ -39,11 +39,11 @@ func NewCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "init --accept-eula",
 		Short: "Write the manifest of a new network",
-		Long: `Writes a Network with a proxy, a lobby and a survival world. It needs no cluster and applies nothing.
+		Long: `Writes a Network with a proxy, a lobby and a survival world. It does not need a cluster or apply anything.
 The namespace is minecraft, unless you set -n.
 
-With --authentication game, it writes one server that logs its players in, and no proxy. That works with any
-type and version, and is the default where the proxy cannot forward who a player is.
+With --authentication game, it writes one server that authenticates players itself, and no proxy. That works with any
+type and version, and is the default where the proxy cannot forward a player's identity.
 
 The manifest has no Namespace, so that deleting it with kubectl keeps the world.`,
 		Example: `  kubectl spawnery init --accept-eula -f network.yaml
@@ -58,12 +58,12 @@ The manifest has no Namespace, so that deleting it with kubectl keeps the world.
 	flags.StringVarP(&o.file, "filename", "f", "", "new file to write; the default is stdout")
 	flags.StringVar(&o.serverType, "type", "paper", "server software: paper, purpur, folia, fabric, vanilla, or another TYPE of itzg/minecraft-server")
 	flags.StringVar(&o.Version, "version", defaultVersion, "Minecraft version of the servers and their players")
-	flags.StringVar(&o.authentication, "authentication", "", "who logs players in: proxy for a network, or game for one server; the default is proxy where it works")
-	flags.StringVar(&o.Image, "image", "", "image of the servers; the default is itzg/minecraft-server with the Java that the version needs")
+	flags.StringVar(&o.authentication, "authentication", "", "who authenticates players: proxy for a network, or game for one server; the default is proxy where it works")
+	flags.StringVar(&o.Image, "image", "", "image of the servers; the default is itzg/minecraft-server with the Java release that the version needs")
 	flags.StringVar(&o.Name, "name", "production", "name of the Network")
 	flags.StringVar(&o.Memory, "memory", "4Gi", "memory limit of each server")
 	flags.StringVar(&o.WorldSize, "world-size", "10Gi", "size of the survival world's claim")
-	flags.IntVar(&o.NodePort, "node-port", 30565, "port of the nodes that players connect to")
+	flags.IntVar(&o.NodePort, "node-port", 30565, "node port that players connect to")
 	flags.BoolVar(&o.LoadBalancer, "load-balancer", false, "give players a load balancer instead of a node port")
 	flags.BoolVar(&o.Offline, "offline", false, "do not check players' accounts; only for tests")
 	cmd.MarkFlagsMutuallyExclusive("node-port", "load-balancer")
@@ -131,13 +131,13 @@ func (o *options) chooseGame(isSet func(flag string) bool) (string, error) {
 	}
 	o.useDefaultsOfType(isSet)
 	if only := o.Software.image.Minecraft; only != "" && o.Version != only {
-		return "", fmt.Errorf("--type %s runs only Minecraft %s; leave out --version", o.serverType, only)
+		return "", fmt.Errorf("--type %s runs only Minecraft %s; omit --version", o.serverType, only)
 	}
 	if err := checkVersion(o.Version); err != nil {
 		return "", err
 	}
 	if len(o.Software.image.Needs) > 0 && !isSet("version") {
-		return "", fmt.Errorf("--type %s needs --version, which selects Java; give the Minecraft version of your modpack or jar", o.serverType)
+		return "", fmt.Errorf("--type %s needs --version, which selects the Java version; specify the Minecraft version of your modpack or jar", o.serverType)
 	}
 	if itzg.IsMoving(o.Version) {
 		o.Version = strings.ToUpper(o.Version)
@@ -159,7 +159,7 @@ func (o *options) useDefaultsOfType(isSet func(flag string) bool) {
 func writeNewFile(path, content string) error {
 	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
 	if errors.Is(err, fs.ErrExist) {
-		return fmt.Errorf("%s exists already; remove it, or name another file with -f", path)
+		return fmt.Errorf("%s already exists; remove it, or specify another file with -f", path)
 	} else if err != nil {
 		return fmt.Errorf("creating the manifest: %w", err)
 	}

@@ -65,7 +65,7 @@ func (n network) warnings() []string {
 	case !n.OneServer && n.Software.Forwarding == v1alpha1.ForwardingNone:
 		warnings = append(warnings, "vanilla has no forwarding: its servers accept any name, and players get offline UUIDs and no skins")
 	case n.OneServer && n.Offline:
-		warnings = append(warnings, "everyone who reaches the server can join under any name, also that of an operator")
+		warnings = append(warnings, "everyone who reaches the server can join under any name, including a server operator's name")
 	}
 	warnings = append(warnings, n.Software.warnings(n.Version)...)
 	if n.NodePort < 30000 || n.NodePort > 32767 {
@@ -81,7 +81,7 @@ func validate(ctx context.Context, manifest string) error {
 			return fmt.Errorf("reading the manifest back: %w", err)
 		}
 		if err := crdschema.Admit(ctx, object); err != nil {
-			return fmt.Errorf("the flags give an invalid %s: %w", object["kind"], err)
+			return fmt.Errorf("the flags produce an invalid %s: %w", object["kind"], err)
 		}
 	}
 	return nil
@@ -98,7 +98,7 @@ func quote(text string) string {
 
 func checkName(flag, name string) error {
 	if len(validation.IsDNS1123Label(name)) > 0 {
-		return fmt.Errorf("%s %q is not a valid name; use lower case letters, digits and dashes", flag, name)
+		return fmt.Errorf("%s %q is not a valid name; use lowercase letters, digits and dashes", flag, name)
 	}
 	return nil
 }
@@ -112,7 +112,7 @@ func checkPort(port int) error {
 
 func checkSize(flag, text string, smallest resource.Quantity) error {
 	if size, err := resource.ParseQuantity(text); err != nil || size.Cmp(smallest) < 0 {
-		return fmt.Errorf("%s is %q; give at least %s, with a unit such as 4Gi", flag, text, &smallest)
+		return fmt.Errorf("%s is %q; specify at least %s, with a unit such as 4Gi", flag, text, &smallest)
 	}
 	return nil
 }

@@ -66,7 +66,7 @@ func (s software) warnings(version string) []string {
 		warnings = append(warnings, "any restart may upgrade the world without a backup, until you set "+pin+" in spec.env to one release")
 	}
 	if s.image.Modpack {
-		warnings = append(warnings, "a modpack may turn the whitelist on; then type whitelist add NAME in kubectl spawnery console")
+		warnings = append(warnings, "a modpack may turn the whitelist on; if it does, type whitelist add NAME in kubectl spawnery console")
 	}
 	return warnings
 }
@@ -83,7 +83,7 @@ func releases() (protocol.Releases, error) {
 // checkVersion accepts what the image's variable VERSION takes, from Minecraft 1.7 on.
 func checkVersion(name string) error {
 	if !itzg.IsMoving(name) && protocol.FindVersion(name) != name || name == "" || itzg.IsBefore(name, "1.7") {
-		return fmt.Errorf("--version %q is not supported; use a version from 1.7 on, such as %s, or latest", name, defaultVersion)
+		return fmt.Errorf("--version %q is not supported; use version 1.7 or later, such as %s, or latest", name, defaultVersion)
 	}
 	return nil
 }

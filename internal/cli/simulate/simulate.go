@@ -42,9 +42,9 @@ func NewCommand() *cobra.Command {
 
 	cmd := &cobra.Command{
 		Use:   "simulate -f MANIFEST (--shape NAME | --trace FILE)",
-		Short: "Compare the scaling settings of a group on a day or week of players",
+		Short: "Compare the scaling settings of a group over a simulated day or week",
 		Long: "Shows how minReplicas, maxReplicas, spareSlots and the schedules of a ServerGroup affect its players\n" +
-			"and its cost. It needs no cluster.\n\nShapes:" + whatif.DescribeShapes(),
+			"and its cost. It does not need a cluster.\n\nShapes:" + whatif.DescribeShapes(),
 		Example: "  kubectl spawnery simulate -f lobby.yaml --shape friday --peak 400",
 		Args:    cluster.Arguments(),
 		RunE:    func(cmd *cobra.Command, _ []string) error { return o.run(cmd) },
@@ -100,9 +100,9 @@ func (o *options) addFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&o.request.TimeZone, "time-zone", "", "IANA time zone of a shape or of times without a zone; defaults to that of the group's schedules")
 	flags.StringVar((*string)(&o.traceOptions.Decimal), "decimal", "", "decimal mark of ambiguous numbers such as 1.035: point or comma")
 	flags.IntVar(&o.peak, "peak", 200, "highest number of players in the trace of --shape")
-	flags.DurationVar(&o.request.Boot, "boot", 40*time.Second, "startup time of a server; each start takes up to a quarter longer, at random")
+	flags.DurationVar(&o.request.Boot, "boot", 40*time.Second, "startup time of a server; each start takes up to 25% longer, at random")
 	flags.DurationVar(&o.request.Stay, "stay", 40*time.Minute, "how long a player stays on average; ignored for a trace of joins and leaves")
-	flags.DurationVar(&o.request.Hold, "hold", 2*time.Minute, "how long proxies hold a player without a seat: holdSeconds of the ProxyGroup")
+	flags.DurationVar(&o.request.Hold, "hold", 2*time.Minute, "how long a player waits at the proxy for a seat: holdSeconds of the ProxyGroup")
 	flags.StringVar((*string)(&o.request.Strategy), "strategy", "Spread", "how proxies choose among the servers: routing.strategy of the ProxyGroup")
 	flags.Uint64Var(&o.request.Seed, "seed", 1, "random seed; the same seed gives the same report")
 	flags.IntVar(&o.request.Width, "width", 0, "width of the report in characters; 0 uses the terminal's width")

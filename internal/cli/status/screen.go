@@ -46,7 +46,7 @@ func newScreen(out, notes io.Writer, format terminal.Format) *screen {
 func (s *screen) show(text string, failure error) error {
 	var warning string
 	if failure != nil {
-		warning = "The watch is broken, so the status may be out of date. Retrying after: " + terminal.Clean(failure.Error())
+		warning = "The watch is broken, so the status may be out of date. Retrying after an error: " + terminal.Clean(failure.Error())
 	}
 	if s.size != nil {
 		return s.redraw(text, warning)
@@ -54,7 +54,7 @@ func (s *screen) show(text string, failure error) error {
 	if broken := failure != nil; broken != s.broken {
 		s.broken = broken
 		if !broken {
-			warning = "The watch works again."
+			warning = "The watch has resumed."
 		}
 		_, _ = fmt.Fprintln(s.notes, warning)
 	}

@@ -35,7 +35,7 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 		Short: "Show a network's problems, proxies, groups and servers",
 		Long: "Shows the problems of a network, and then the network as a tree: the proxies with\n" +
 			"their address, and the groups with their players, free seats, boosts and servers.\n" +
-			"With GROUP, it shows only that group. The role spawnery-viewer is enough.",
+			"With GROUP, it shows only that group. It needs only the spawnery-viewer role.",
 		Example: "  kubectl spawnery status -n minecraft\n" +
 			"  kubectl spawnery status lobby --watch\n" +
 			"  kubectl spawnery status -A -o json",

@@ -229,7 +229,7 @@ func TestTerminalIsRedrawnAndKeepsItsTop(t *testing.T) {
 	if diff := cmp.Diff(want, out.String()); err != nil || diff != "" {
 		t.Errorf("%v (-want +got):\n%s", err, diff)
 	}
-	if err := s.show("a\n", errors.New("down")); err != nil || !strings.HasSuffix(out.String(), "Retrying after: down\n\na\n") {
+	if err := s.show("a\n", errors.New("down")); err != nil || !strings.HasSuffix(out.String(), "Retrying after an error: down\n\na\n") {
 		t.Errorf("%v: a broken watch is not shown above the status: %q", err, out.String())
 	}
 }
@@ -242,7 +242,7 @@ func TestPipeGetsOnlyChanges(t *testing.T) {
 	if want := "---\na\n---\nb\n"; err != nil || out.String() != want {
 		t.Errorf("%v: output = %q, want %q", err, out.String(), want)
 	}
-	if want := "The watch is broken, so the status may be out of date. Retrying after: down\nThe watch works again.\n"; notes.String() != want {
+	if want := "The watch is broken, so the status may be out of date. Retrying after an error: down\nThe watch has resumed.\n"; notes.String() != want {
 		t.Errorf("notes = %q, want %q", notes.String(), want)
 	}
 }

@@ -42,9 +42,9 @@ func decide(s *survey) (plan, error) {
 		p.stays = append(p.stays, "the CRDs, the ClusterRoles and the admission policy, because "+s.sharedWith)
 	}
 	if len(s.unseen) > 0 {
-		p.stays = append(p.stays, "what you may not read of these kinds: "+strings.Join(s.unseen, ", "))
+		p.stays = append(p.stays, "objects of these kinds that you are not allowed to read: "+strings.Join(s.unseen, ", "))
 	}
-	p.stays = append(p.stays, "every namespace, also "+s.namespace+", and every other claim, Secret and ConfigMap")
+	p.stays = append(p.stays, "every namespace, including "+s.namespace+", and every other claim, Secret and ConfigMap")
 	return p, nil
 }
 
@@ -62,7 +62,7 @@ func checkManager(s *survey) error {
 	needed := len(ofKind(s.networks, "Server")) > 0 || s.manager == nil && len(s.networks) > 0
 	if problem := managerProblem(s.Installation, s.manager); needed && problem != "" {
 		return fmt.Errorf("no manager runs (%s), and only a manager drains servers; nothing was deleted. "+
-			`Start it with the help of kubectl spawnery doctor. To skip the drain, see "If the operator was removed first" in the manual`, problem)
+			`To find out how to start it, run kubectl spawnery doctor. To skip the drain, see "If the operator was removed first" in the manual`, problem)
 	}
 	return nil
 }
@@ -78,7 +78,7 @@ func checkNetworks(s *survey) error {
 		}
 	}
 	if len(problems) > 0 {
-		return fmt.Errorf("nothing was deleted; settle these first, while the manager still runs:\n  %s", strings.Join(problems, "\n  "))
+		return fmt.Errorf("nothing was deleted; resolve these problems first, while the manager still runs:\n  %s", strings.Join(problems, "\n  "))
 	}
 	return nil
 }
@@ -87,7 +87,7 @@ func checkNetworks(s *survey) error {
 func (p *plan) addOperator(s *survey) {
 	if s.manager != nil && !p.mayDelete(s, deploymentOf(s.manager)) {
 		p.stays = append(p.stays, "the rest of the operator, while its manager exists")
-		p.next = append(p.next, "kubectl spawnery uninstall -n "+s.namespace+" (again, for what is left then)")
+		p.next = append(p.next, "kubectl spawnery uninstall -n "+s.namespace+" (again, to remove what remains)")
 		return
 	}
 	// The Deployment comes last, so that a repeated command still knows the watched namespaces.

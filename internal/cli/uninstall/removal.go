@@ -67,13 +67,13 @@ func (r *removal) carryOut(ctx context.Context, approved plan) error {
 		return createdMeanwhile(current.networks[0])
 	}
 	if !slices.EqualFunc(approved.operator, current.operator, func(a, b object) bool { return a.UID == b.UID }) {
-		return fmt.Errorf("the installation in namespace %s has changed meanwhile; repeat the command to see the new plan", s.namespace)
+		return fmt.Errorf("the installation in namespace %s has changed since the plan was shown; repeat the command to see the new plan", s.namespace)
 	}
 	return r.removeOperator(ctx, s, current.operator)
 }
 
 func createdMeanwhile(o object) error {
-	return fmt.Errorf("%s was created meanwhile; stop what creates it, and repeat the command", describe(o))
+	return fmt.Errorf("%s was created in the meantime; stop whatever creates it, and repeat the command", describe(o))
 }
 
 func (r *removal) removeNetworks(ctx context.Context, s *survey, approved []object) error {

@@ -31,8 +31,8 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 		Short: "Remove the operator and its networks, and keep the worlds",
 		Long: "Shows a plan and asks for confirmation. Then it drains and deletes the networks of all namespaces\n" +
 			"that the manager watches, stops the manager, and deletes the operator's objects.\n" +
-			"It never deletes a claim, a Secret or a namespace. For what Helm, OLM or a GitOps tool owns, it\n" +
-			"names the command. It keeps the CRDs while another manager uses them.\n" +
+			"It never deletes a claim, a Secret or a namespace. For objects that Helm, OLM or a GitOps tool owns, it\n" +
+			"prints how to remove them. It keeps the CRDs while another manager uses them.\n" +
 			"If it is interrupted, run it again.",
 		Example:           "  kubectl spawnery uninstall --dry-run\n  kubectl spawnery uninstall -n team-a --yes",
 		Args:              cluster.Arguments(),
@@ -40,7 +40,7 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 		RunE:              func(cmd *cobra.Command, _ []string) error { return o.run(cmd, connection) },
 	}
 	flags := cmd.Flags()
-	flags.BoolVar(&o.dryRun, "dry-run", false, "show the plan and change nothing")
+	flags.BoolVar(&o.dryRun, "dry-run", false, "show the plan without changing anything")
 	flags.BoolVarP(&o.yes, "yes", "y", false, "do not ask for confirmation")
 	flags.DurationVar(&o.timeout, "timeout", 15*time.Minute, "how long the removal may take, including the drain")
 	worlds.AddForceFlag(cmd, &o.force)
@@ -77,7 +77,7 @@ func (o *options) run(cmd *cobra.Command, connection *cluster.Connection) error 
 			return err
 		}
 	}
-	ctx, cancel := context.WithTimeoutCause(cmd.Context(), o.timeout, fmt.Errorf("--timeout of %s has passed", o.timeout))
+	ctx, cancel := context.WithTimeoutCause(cmd.Context(), o.timeout, fmt.Errorf("--timeout of %s was exceeded", o.timeout))
 	defer cancel()
 	if err := r.carryOut(ctx, p); err != nil {
 		return fmt.Errorf("%w\nThe removal is not finished. Repeat the command to continue", err)

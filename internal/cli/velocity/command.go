@@ -27,7 +27,7 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "velocity PROXYGROUP [--host HOST]",
 		Short: "Print the servers of a ProxyGroup for velocity.toml",
-		Long: "Prints the tables [servers] and [forced-hosts] for a Velocity in front of a ProxyGroup.\n" +
+		Long: "Prints the [servers] and [forced-hosts] tables for a Velocity proxy in front of a ProxyGroup.\n" +
 			"To check an existing file, run kubectl spawnery doctor --velocity-config FILE.",
 		Example:           "  kubectl spawnery velocity inner -n minecraft\n  kubectl spawnery velocity inner --host 192.0.2.10",
 		Args:              cluster.Arguments("PROXYGROUP"),

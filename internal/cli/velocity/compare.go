@@ -40,7 +40,7 @@ func (c *Config) Compare(target Target) []Problem {
 	// With an empty try, Velocity admits only the forced hosts (PaperMC/Velocity 69ee655d7, ConnectedPlayer).
 	onlyForcedHosts := len(c.try) == 0 && len(c.forcedHosts) > 0
 	if onlyForcedHosts {
-		k.copyTables += ", and keep try empty"
+		k.copyTables += ", and keep the try list empty"
 	}
 	k.checkSettings()
 	k.checkEntries()
@@ -69,7 +69,7 @@ func (k *comparison) checkSettings() {
 		k.fail("Velocity does not use modern forwarding, so the proxies refuse its players.", `Set player-info-forwarding-mode = "modern".`)
 	}
 	if k.OnlineMode != nil && *k.OnlineMode != c.onlineMode {
-		k.fail(fmt.Sprintf("Velocity has online-mode = %t, but the Network has onlineMode: %t.", c.onlineMode, *k.OnlineMode), "Give both the same value.")
+		k.fail(fmt.Sprintf("Velocity has online-mode = %t, but the Network has onlineMode: %t.", c.onlineMode, *k.OnlineMode), "Set both to the same value.")
 	}
 	if !c.obeysConnect && len(k.entries()) > 0 {
 		k.fail("Velocity ignores the proxies' requests to move a player to another entry.", "Set bungee-plugin-message-channel = true in [advanced].")
@@ -78,7 +78,7 @@ func (k *comparison) checkSettings() {
 		k.warn("Velocity disconnects the players of a proxy that crashes.", "Set failover-on-unexpected-server-disconnect = true in [advanced].")
 	}
 	if c.forcedHosts == nil {
-		k.fail("Without the table [forced-hosts], Velocity uses its examples, and does not start if their servers are missing.", "Add that table. It may be empty.")
+		k.fail("Without the [forced-hosts] table, Velocity uses its examples, and does not start if their servers are missing.", "Add that table. It may be empty.")
 	}
 }
 
@@ -88,7 +88,7 @@ func (k *comparison) checkEntries() {
 		case !found:
 			k.fail(fmt.Sprintf("[servers] lacks the entry %s, so players cannot move to the group %s.", entry.Name, entry.Group), k.copyTables)
 		case a.port < 0:
-			k.warn(fmt.Sprintf("The port of the server %s is not a number, so it was not compared.", entry.Name), "Give the file as Velocity reads it.")
+			k.warn(fmt.Sprintf("The port of the server %s is not a number, so it was not compared.", entry.Name), "Pass the file as Velocity reads it.")
 		case !k.reaches(a, entry.Port):
 			k.fail(fmt.Sprintf("The server %s has the address %s, but its entry has the port %d.", entry.Name, a.text, entry.Port), k.copyTables)
 		}
@@ -104,8 +104,8 @@ func (k *comparison) checkAddresses() {
 		switch known := k.isServiceHost(a.host); {
 		case ours && !known && !slices.Contains(unknown, a.host):
 			unknown = append(unknown, a.host)
-			k.warn(fmt.Sprintf("The server %s has the host %s, which is no name or address of the Service.", name, a.host),
-				"Check that it leads there, as a node or a DNS name of your own can. In the cluster, use "+k.serviceHost()+".")
+			k.warn(fmt.Sprintf("The server %s has the host %s, which is not a name or address of the Service.", name, a.host),
+				"Check that the host routes to the Service, as a node address or your own DNS name might. In the cluster, use "+k.serviceHost()+".")
 		case known && !ours && a.port >= 0 && !k.isEntry(name):
 			k.fail(fmt.Sprintf("The server %s has the address %s, but no entry has that port.", name, a.text), "Add it to spec.upstream.entries, or remove the server.")
 		}
@@ -136,22 +136,22 @@ func (k *comparison) leadsTo(name string) (string, bool) {
 func (k *comparison) checkList(list string, names []string) {
 	for _, name := range names {
 		if _, found := k.config.servers[name]; !found {
-			k.fail(fmt.Sprintf("The list of %s names %s, which is not in [servers], so Velocity does not start.", list, name), k.copyTables)
+			k.fail(fmt.Sprintf("The server list of %s names %s, which is not in [servers], so Velocity does not start.", list, name), k.copyTables)
 			return
 		}
 	}
 	distinct := slices.Compact(slices.Clone(names))
 	for _, name := range distinct[:min(2, len(distinct))] {
 		if _, ours := k.leadsTo(name); !ours {
-			k.warn(fmt.Sprintf("The list of %s has %s near its start, so players can end up there when a proxy is replaced.", list, name),
-				"Start the list with two servers that lead to the proxies.")
+			k.warn(fmt.Sprintf("The server list of %s has %s near its start, so players can end up there when a proxy is replaced.", list, name),
+				"Start the list with two servers that point to the proxies.")
 			return
 		}
 	}
 	if len(distinct) < 2 {
-		k.fail(fmt.Sprintf("The list of %s has no second server, so players are disconnected when a proxy is replaced.", list), k.copyTables)
+		k.fail(fmt.Sprintf("The server list of %s has no second server, so players are disconnected when a proxy is replaced.", list), k.copyTables)
 	} else if found := k.countFailovers(distinct); found < failoverServers {
-		k.warn(fmt.Sprintf("The list of %s starts with %d of the %d network- servers, so a waiting player can be lost when the proxies are replaced.",
+		k.warn(fmt.Sprintf("The server list of %s starts with %d of the %d network-* servers, so a waiting player can be disconnected when the proxies are replaced.",
 			list, found, failoverServers), k.copyTables)
 	}
 }
@@ -179,8 +179,8 @@ func (k *comparison) checkForcedHosts() {
 			names = k.config.try
 		}
 		if !listed && len(names) == 0 {
-			k.warn(fmt.Sprintf("Velocity refuses the players of %s, because try is empty and [forced-hosts] lacks that name.", forced.Host),
-				"Add each host name to [forced-hosts], with the network- servers.")
+			k.warn(fmt.Sprintf("Velocity refuses the players of %s, because the try list is empty and [forced-hosts] lacks that name.", forced.Host),
+				"Add each host name to [forced-hosts], with the network-* servers.")
 		}
 		groups := k.Group.Spec.Routing.Allowed(forced.Groups)
 		if len(names) == 0 || len(groups) == 0 {

@@ -123,15 +123,15 @@ func TestCompare(t *testing.T) {
 		"offline mode":         {settings, settings + "online-mode = false\n", "severe=true Velocity has online-mode = false"},
 		"no Connect":           {settings, settings + "advanced.bungee-plugin-message-channel = false\n", "severe=true Velocity ignores"},
 		"no failover":          {settings, settings + "[advanced]\nfailover-on-unexpected-server-disconnect = false\n", "severe=false Velocity disconnects"},
-		"an unknown name":      {`try = ["lobby"`, `try = ["Lobby"`, "severe=true The list of try names Lobby, which is not in [servers]"},
-		"the default of try":   {`try = `, `# `, "severe=true The list of try has no second server"},
-		"a short forced host":  {forced, `"SMP.example.org" = "survival"`, "severe=true The list of the forced host smp.example.org has no second server"},
+		"an unknown name":      {`try = ["lobby"`, `try = ["Lobby"`, "severe=true The server list of try names Lobby, which is not in [servers]"},
+		"the default of try":   {`try = `, `# `, "severe=true The server list of try has no second server"},
+		"a short forced host":  {forced, `"SMP.example.org" = "survival"`, "severe=true The server list of the forced host smp.example.org has no second server"},
 		"a skipped host":       {forced, "", "severe=false Velocity sends the players of smp.example.org to lobby"},
-		"two in try":           {`try = ["lobby", ` + failover, `try = ["network-1", "network-2"]`, "severe=false The list of try starts with 2 of the 10"},
-		"two in a forced host": {forced, `"smp.example.org" = ["survival", "network-1", "network-2", "network-1"]`, "severe=false The list of the forced host smp.example.org starts with 2 of the 10"},
-		"a limbo among them":   {`try = ["lobby", "network-1",`, "limbo = \"limbo:25565\"\ntry = [\"lobby\", \"network-1\", \"limbo\",", "severe=false The list of try starts with 1 of the 10"},
+		"two in try":           {`try = ["lobby", ` + failover, `try = ["network-1", "network-2"]`, "severe=false The server list of try starts with 2 of the 10"},
+		"two in a forced host": {forced, `"smp.example.org" = ["survival", "network-1", "network-2", "network-1"]`, "severe=false The server list of the forced host smp.example.org starts with 2 of the 10"},
+		"a limbo among them":   {`try = ["lobby", "network-1",`, "limbo = \"limbo:25565\"\ntry = [\"lobby\", \"network-1\", \"limbo\",", "severe=false The server list of try starts with 1 of the 10"},
 		"only forced hosts":    {`try = ["lobby", ` + failover, `try = []`, ""},
-		"a limbo":              {`try = ["lobby",`, "limbo = \"limbo:25565\"\ntry = [\"lobby\", \"limbo\",", "severe=false The list of try has limbo near its start"},
+		"a limbo":              {`try = ["lobby",`, "limbo = \"limbo:25565\"\ntry = [\"lobby\", \"limbo\",", "severe=false The server list of try has limbo near its start"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			file := strings.ReplaceAll(settings+mustPrint(t, newTarget(), ""), tc.old, tc.replacement)
@@ -146,7 +146,7 @@ func TestCompare(t *testing.T) {
 func TestEmptyTryNeedsForcedHosts(t *testing.T) {
 	servers, _, _ := strings.Cut(settings+mustPrint(t, newTarget(), ""), "try = ")
 	for hosts, want := range map[string]string{
-		"":                                   "severe=true The list of try has no second server",
+		"":                                   "severe=true The server list of try has no second server",
 		`"other.example.org" = [` + failover: "severe=false Velocity refuses the players of smp.example.org",
 	} {
 		if got := problemsOf(t, servers+"try = []\n[forced-hosts]\n"+hosts, newTarget()); len(got) == 0 || !strings.HasPrefix(got[0], want) {
@@ -157,7 +157,7 @@ func TestEmptyTryNeedsForcedHosts(t *testing.T) {
 
 func TestMissingForcedHostsAreReported(t *testing.T) {
 	file, _, _ := strings.Cut(settings+mustPrint(t, newTarget(), ""), "[forced-hosts]")
-	if got := problemsOf(t, file, newTarget()); len(got) == 0 || !strings.HasPrefix(got[0], "severe=true Without the table [forced-hosts]") {
+	if got := problemsOf(t, file, newTarget()); len(got) == 0 || !strings.HasPrefix(got[0], "severe=true Without the [forced-hosts] table") {
 		t.Errorf("problems = %q, want the missing table", got)
 	}
 }
@@ -177,12 +177,12 @@ func TestFilesFromWindowsAreRead(t *testing.T) {
 
 func TestBadFilesAreRefused(t *testing.T) {
 	for _, tc := range []struct{ file, want string }{
-		{"", "no table [servers]"},
-		{"PK\x00", "not text in UTF-8"},
+		{"", "no [servers] table"},
+		{"PK\x00", "not UTF-8 text"},
 		{strings.Repeat("#", maxConfigBytes+1), "larger than 1 MiB"},
 		{"[servers]\nforwarding-secret = \"hidden", "line 2"},
 		{"online-mode = \"hidden\"\n[servers]", `"online-mode" must be true or false`},
-		{"[servers]\nlobby = 25601", `"lobby" must be a text`},
+		{"[servers]\nlobby = 25601", `"lobby" must be a string`},
 		{"[servers]\ntry = [1]", `"try" must be a list`},
 		{"[servers]\n[forced-hosts]\nsmp.example.org = []", "a key with dots needs quotes"},
 	} {

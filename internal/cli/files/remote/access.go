@@ -55,7 +55,7 @@ func (t *Target) checkClaim() error {
 	case t.isBeingDeleted():
 		return t.CheckDeletion()
 	case t.inputs.Server != nil && slices.Contains(t.claim.Spec.AccessModes, corev1.ReadWriteOncePod):
-		return fmt.Errorf("claim %s has the access mode ReadWriteOncePod, so no second pod can mount it while %s runs; "+
+		return fmt.Errorf("claim %s has the ReadWriteOncePod access mode, so no second pod can mount it while %s runs; "+
 			"stop it first: kubectl spawnery stop %[2]s", t.claim.Name, t.Server())
 	}
 	return nil
@@ -65,7 +65,7 @@ func (t *Target) checkClaim() error {
 func (t *Target) place(access Access) files.Place {
 	place := t.inputs.Place()
 	if access != Write {
-		place.ReadOnly = "this connection only reads"
+		place.ReadOnly = "this connection is read-only"
 	}
 	if t.World == nil && t.Server() == "" {
 		place.OtherVolumes = nil

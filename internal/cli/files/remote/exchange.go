@@ -22,7 +22,7 @@ const exitTimeout = 3 * time.Second
 var (
 	errInterrupted = errors.New("interrupted")
 	// errEnded is what a stream returns after the program has failed or the connection is lost.
-	errEnded = errors.New("the connection has ended")
+	errEnded = errors.New("the connection was closed")
 )
 
 // exchange runs the program for one request. If several things go wrong, it returns the first cause.

@@ -102,7 +102,7 @@ func (c Connector) findImage(ctx context.Context) (string, error) {
 		return config.Data[naming.ChannelImageKey] != "", client.IgnoreNotFound(err)
 	})
 	if wait.Interrupted(err) && ctx.Err() == nil {
-		return "", fmt.Errorf("the ConfigMap %s names no image, so the operator is older than this plugin or does not watch the namespace; "+
+		return "", fmt.Errorf("the ConfigMap %s does not specify an image, so the operator is older than this plugin or does not watch the namespace; "+
 			"to check it: kubectl spawnery doctor", naming.ChannelConfigMap)
 	}
 	return config.Data[naming.ChannelImageKey], err
@@ -186,6 +186,6 @@ func (c Connector) deletePod(ctx context.Context, pod *corev1.Pod) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), deleteTimeout)
 	defer cancel()
 	if err := client.IgnoreNotFound(c.Client.Delete(ctx, pod)); err != nil {
-		c.Note(fmt.Sprintf("Pod %s could not be deleted, and ends by itself within a minute: %v", pod.Name, err))
+		c.Note(fmt.Sprintf("Pod %s could not be deleted, but exits by itself within a minute: %v", pod.Name, err))
 	}
 }

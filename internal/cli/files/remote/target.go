@@ -70,7 +70,7 @@ func (t *Target) Path(given string) (string, error) {
 	}
 	name = path.Join(".", name)
 	if name == ".." || strings.HasPrefix(name, "../") {
-		return "", fmt.Errorf("%s leads out of the directory of %s; name a path inside it, such as plugins", given, t.Name)
+		return "", fmt.Errorf("%s is outside the directory of %s; specify a path inside it, such as plugins", given, t.Name)
 	}
 	return name, nil
 }
@@ -81,7 +81,7 @@ func (t *Target) findServer(ctx context.Context, c *cluster.Client) error {
 		return err
 	}
 	if group, ok := object.(*v1alpha1.ServerGroup); ok && group.IsEphemeral() {
-		return fmt.Errorf("%s is an Ephemeral group; name one of its servers, or its template as pvc/NAME", group.Name)
+		return fmt.Errorf("%s is an Ephemeral group; specify one of its servers, or its template as pvc/NAME", group.Name)
 	}
 	if server, ok := object.(*v1alpha1.Server); ok && server.Spec.Ordinal == nil {
 		t.inputs.Server, err = getPod(ctx, c, server.Name)
@@ -104,7 +104,7 @@ func (t *Target) findWorld(ctx context.Context, c *cluster.Client) error {
 		return err
 	}
 	if mounted := podspec.WorldClaim(pod); mounted != "" && mounted != t.mount.Claim && !podstatus.Finished(pod) {
-		return fmt.Errorf("%s is about to change its claim; name pvc/%s for the old one, or pvc/%s for the new one", world.Name(), mounted, t.mount.Claim)
+		return fmt.Errorf("%s is about to change its claim; specify pvc/%s for the old one, or pvc/%s for the new one", world.Name(), mounted, t.mount.Claim)
 	}
 	if t.claim, err = live.Claim(ctx, c, c.Namespace, t.mount.Claim); err == nil && t.claim == nil {
 		return fmt.Errorf("%s has no files, because its claim %s does not exist yet; kubectl spawnery why %[1]s says when it starts", world.Name(), t.mount.Claim)

@@ -26,7 +26,7 @@ func HostKey() (ssh.Signer, error) {
 		content, err = createKey(name)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("keeping the host key: %w", err)
+		return nil, fmt.Errorf("saving the host key: %w", err)
 	}
 	key, err := ssh.ParsePrivateKey(content)
 	if err != nil {

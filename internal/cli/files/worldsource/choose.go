@@ -47,9 +47,9 @@ func choose(names []string, choice string) (datadir.World, error) {
 
 func noWorld(names []string) error {
 	if at := slices.IndexFunc(names, archiveName.MatchString); at >= 0 {
-		return fmt.Errorf("it has no world, but the archive %s; if the world is in there, import that file", names[at])
+		return fmt.Errorf("it has no world, but contains the archive %s; if the world is in there, import that file", names[at])
 	}
-	return errors.New("it has no world; name an archive or a folder that has " + datadir.LevelFile + " somewhere inside")
+	return errors.New("it has no world; specify an archive or a folder that has " + datadir.LevelFile + " somewhere inside")
 }
 
 // candidates returns the folders of the worlds that are not part of another. Those with a level.dat hide

@@ -72,7 +72,7 @@ func Open(local string, options Options) (*World, error) {
 		return nil, fmt.Errorf("%s cannot be imported: %w", local, err)
 	}
 	if at := slices.IndexFunc(w.members, w.mayBeGarbled); at >= 0 {
-		options.Warn(fmt.Sprintf("Warning: the zip does not name the encoding of its file names. If %s looks wrong, import it with "+
+		options.Warn(fmt.Sprintf("Warning: the zip does not specify the encoding of its file names. If %s looks wrong, import it with "+
 			"--encoding, such as cp866 for Russian or Shift_JIS for Japanese.", w.members[at].Name))
 	}
 	return w, nil
@@ -220,7 +220,7 @@ func packWhole(p files.Packer, entry files.Entry, content io.Reader) error {
 	// A zip's checksum is compared only at the end of a file.
 	more, err := io.Copy(io.Discard, content)
 	if more > 0 {
-		return errors.New("the file has grown; close the game that has this world open")
+		return errors.New("the file has grown during the copy; close the game that has this world open")
 	}
 	return err
 }

@@ -30,7 +30,7 @@ func (w *World) readZip(local, charset string) error {
 	}
 	archive, err := zip.OpenReader(local)
 	if errors.Is(err, zip.ErrFormat) {
-		return errors.New("it is no complete zip or tar file; download it again, or unpack it and import the folder")
+		return errors.New("it is not a complete zip or tar file; download it again, or unpack it and import the folder")
 	} else if err != nil {
 		return err
 	}
@@ -85,9 +85,9 @@ func entryOf(file *zip.File, name string) (files.Entry, error) {
 	}
 	switch {
 	case !fs.ValidPath(entry.Name):
-		return entry, fmt.Errorf("its path %q leads out of the archive; do not trust this file", file.Name)
+		return entry, fmt.Errorf("its path %q points outside the archive; do not trust this file", file.Name)
 	case file.UncompressedSize64 > maxFileBytes:
-		return entry, fmt.Errorf("its file %s claims to have more than 256 GiB; do not trust this file", entry.Name)
+		return entry, fmt.Errorf("its file %s claims to be larger than 256 GiB; do not trust this file", entry.Name)
 	case file.Flags&encrypted != 0:
 		return entry, unsupported("a password")
 	case file.Method == deflate64:
