@@ -19,12 +19,12 @@ const cliHead = `<!-- Generated from internal/cli by make docs. -->
 This page lists every command of the [kubectl plugin](../getting-started/kubectl-plugin.md). All commands
 also take kubectl's connection flags, such as ` + "`--namespace`, `--context` and `--as`" + `.
 
-A command that the plugin suggests goes to the same cluster, also inside a message from the manager. It repeats
-the flags that you gave for the kubeconfig, context, cluster, user and server. It does not repeat credentials or
+Commands that the plugin suggests target the same cluster, even if they are part of a message from the manager. They repeat
+the flags that you specified for the kubeconfig, context, cluster, user and server. They do not repeat credentials or
 environment variables.
 
-Name an object as ` + "`NAME`" + `, or as ` + "`KIND/NAME`" + ` if two kinds have that name. A command that fails
-exits with status 1. Colours are on only in a terminal, and ` + "`NO_COLOR`" + ` turns them off.
+Specify an object as ` + "`NAME`" + `, or as ` + "`KIND/NAME`" + ` if objects of two kinds share that name. A command that fails
+exits with status 1. Colours are used only in a terminal, and ` + "`NO_COLOR`" + ` turns them off.
 
 | command | what it does |
 |---|---|

@@ -19,7 +19,7 @@ var phases = []struct {
 	{v1alpha1.ServerPending, "The server is waiting for its claim, for its pod name to become free, or for its pod to run."},
 	{v1alpha1.ServerStarting, "The pod is running, but the game does not accept players. It is starting or has lost readiness."},
 	{v1alpha1.ServerReady, "The game accepts players, and the proxies send players to it."},
-	{v1alpha1.ServerRetiring, "The server gets no new players. Its current players stay until they leave."},
+	{v1alpha1.ServerRetiring, "The server does not receive new players. Its current players stay until they leave."},
 	{v1alpha1.ServerDraining, "The proxies move the server's players to the fallback groups until the drain deadline."},
 	{v1alpha1.ServerFailed, "The server has failed. Its pod is kept for diagnosis, and any remaining players are moved. " +
 		"A server *missed a deadline* if its reason is StartupTimeout, RecoveryTimeout or Unresponsive."},
@@ -47,7 +47,7 @@ const lifecycleFoot = `
 * A server is *occupied* unless it is known to have no connected or connecting
   players. An unknown or stale player count means occupied, unless all proxies
   have reported the server as empty for 60 s. A server that was never in the
-  directory has no players, and neither has a game that is restarting.
+  directory counts as empty, and so does a game that is restarting.
 * A *world* is a server of a Persistent group. [Crashes, freezes and stops](../concepts/crashes.md)
   says when its game is *frozen*.
 * A pod is *lost* if it is missing, was evicted, or is terminating although the
@@ -60,14 +60,14 @@ const lifecycleFoot = `
 |---|---|---|
 | startedAt | when the server is accepted, when its pod name becomes free, when it loses readiness, and when a world that is not ready is unretired | startupDeadlineSeconds |
 | readySince | when the server moves from Starting or Failed to Ready; a readiness loss does not clear it | 10 min, after which readinessLosses is reset to 0 |
-| retiringSince | when the server enters Retiring | update.maxStaleSeconds, for the reasons Changeover and Pin |
+| retiringSince | when the server enters Retiring | update.maxStaleSeconds, for the Changeover and Pin reasons |
 | drainStartedAt | when the proxies start to move players | drain.timeoutSeconds |
 | failedAt | when the server enters Failed | failedRetentionSeconds |
 
 The startup deadline does not run while another pod uses the name of the
 server's pod, or while the server's claim cannot be mounted. It also does not run
 while a persistent server *waits for a node that is down*, because that node has
-its pod or its volume. It starts again when the wait ends.
+its pod or its volume. The deadline restarts when the wait ends.
 `
 
 // lifecyclePage returns the reference as Markdown.

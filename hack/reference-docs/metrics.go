@@ -21,14 +21,14 @@ They are off by default. [Monitoring](../operations/monitoring.md) explains how 
 HTTP or as HTTPS with authentication.
 
 Only the leader serves the metrics below. A standby serves just ` + "`spawnery_manager_leader`" + `. A namespace has
-one Network, so the label ` + "`namespace`" + ` selects a network. Counts of players and free seats come from the
+one Network, so the ` + "`namespace`" + ` label selects a network. Counts of players and free seats come from the
 objects' statuses, and can lag by 15 seconds.
 
 Counters and histograms start at 0 when a group is created or a manager becomes the leader. The series of a
 group disappear when it is deleted, so the drains that its deletion causes are not counted.
 
 Each manager also serves the metrics of controller-runtime (` + "`controller_runtime_…`, `workqueue_…`" + `) and the Go runtime.
-A reconcile that a busy manager postpones counts in ` + "`workqueue_retries_total`" + `, although nothing failed.
+When a busy manager postpones a reconcile, this is counted in ` + "`workqueue_retries_total`" + `, although nothing failed.
 
 | metric | type | labels | meaning |
 |---|---|---|---|

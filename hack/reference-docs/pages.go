@@ -18,7 +18,7 @@ The ServiceAccount ` + "`spawnery-manager`" + ` has exactly these permissions. T
 list matches the roles that are generated from the code.
 
 The permissions for watched namespaces apply in all namespaces by default. If the manager
-[watches only named namespaces](../getting-started/install-namespaces.md), they apply in those and in its own.
+[watches only named namespaces](../getting-started/install-namespaces.md), they apply in those namespaces and in the manager's own namespace.
 `
 
 func permissionsPage() string {
@@ -56,7 +56,7 @@ const conditionsHead = `<!-- Generated from internal/manager/status/catalogue by
 # Conditions and their reasons
 
 Every condition has an ` + "`observedGeneration`" + `. Its message describes the state and, for a
-problem, the next step. [Health](../concepts/health.md) explains the severities, and when a problem gets a different one.
+problem, the next step. [Health](../concepts/health.md) explains the severities, and when a problem's severity differs from these tables.
 `
 
 func conditionsPage() string {
@@ -88,7 +88,7 @@ The event names the server, proxy or boost and gives the reason. Use
 An object also records an event when the status or reason of one of its [conditions](conditions.md)
 changes. The event's reason is the condition's reason, and its action is the condition's type. It
 is a warning if the condition needs your attention. An unchanged condition is not recorded again.
-When more than 20 Servers start together, about one a second gets the event for first becoming Ready.
+When more than 20 Servers start together, the event for first becoming Ready is limited to about one Server per second.
 
 | object | reason | action | meaning |
 |---|---|---|---|

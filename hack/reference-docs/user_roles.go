@@ -13,9 +13,9 @@ const userRolesHead = `<!-- Generated from internal/rbacaudit/users.go by make d
 # RBAC roles for users
 
 The installation creates these ClusterRoles. Each has exactly the rules below, which tests check on a
-real API server. The commands are those of ` + "`kubectl spawnery`" + `.
+real API server. The commands in the tables are subcommands of ` + "`kubectl spawnery`" + `.
 
-**Whoever may write a ServerGroup can read every Secret of its namespace**, because a group can mount any
+**Anyone who can write a ServerGroup can read every Secret of its namespace**, because a group can mount any
 of them. ` + "`pods/exec`" + ` exposes the Secrets that any pod of the namespace mounts, including the forwarding secret.
 `
 

@@ -14,7 +14,7 @@ func Required() []Permission {
 
 // apiPermissions returns the permissions for the spawnery.cloud kinds.
 func apiPermissions() []Permission {
-	status := "The manager writes status with server-side apply. It has no update, so a stale copy cannot overwrite another writer's changes."
+	status := "The manager writes status with server-side apply. It does not have the `update` verb, so a stale copy cannot overwrite another writer's changes."
 	return []Permission{
 		{
 			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "networks", Verbs: []string{"get", "list", "watch"},
@@ -44,23 +44,23 @@ func apiPermissions() []Permission {
 		{
 			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "joinrules", Verbs: []string{"get", "list", "watch", "create", "delete"},
 			Reason: "The manager sends bans, the allowlist, maintenance and queues to the proxies. It creates and deletes its own rules " +
-				"for in-game commands, and deletes expired rules unless a GitOps tool tracks them. It has no patch, so it cannot edit a rule.",
+				"for in-game commands, and deletes expired rules unless a GitOps tool tracks them. It does not have the `patch` verb, so it cannot edit a rule.",
 		},
 		{
 			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "servers",
 			Verbs: []string{"get", "list", "watch", "create", "patch", "delete"},
 			Reason: "The manager creates and deletes the servers of each group. It patches them to set a finalizer and " +
-				"to retire them, also for users, plugins and in-game commands.",
+				"to retire them, including on behalf of users, plugins and in-game commands.",
 		},
 		{
 			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "backups", Verbs: []string{"get", "list", "watch", "create", "patch", "delete"},
 			Reason: "The manager runs each Backup. It creates the Backups that a group's spec.backup asks for, and deletes " +
-				"old ones. Deleting a Backup does not delete its snapshot. It patches one annotation, by which it recognizes a copy of the object.",
+				"old ones. Deleting a Backup does not delete its snapshot. It patches one annotation, which it uses to detect copies of a Backup object.",
 		},
 		{
 			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "restores", Verbs: []string{"get", "list", "watch", "create", "delete"},
 			Reason: "The manager runs each Restore. It creates the drills that a group's spec.backup.drillSchedule asks for, and deletes " +
-				"old drills that the group owns. It creates and deletes no other Restore.",
+				"old drills that the group owns. It does not create or delete any other Restore.",
 		},
 		{Scope: Cluster, Group: v1alpha1.GroupName, Resource: "backups/status", Verbs: []string{"get", "patch"}, Reason: status},
 		{Scope: Cluster, Group: v1alpha1.GroupName, Resource: "restores/status", Verbs: []string{"get", "patch"}, Reason: status},
@@ -74,8 +74,8 @@ func apiPermissions() []Permission {
 
 // workloadPermissions returns the permissions for running servers and proxies.
 func workloadPermissions() []Permission {
-	const adoption = "The manager never deletes it. It needs delete to set the owner reference again after a restore, " +
-		"on clusters with the admission plugin OwnerReferencesPermissionEnforcement."
+	const adoption = "The manager never deletes this object. It needs the `delete` verb to set the owner reference again after a restore, " +
+		"on clusters with the OwnerReferencesPermissionEnforcement admission plugin."
 	return []Permission{
 		{
 			Scope: Cluster, Resource: "pods",
@@ -92,13 +92,13 @@ func workloadPermissions() []Permission {
 			Scope: Cluster, Resource: "persistentvolumeclaims",
 			Verbs: []string{"create", "get", "list", "watch", "patch"},
 			Reason: "The manager creates a claim for each world and expands it by patching its requested size. It also creates the claim " +
-				"of a Restore, and removes one label from it when the files are verified. It has no " +
-				"delete, because only a user may delete a world. It has no update, because expanding a claim must not change its other fields.",
+				"of a Restore, and removes one label from it when the files are verified. It does not " +
+				"have the `delete` verb, because only a user may delete a world. It does not have the `update` verb, because expanding a claim must not change its other fields.",
 		},
 		{
 			Scope: Cluster, Resource: "services", Verbs: []string{"get", "list", "watch", "create", "patch", "delete"},
-			Reason: "Each ProxyGroup has a Service that players connect to. Garbage collection deletes it with the group. " +
-				"A ServerGroup has a Service for spec.service and for spec.expose, and the manager deletes it when that field is removed. " + adoption,
+			Reason: "A ServerGroup has a Service for spec.service and for spec.expose, and the manager deletes each Service when its field is removed. " +
+				"Each ProxyGroup has a Service that players connect to. Garbage collection deletes it with the group. " + adoption,
 		},
 		{
 			Scope: Cluster, Group: "policy", Resource: "poddisruptionbudgets", Verbs: []string{"get", "list", "watch", "create", "patch", "delete"},
@@ -137,7 +137,7 @@ func supportPermissions() []Permission {
 		},
 		{
 			Scope: Cluster, Resource: "configmaps", Verbs: []string{"create"},
-			Reason: "The manager creates the ConfigMaps spawnery-channel and spawnery-crashes in each namespace. RBAC cannot restrict create by name.",
+			Reason: "The manager creates the spawnery-channel and spawnery-crashes ConfigMaps in each namespace. RBAC cannot restrict create by name.",
 		},
 		{
 			Scope: Cluster, Resource: "configmaps", Names: []string{"spawnery-channel"}, Verbs: []string{"get", "patch"},
@@ -145,13 +145,13 @@ func supportPermissions() []Permission {
 		},
 		{
 			Scope: Cluster, Resource: "configmaps", Names: []string{"spawnery-crashes"}, Verbs: []string{"get", "patch"},
-			Reason: "The manager keeps the error line of each recent crash in this ConfigMap, because a status has more readers. " +
-				"It reads no ConfigMap of yours, and no pod's log.",
+			Reason: "The manager keeps the error line of each recent crash in this ConfigMap, because more users can read an " +
+				"object's status. It does not read your ConfigMaps or pod logs.",
 		},
 		{
 			Scope: Cluster, Resource: "secrets", Verbs: []string{"create"},
-			Reason: "The manager creates each Network's ticket key, and a forwarding secret for a Network that names none. " +
-				"It has no get, so it cannot read the Secrets in a network's namespace.",
+			Reason: "The manager creates each Network's ticket key, and a forwarding secret for a Network that does not specify one. " +
+				"It does not have the `get` verb, so it cannot read the Secrets in a network's namespace.",
 		},
 		{
 			Scope: Cluster, Resource: "events", Verbs: []string{"create", "patch"},
@@ -164,7 +164,7 @@ func supportPermissions() []Permission {
 		{
 			Scope: Cluster, Group: "authentication.k8s.io", Resource: "tokenreviews", Verbs: []string{"create"},
 			Reason: "Agents and proxies authenticate with ServiceAccount tokens, which the API server verifies. " +
-				"So do the clients of secure metrics.",
+				"Clients of the secure metrics endpoint authenticate in the same way.",
 		},
 		{
 			Scope: Cluster, Group: "authorization.k8s.io", Resource: "subjectaccessreviews", Verbs: []string{"create"},
@@ -185,7 +185,7 @@ func managerNamespacePermissions() []Permission {
 		},
 		{
 			Scope: OwnNamespace, Resource: "secrets", Names: []string{"spawnery-manager-tls"}, Verbs: []string{"get", "update", "patch"},
-			Reason: "The manager reads and renews its certificate and CA without a cache. It has no list or watch, " +
+			Reason: "The manager reads and renews its certificate and CA without a cache. It does not have the `list` and `watch` verbs, " +
 				"because they would expose all Secrets.",
 		},
 		{
@@ -203,15 +203,15 @@ func managerNamespacePermissions() []Permission {
 		},
 		{
 			Scope: OwnNamespace, Group: "policy", Resource: "poddisruptionbudgets", Verbs: []string{"create"},
-			Reason: "On a single node, the manager protects itself from a drain while players are online. RBAC cannot restrict create by name.",
+			Reason: "On a single node, the manager creates a PodDisruptionBudget to protect itself from a drain while players are online. RBAC cannot restrict create by name.",
 		},
 		{
 			Scope: OwnNamespace, Group: "policy", Resource: "poddisruptionbudgets", Names: []string{"spawnery-manager-drain"}, Verbs: []string{"get", "delete"},
-			Reason: "The manager ends that protection when the last player has left.",
+			Reason: "The manager deletes its own PodDisruptionBudget when the last player has left.",
 		},
 		{
 			Scope: OwnNamespace, Group: "policy", Resource: "poddisruptionbudgets", Names: []string{"spawnery-manager"}, Verbs: []string{"get"},
-			Reason: "The manager adds no budget beside that of a standby, because a pod with two budgets cannot be evicted.",
+			Reason: "The manager does not add its own PodDisruptionBudget if one already exists for a standby, because a pod with two budgets cannot be evicted.",
 		},
 	}
 }

@@ -21,7 +21,7 @@ type UserRole struct {
 
 // UserRoles returns the roles for users. config/rbac/user_roles.yaml must match them exactly.
 func UserRoles() []UserRole {
-	read := spawneryRules([]string{"get", "list", "watch"}, "Every command reads the network.",
+	read := spawneryRules([]string{"get", "list", "watch"}, "Every command reads the network's objects.",
 		"networks", "proxygroups", "servergroups", "servers", "externalservers", "scaleboosts", "joinrules", "worldassignments", "backups", "restores")
 	edit := slices.Concat(
 		spawneryRules([]string{"create", "update", "patch", "delete", "deletecollection"}, "Users own these objects. `restart` and `wake` annotate a group, `stop` and `start` edit it, and `ban`, `unban`, `maintenance` and `import` write JoinRules.",
@@ -34,20 +34,20 @@ func UserRoles() []UserRole {
 	return []UserRole{
 		{
 			Name: "spawnery-viewer", AggregatedTo: []string{"view", "edit", "admin"}, Permissions: read,
-			Purpose: "Looks at a network, and changes nothing.",
+			Purpose: "Grants read-only access to a network.",
 		},
 		{
 			Name: "spawnery-booster", Permissions: slices.Concat(read, boost),
-			Purpose: "Changes the size of groups within their `maxReplicas`. This includes a pin to 0, which closes a group, " +
-				"and ending the boosts of others.",
+			Purpose: "Allows scaling groups within their `maxReplicas`. This includes a pin to 0, which closes a group, " +
+				"and ending other users' boosts.",
 		},
 		{
 			Name: "spawnery-editor", AggregatedTo: []string{"edit", "admin"}, Permissions: edit,
-			Purpose: "Adds writing to `spawnery-viewer`.",
+			Purpose: "Adds write access to `spawnery-viewer`.",
 		},
 		{
 			Name: "spawnery-admin", Permissions: slices.Concat(read, edit, adminPermissions()),
-			Purpose: "Runs a network with all commands that work within one namespace.",
+			Purpose: "Allows operating a network with all commands that work within one namespace.",
 		},
 	}
 }
@@ -83,16 +83,16 @@ func adminPermissions() []Permission {
 		},
 		{
 			Scope: Cluster, Resource: "configmaps", Names: []string{"spawnery-channel"}, Verbs: []string{"get"},
-			Reason: "`files` and `notify --manifest` read the name of the operator's image, which their pods run. This ConfigMap holds no secret.",
+			Reason: "`files` and `notify --manifest` read the name of the operator's image, which their pods run. This ConfigMap does not contain secrets.",
 		},
 		{
 			Scope: Cluster, Resource: "pods/exec", Verbs: []string{"get", "create"},
 			Reason: "`players`, `send`, `exec`, `console` and `files` run a program in a pod. A WebSocket request is a get, and an SPDY request is a create.",
 		},
-		{Scope: Cluster, Resource: "pods/log", Verbs: []string{"get"}, Reason: "`logs` and `report` read logs. `backup` and `restore` show their progress from them."},
+		{Scope: Cluster, Resource: "pods/log", Verbs: []string{"get"}, Reason: "`logs` and `report` read logs. `backup` and `restore` use logs to show their progress."},
 		{
 			Scope: Cluster, Resource: "configmaps", Names: []string{"spawnery-crashes"}, Verbs: []string{"get"},
-			Reason: "`why` and the web console show the error line of each recent crash. Like a log, it can contain a password.",
+			Reason: "`why` and the web console show the error line of each recent crash. Like a log, that line can contain a password.",
 		},
 		{Scope: Cluster, Resource: "events", Verbs: []string{"list", "watch"}, Reason: events},
 		{Scope: Cluster, Group: "events.k8s.io", Resource: "events", Verbs: []string{"list", "watch"}, Reason: events},
