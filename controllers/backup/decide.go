@@ -56,7 +56,7 @@ func (o *observation) checkRequest() backuprun.Decision {
 	switch {
 	case o.backup.Annotations[v1alpha1.AnnotationOriginalUID] != string(o.backup.UID):
 		return backuprun.Fail(v1alpha1.ReasonCopiedObject, fmt.Sprintf("this object is a copy of an earlier Backup, so it does not run, and the "+
-			"repository is unchanged. For a new backup, create a Backup without the annotation %s", v1alpha1.AnnotationOriginalUID))
+			"repository is unchanged. For a new backup, create a Backup without the %s annotation", v1alpha1.AnnotationOriginalUID))
 	case o.Group == nil && (o.backup.Spec.Ordinal != nil || o.Repository.SecretRef.Name == ""):
 		if slices.ContainsFunc(o.Groups, func(group v1alpha1.ServerGroup) bool { return group.Name == o.Run.Group }) {
 			return backuprun.Fail(v1alpha1.ReasonGroupNotFound, fmt.Sprintf("ServerGroup %s is Ephemeral, and only Persistent groups have "+
@@ -77,7 +77,7 @@ func (o *observation) checkClaim() backuprun.Decision {
 		return backuprun.Fail(problem.Reason, problem.Message)
 	}
 	if o.serverPod != nil && slices.Contains(o.claim.Spec.AccessModes, corev1.ReadWriteOncePod) {
-		return backuprun.Fail(v1alpha1.ReasonClaimNotUsable, fmt.Sprintf("claim %s has the access mode ReadWriteOncePod, so no second pod can "+
+		return backuprun.Fail(v1alpha1.ReasonClaimNotUsable, fmt.Sprintf("claim %s has the ReadWriteOncePod access mode, so a second pod cannot "+
 			"mount it while server %s runs. Back it up while the server is stopped, or move the world to a ReadWriteOnce claim", o.Claim, o.serverPod.Name))
 	}
 	return backuprun.Decision{}
@@ -124,7 +124,7 @@ func (o *observation) yieldToServer() backuprun.Decision {
 		return s.StartedAt != nil && other.DeletionTimestamp == nil && (s.CompletedAt == nil || o.Now.Sub(s.CompletedAt.Time) < serverTurn)
 	}
 	if slices.ContainsFunc(o.sameClaim, justRan) {
-		return backuprun.Queue(fmt.Sprintf("server %s has waited for another Backup, and starts first", o.server.Name))
+		return backuprun.Queue(fmt.Sprintf("server %s has waited for another Backup, so it starts before this backup", o.server.Name))
 	}
 	return backuprun.Decision{}
 }
@@ -154,11 +154,11 @@ func decideStarted(o *observation) backuprun.Decision {
 func (o *observation) considerServer(decision backuprun.Decision) backuprun.Decision {
 	switch locked := o.WaitsForLock(); {
 	case decision.Phase == v1alpha1.RunPending && o.mustGiveWay():
-		return backuprun.Fail(v1alpha1.ReasonInterrupted, fmt.Sprintf("the backup had not begun to copy, and gave way to server %s (%s): %s",
+		return backuprun.Fail(v1alpha1.ReasonInterrupted, fmt.Sprintf("the backup had not begun to copy, and was canceled so that server %s could start (%s): %s",
 			o.server.Name, decision.Reason, decision.Message))
 	case locked && o.serverWaits() && !o.beforeImageChange():
 		return backuprun.Fail(v1alpha1.ReasonInterrupted, fmt.Sprintf(
-			"the backup was waiting for a lock on the repository, and gave way to server %s; create a new Backup", o.server.Name))
+			"the backup was waiting for a lock on the repository, and gave way to server %s so that the server could start; create a new Backup", o.server.Name))
 	case locked:
 		decision.Message = "restic waits for a lock on the repository. If nothing else uses the repository, run restic unlock --remove-all"
 		decision.Recheck = min(decision.Recheck, backuprun.PollInterval)

@@ -47,7 +47,7 @@ func TestDecideBeforeTheStart(t *testing.T) {
 		"a draining server is waited for":     {func(o *observation) { o.server.Status.Phase = v1alpha1.ServerDraining }, "Pending WaitingForServer"},
 		"a terminating pod is waited for":     {func(o *observation) { o.serverPod.DeletionTimestamp = &metav1.Time{} }, "Pending WaitingForServer"},
 		"a first start is waited for":         {func(o *observation) { o.claim.Status.Phase = corev1.ClaimPending }, "Pending WaitingForServer"},
-		"ReadWriteOncePod fails if in use":    {oncePod, "Failed ClaimNotUsable: claim survival-0-data has the access mode ReadWriteOncePod"},
+		"ReadWriteOncePod fails if in use":    {oncePod, "Failed ClaimNotUsable: claim survival-0-data has the ReadWriteOncePod access mode"},
 		"ReadWriteOncePod works if stopped":   {func(o *observation) { oncePod(o); o.serverPod = nil }, "Pending PodStarting"},
 		"a deleted claim fails":               {func(o *observation) { o.claim.DeletionTimestamp = &metav1.Time{} }, "Failed ClaimNotUsable"},
 		"no repository fails":                 {func(o *observation) { o.Repository = v1alpha1.BackupRepository{} }, "Failed RepositoryNotConfigured"},

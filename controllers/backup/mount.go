@@ -30,7 +30,7 @@ func (o *observation) explainSecondMount(decision backuprun.Decision) backuprun.
 		decision.Message += fmt.Sprintf(". If claim %s is not the cause, %s", o.Repository.ClaimName, problem)
 		return decision
 	}
-	decision.Message = fmt.Sprintf("pod %s is still without its volumes or its network: %s. For the node's error: kubectl events -n %s --for pod/%[1]s",
+	decision.Message = fmt.Sprintf("pod %s is still waiting for its volumes or its network: %s. For the node's error: kubectl events -n %s --for pod/%[1]s",
 		o.Pod.Name, problem, o.Pod.Namespace)
 	if timedOut {
 		decision.Reason = v1alpha1.ReasonClaimNotUsable

@@ -64,7 +64,7 @@ func reportNode(conditions *status.Conditions, observed observation, decided pla
 	case observed.node == nodeLeavingTolerated:
 		next = "but the pod tolerates its taints" + stays
 	default:
-		next = "but the pod cannot be replaced" + stays + "; see the condition Accepted"
+		next = "but the pod cannot be replaced" + stays + "; see the Accepted condition"
 	}
 	conditions.True(v1alpha1.ConditionNodeDraining, v1alpha1.ReasonNodeDraining,
 		fmt.Sprintf("%s on %s: the node is leaving, %s", observed.pod.Name, observed.pod.Spec.NodeName, next))

@@ -73,7 +73,7 @@ func reportAccepted(conditions *status.Conditions, observed observation, outcome
 	case !observed.NetworkExists:
 		conditions.False(condition, v1alpha1.ReasonNetworkNotFound, "Network "+network+" does not exist in this namespace; create it")
 	case observed.Network == nil:
-		conditions.False(condition, v1alpha1.ReasonNetworkNotAccepted, "Network "+network+" is not accepted; see its condition Accepted")
+		conditions.False(condition, v1alpha1.ReasonNetworkNotAccepted, "Network "+network+" is not accepted; see its Accepted condition")
 	case outcome.Reason == v1alpha1.ReasonPodEvicted:
 		conditions.False(condition, outcome.Reason, outcome.Message)
 	case outcome.HasReason() && outcome.Reason != v1alpha1.ReasonNamespaceNotPrepared:
@@ -126,7 +126,7 @@ func reportServer(conditions *status.Conditions, observed observation, decided p
 func reportLogins(conditions *status.Conditions, external *v1alpha1.ExternalServer, report *agentv1alpha1.ServerReport) {
 	if cause := report.GetLoginFailure(); cause != "" {
 		conditions.False(v1alpha1.ConditionJoinable, v1alpha1.ReasonUnreachable, fmt.Sprintf(
-			"the latest logins of players to %s broke off (%s); read the server's log, and check its login plugins and any router in front of it",
+			"recent player logins to %s were interrupted (%s); read the server's log, and check its login plugins and any router in front of it",
 			external.Spec.Address, cause))
 	}
 }
@@ -190,14 +190,14 @@ func reportForwarding(conditions *status.Conditions, external *v1alpha1.External
 		conditions.True(condition, v1alpha1.ReasonForwarding, "the server requires forwarding, and accepts its secret")
 	case agentv1alpha1.ForwardingState_FORWARDING_STATE_NOT_ACTIVE:
 		conditions.False(condition, v1alpha1.ReasonNotForwarding,
-			"the server accepts any name, so it gets no players; enable Velocity forwarding on it, or replace spec.forwardingSecretRef with forwarding: None")
+			"the server accepts any name without verification, so players are not sent to it; enable Velocity forwarding on it, or replace spec.forwardingSecretRef with forwarding: None")
 	case agentv1alpha1.ForwardingState_FORWARDING_STATE_ONLINE_MODE:
 		conditions.False(condition, v1alpha1.ReasonOnlineModeBackend, "the server is in online mode; set online-mode to false in its server.properties")
 	case agentv1alpha1.ForwardingState_FORWARDING_STATE_WRONG_SECRET:
 		conditions.False(condition, v1alpha1.ReasonSecretRejected, "the server rejects the secret"+remedy)
 	case agentv1alpha1.ForwardingState_FORWARDING_STATE_UNSPECIFIED:
 		if report.GetSecretMissing() {
-			conditions.False(condition, v1alpha1.ReasonSecretMissing, "the server asks for forwarding, and the agent has no secret"+remedy)
+			conditions.False(condition, v1alpha1.ReasonSecretMissing, "the server asks for forwarding, but the agent has no secret"+remedy)
 			return
 		}
 		conditions.Unknown(condition, v1alpha1.ReasonNotChecked, cmp.Or(report.GetDetail(), "waiting for a probe login"))

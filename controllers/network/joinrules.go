@@ -57,7 +57,7 @@ func reportRules(conditions *status.Conditions, network *v1alpha1.Network, obser
 		}
 	}
 	report(v1alpha1.ReasonProxiesOutdated, observed.proxiesWithoutRules,
-		"some proxies are too old to enforce all JoinRules (%s); restart their ProxyGroup with the annotation "+v1alpha1.AnnotationRestartedAt)
+		"some proxies are too old to enforce all JoinRules (%s); restart their ProxyGroup with the "+v1alpha1.AnnotationRestartedAt+" annotation")
 	report(v1alpha1.ReasonTooManyRules, acted.omittedRules,
 		"some JoinRules are not enforced (%s), because the rules exceed the limit of "+joinrules.Limit+"; delete rules that you no longer need")
 	report(v1alpha1.ReasonInvalidRule, invalidRules(observed.rules),
@@ -68,7 +68,7 @@ func reportRules(conditions *status.Conditions, network *v1alpha1.Network, obser
 	reason, notes := v1alpha1.ReasonRulesSent, ""
 	for _, gap := range state.Gaps(observed.rules...) {
 		if gap.Weight == joinrules.Fault {
-			report(v1alpha1.ReasonRuleBypassed, gap.Rules, "some JoinRules do not reach all players (%s): "+gap.Message)
+			report(v1alpha1.ReasonRuleBypassed, gap.Rules, "some JoinRules cannot be enforced for all players (%s): "+gap.Message)
 			continue
 		}
 		if notes += ". Note that " + gap.Message; gap.Weight == joinrules.Confirmed {

@@ -90,7 +90,7 @@ func (r *Reconciler) reportAccepted(conditions *status.Conditions, network *v1al
 		// A manager without a heartbeat has a shorter message. After a rollback, it therefore applies its
 		// own status, which removes the heartbeat that it would never renew.
 		conditions.True(v1alpha1.ConditionAccepted, v1alpha1.ReasonAccepted,
-			"this is the accepted Network of namespace "+network.Namespace+"; status.lastHeartbeatTime shows whether its manager runs")
+			"this is the accepted Network of namespace "+network.Namespace+"; status.lastHeartbeatTime shows whether the manager is running")
 		return
 	}
 	conditions.False(v1alpha1.ConditionAccepted, v1alpha1.ReasonDuplicateNetwork, fmt.Sprintf(
@@ -127,7 +127,7 @@ func reportSecret(conditions *status.Conditions, network *v1alpha1.Network, obse
 			"the forwarding secret could not be created: "+acted.secretErr.Error())
 	case observed.volumesOverdue && network.Spec.ForwardingSecretRef.Name != "":
 		conditions.False(v1alpha1.ConditionForwardingSecretReady, v1alpha1.ReasonSecretMissing, fmt.Sprintf(
-			"pods have been waiting for more than %s; if their events name Secret %s, create it with a key %q", volumeWaitTimeout, name, "secret"))
+			"pods have been waiting for more than %s; if their events name Secret %s, create it with the key %q", volumeWaitTimeout, name, "secret"))
 	default:
 		conditions.True(v1alpha1.ConditionForwardingSecretReady, v1alpha1.ReasonSecretPresent,
 			"proxies and servers share Secret "+name)

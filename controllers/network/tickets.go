@@ -92,7 +92,7 @@ func reportTickets(conditions *status.Conditions, network *v1alpha1.Network, sig
 
 // explain returns a sentence for each kind of signer, with its remedy.
 func (s ticketSigners) explain(secret string) string {
-	const restart = "restart their ProxyGroup with the annotation " + v1alpha1.AnnotationRestartedAt
+	const restart = "restart their ProxyGroup with the " + v1alpha1.AnnotationRestartedAt + " annotation"
 	var text string
 	if len(s.unmounted) > 0 {
 		text += fmt.Sprintf(". Some proxies are from an earlier release (%s); %s", summarizeNames(s.unmounted), restart)

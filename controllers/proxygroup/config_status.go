@@ -35,7 +35,7 @@ func reportConfig(conditions *status.Conditions, group *v1alpha1.ProxyGroup, obs
 		return
 	}
 	if len(refs) == 0 {
-		conditions.True(v1alpha1.ConditionConfigApplied, v1alpha1.ReasonConfigApplied, "spec.config references no ConfigMap")
+		conditions.True(v1alpha1.ConditionConfigApplied, v1alpha1.ReasonConfigApplied, "spec.config does not reference a ConfigMap")
 		return
 	}
 	problems, reporting := observed.configProblems(group)

@@ -21,7 +21,7 @@ func reportLogins(conditions *status.Conditions, observed observation) {
 	}
 	if slices.Sort(failing); len(failing) > 0 {
 		conditions.False(v1alpha1.ConditionJoinable, v1alpha1.ReasonSessionServerFailing,
-			"players cannot log in, because the session server gives these proxies no usable answer: "+shorten.Join(failing, maxListedProblems)+
+			"players cannot log in, because the session server does not give these proxies a valid response: "+shorten.Join(failing, maxListedProblems)+
 				". If Mojang's service is down, wait. Otherwise check the cluster's DNS and outbound HTTPS traffic")
 	}
 }

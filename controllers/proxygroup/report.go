@@ -153,7 +153,7 @@ func upgradeAdvice(group *v1alpha1.ProxyGroup) string {
 	if group.Spec.Image != "" {
 		return "set a newer spec.image, or remove that field"
 	}
-	return "change this group's annotation " + v1alpha1.AnnotationRestartedAt
+	return "change this group's " + v1alpha1.AnnotationRestartedAt + " annotation"
 }
 
 // reportNodes sets the NodeDraining condition, which lists the proxies on leaving nodes.
@@ -166,7 +166,7 @@ func reportNodes(conditions *status.Conditions, observed observation) {
 		messages = append(messages, stuck+": the node is leaving, but no other node can run these proxies, so they keep serving; add or uncordon a suitable node")
 	}
 	if len(messages) == 0 {
-		conditions.False(v1alpha1.ConditionNodeDraining, v1alpha1.ReasonNoNodesDraining, "no proxy is on a leaving node")
+		conditions.False(v1alpha1.ConditionNodeDraining, v1alpha1.ReasonNoNodesDraining, "no proxy is on a node that is being drained")
 		return
 	}
 	conditions.True(v1alpha1.ConditionNodeDraining, v1alpha1.ReasonNodeDraining, strings.Join(messages, ". "))

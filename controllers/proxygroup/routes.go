@@ -34,7 +34,7 @@ func reportRoutes(conditions *status.Conditions, group *v1alpha1.ProxyGroup, obs
 	case len(routing.AllowedGroups) > 0:
 		reportAllowedGroups(conditions, routing, observed.groups)
 	default:
-		conditions.True(condition, v1alpha1.ReasonRoutesAllowed, "the proxies answer only to the host names in spec.routing.forcedHosts")
+		conditions.True(condition, v1alpha1.ReasonRoutesAllowed, "the proxies accept only the host names in spec.routing.forcedHosts")
 	}
 }
 

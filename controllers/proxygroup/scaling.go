@@ -133,7 +133,7 @@ func (s *size) scaleDown(g groupState, l load) {
 	switch {
 	case g.now.Before(due):
 		s.recheck = due
-		s.keep(v1alpha1.ProxyScalingStabilizing, fmt.Sprintf("fewer must be enough until %s (scaling.scaleDownStabilizationSeconds)", due.UTC().Format(time.RFC3339)))
+		s.keep(v1alpha1.ProxyScalingStabilizing, fmt.Sprintf("demand must stay low until %s (scaling.scaleDownStabilizationSeconds)", due.UTC().Format(time.RFC3339)))
 	case replicas >= s.replicas:
 		s.keep(v1alpha1.ProxyScalingNoEmptyProxy, "a proxy with a host port is removed only when it is empty")
 	default:

@@ -58,7 +58,7 @@ func (h *Handler) Reconcile(ctx context.Context, server *v1alpha1.Server) (ctrl.
 			fmt.Sprintf("a user annotated server %s: %s", server.Name, denial.Message))
 	case decision.Next != retirement.StateOf(server):
 		eventFor(request).RecordForPart(ctx, h.Events, &group, serverRef(server, "metadata.annotations"),
-			fmt.Sprintf("a user requested this for server %s with the annotation %s", server.Name, v1alpha1.AnnotationRetire))
+			fmt.Sprintf("a user requested this for server %s with the %s annotation", server.Name, v1alpha1.AnnotationRetire))
 	}
 	return ctrl.Result{}, nil
 }
@@ -68,5 +68,5 @@ func retryIfStale(err error) (ctrl.Result, error) {
 	if apierrors.IsConflict(err) || apierrors.IsNotFound(err) {
 		return ctrl.Result{RequeueAfter: result.StaleCacheDelay}, nil
 	}
-	return ctrl.Result{}, fmt.Errorf("handle the annotation %s: %w", v1alpha1.AnnotationRetire, err)
+	return ctrl.Result{}, fmt.Errorf("handle the %s annotation: %w", v1alpha1.AnnotationRetire, err)
 }

@@ -114,7 +114,7 @@ func (h *Handler) assignNew(ctx context.Context, group *v1alpha1.ServerGroup, re
 	if claim := survey.ClaimTitled(request.GetTitle()); claim != nil {
 		// The request does not show that its players are those of the lost assignment.
 		return h.refuseWorld(ctx, group, request, fmt.Sprintf("claim %s holds a world with this title and has no WorldAssignment; "+
-			"an administrator must write the assignment again or delete the claim", claim.Name)), nil
+			"an administrator must recreate the assignment or delete the claim", claim.Name)), nil
 	}
 	return h.assignFree(ctx, group, request, survey.Pool().Free)
 }

@@ -245,7 +245,7 @@ func TestStaffAreToldOfAnExposedWorld(t *testing.T) {
 	if !strings.Contains(response.GetDetail(), "would close spec.expose of modpack") || len(f.rules()) > 0 {
 		t.Errorf("response = %v, want a refusal and no rule", response)
 	}
-	if response = f.banEveOnline(); !strings.Contains(response.GetDetail(), "modpack through spec.expose pass no JoinRule") || len(f.rules()) != 1 {
+	if response = f.banEveOnline(); !strings.Contains(response.GetDetail(), "modpack through spec.expose bypass all JoinRules") || len(f.rules()) != 1 {
 		t.Errorf("response = %v, want the ban with a warning", response)
 	}
 }

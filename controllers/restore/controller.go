@@ -170,7 +170,7 @@ func (r *Reconciler) releaseClaim(ctx context.Context, observed *observation, su
 		return backuprun.Decision{}, fmt.Errorf("mark claim %s as restored: %w", released.Name, err)
 	default:
 		return backuprun.Decision{Phase: v1alpha1.RunRunning, Reason: v1alpha1.ReasonPermissionDenied, Recheck: releaseRetryDelay, Message: fmt.Sprintf(
-			"the files are restored and verified, but the operator may not mark the claim as complete: %v. Apply the admission policy "+
+			"the files are restored and verified, but the operator is not permitted to mark the claim as complete: %v. Apply the admission policy "+
 				"of this version, or run: kubectl label pvc %s -n %s %s-", err, released.Name, released.Namespace, v1alpha1.LabelRestoring)}, nil
 	}
 }

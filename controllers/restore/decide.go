@@ -62,7 +62,7 @@ func (o *observation) checkClaim() backuprun.Decision {
 	default:
 		remedy = "Create a new Restore with another spec.claimName"
 	}
-	return backuprun.Fail(v1alpha1.ReasonClaimExists, fmt.Sprintf("claim %s exists and was not changed, because a restore never overwrites. %s", o.Claim, remedy))
+	return backuprun.Fail(v1alpha1.ReasonClaimExists, fmt.Sprintf("claim %s exists and was not changed, because a restore never overwrites data. %s", o.Claim, remedy))
 }
 
 // awaitGroup waits for a group that may be applied together with the Restore.
@@ -131,7 +131,7 @@ func (o *observation) describeSoftware(last serverspec.Software) string {
 	if o.Group == nil || last.Image == "" || last.SameSettings(podspec.SoftwareOfGroup(o.Group)) {
 		return ""
 	}
-	return "The group has other software than status.software, and may convert the world. To go back, change its image and env before the world starts. "
+	return "The group's server software differs from status.software, and may convert the world. To roll back, change the group's image and env before the world starts. "
 }
 
 // addRemedy says what becomes of the claim of a Restore that fails.

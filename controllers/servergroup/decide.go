@@ -32,7 +32,7 @@ func decidePossible(in plan.Input, observed observation) plan.Plan {
 		decided.Create, decided.Remove, decided.Retire, decided.Unretire = nil, nil, nil, nil
 		decided.Overrule("no servers are created or deleted without an accepted Network " + in.Group.Spec.NetworkRef.Name)
 		if observed.Unreadable != "" {
-			decided.Overrule("no servers are created or deleted while a value cannot be read")
+			decided.Overrule("no servers are created or deleted while a value in the spec cannot be read")
 		}
 	case observed.holds.group.Refusal != "" && !in.Group.IsEphemeral():
 		// The conflicting field may be the one that would stop a world, such as replicas or privateWorlds.

@@ -41,7 +41,7 @@ func decideHolds(wanted *v1alpha1.ServerGroup, observed observation) holds {
 func (h holds) blocker() *invalidSpec {
 	switch {
 	case h.group.Refusal != "":
-		return &invalidSpec{v1alpha1.ReasonAuthenticationUnsupported, "the authentication conflicts with another field", h.group.Refusal}
+		return &invalidSpec{v1alpha1.ReasonAuthenticationUnsupported, "the authentication mode conflicts with another field", h.group.Refusal}
 	case !joinable.MayStart(h.group, h.allowed):
 		return &invalidSpec{v1alpha1.ReasonVersionHeld, "the change of VERSION is held", h.versionHold}
 	}

@@ -98,7 +98,7 @@ func (r *Reconciler) volumeAffinity(ctx context.Context, group *v1alpha1.ServerG
 // next move is waiting for.
 func reportNodes(conditions *status.Conditions, observed observation, decided plan.Plan) {
 	if len(observed.leavingServers) == 0 {
-		conditions.False(v1alpha1.ConditionNodeDraining, v1alpha1.ReasonNoNodesDraining, "no server is on a leaving node")
+		conditions.False(v1alpha1.ConditionNodeDraining, v1alpha1.ReasonNoNodesDraining, "no server is on a node that is being drained")
 		return
 	}
 	var messages []string

@@ -231,7 +231,7 @@ func reportSize(conditions *status.Conditions, observed observation, decided pla
 	}
 	if observed.outdated != "" {
 		conditions.False(v1alpha1.ConditionProgressing, v1alpha1.ReasonAgentOutdated, fmt.Sprintf(
-			"%s; to replace them, change this group's annotation %s", observed.outdated, v1alpha1.AnnotationRestartedAt))
+			"%s; to replace them, change this group's %s annotation", observed.outdated, v1alpha1.AnnotationRestartedAt))
 		return
 	}
 	conditions.False(v1alpha1.ConditionProgressing, v1alpha1.ReasonSettled, fmt.Sprintf("servers: %d, none starting", len(observed.servers)))
@@ -293,7 +293,7 @@ func reportFailures(conditions *status.Conditions, decided plan.Plan) {
 	}
 	if failures.State == backoff.GaveUp {
 		conditions.True(v1alpha1.ConditionDegraded, v1alpha1.ReasonCrashLoopBackoff, withUnready(fmt.Sprintf(
-			"%d attempts in a row failed, the last at %s. Check the failed Server. To retry, edit this group's spec or change its annotation %s",
+			"%d attempts in a row failed, the last at %s. Check the failed Server. To retry, edit this group's spec or change its %s annotation",
 			failures.Streak.Failures, failures.Streak.LastFailureAt.UTC().Format(time.RFC3339), v1alpha1.AnnotationRetry), decided))
 		return
 	}

@@ -95,7 +95,7 @@ func (d *Dir) Each(top string, visit Visitor) error {
 		case info.Mode().IsRegular():
 			return d.visitFile(name, entry.Name, visit)
 		case info.Mode()&fs.ModeSymlink == 0:
-			d.Note(name + " was left out, because it is no file, folder or link.")
+			d.Note(name + " was left out, because it is not a file, folder or link.")
 			return nil
 		}
 		link, err := d.Root.Readlink(name)
@@ -173,7 +173,7 @@ func (d *Dir) Store(header *tar.Header, content io.Reader) error {
 	case tar.TypeSymlink:
 		return d.Link(header.Linkname, header.Name)
 	}
-	d.Note(header.Name + " was left out, because it is no file, folder or link.")
+	d.Note(header.Name + " was left out, because it is not a file, folder or link.")
 	return nil
 }
 

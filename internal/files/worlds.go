@@ -15,7 +15,7 @@ import (
 
 // ErrLoneDimension refuses a dimension in place of the main world.
 var ErrLoneDimension = errors.New("this is a single dimension, so the main world would lose its overworld; " +
-	"name the dimension's folder on the server with --into, or add --force")
+	"specify the dimension's folder on the server with --into, or add --force")
 
 // Digest identifies the files of a world, in whichever order they are added.
 type Digest [sha256.Size]byte
@@ -36,7 +36,7 @@ func (r Request) CheckVersion(saved string, warn func(string)) error {
 	isKnown := func(version string) bool { return protocol.IsNewer(version, "1.0") }
 	switch {
 	case saved == "":
-		warn("Warning: the world does not name its Minecraft version. " + risk)
+		warn("Warning: the world does not record its Minecraft version. " + risk)
 	case !isKnown(saved), !isKnown(r.Version):
 		warn(fmt.Sprintf("Warning: the world is from Minecraft %s, which cannot be compared with the server's version. %s", saved, risk))
 	case protocol.IsNewer(saved, r.Version) && !r.Force:

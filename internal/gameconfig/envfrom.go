@@ -53,10 +53,10 @@ func CheckEnvFrom(spec serverspec.Spec, environment []string) error {
 func reservedInEnvFrom(spec serverspec.Spec) []ReservedKey {
 	reserved := ReservedVariables()
 	if spec.Flavor == serverspec.FlavorFabric && spec.Forwarding == serverspec.ForwardingVelocity {
-		reserved = append(reserved, ReservedKey{"FABRIC_PROXY_SECRET*", "use forwardingSecretRef of the Network"})
+		reserved = append(reserved, ReservedKey{"FABRIC_PROXY_SECRET*", "use the Network's forwardingSecretRef"})
 	}
 	for _, name := range spec.EnvFrom.Shadowed {
-		reserved = append(reserved, ReservedKey{name, "set it in spec.env, or a value that the operator derives takes precedence"})
+		reserved = append(reserved, ReservedKey{name, "set it in spec.env; otherwise a value that the operator derives takes precedence"})
 	}
 	return reserved
 }

@@ -42,12 +42,12 @@ func TestCheckEnvFrom(t *testing.T) {
 		"Fabric's secret is free on Paper":              {environment: []string{"SPAWNERY_FROM_0_FABRIC_PROXY_SECRET_FILE=x"}, want: "<nil>"},
 		"Fabric's secret is reserved on Fabric": {
 			flavor: serverspec.FlavorFabric, environment: []string{"SPAWNERY_FROM_0_FABRIC_PROXY_SECRET_FILE=x"},
-			want: "spec.envFrom[0]: remove FABRIC_PROXY_SECRET_FILE from the ConfigMap settings: use forwardingSecretRef of the Network",
+			want: "spec.envFrom[0]: remove FABRIC_PROXY_SECRET_FILE from the ConfigMap settings: use the Network's forwardingSecretRef",
 		},
 		"all problems are listed": {
 			environment: []string{"SPAWNERY_FROM_0_MEMORY=6G", "SPAWNERY_FROM_0_EULA="},
 			want: "spec.envFrom[0]: remove EULA from the ConfigMap settings: use spec.server.acceptEula; " +
-				"spec.envFrom[0]: remove MEMORY from the ConfigMap settings: set it in spec.env, or a value that the operator derives takes precedence",
+				"spec.envFrom[0]: remove MEMORY from the ConfigMap settings: set it in spec.env; otherwise a value that the operator derives takes precedence",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

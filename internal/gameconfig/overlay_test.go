@@ -284,7 +284,7 @@ func TestOverlayCannotSetReservedKeys(t *testing.T) {
 		"a key that is repeated":      {serverspec.FlavorPaper, "config/paper-global.yml", "proxies: {proxy-protocol: false, proxy-protocol: true}", "proxies.proxy-protocol cannot be set"},
 		"the whole file":              {serverspec.FlavorPaper, "config/paper-global.yml", "- a\n", "the file must be a map of settings, but line 1 has a list or a single value"},
 		"a merge key":                 {serverspec.FlavorPaper, "config/paper-global.yml", "<<: {proxies: {proxy-protocol: true}}", "proxies.proxy-protocol cannot be set"},
-		"below Fabric's secret":       {serverspec.FlavorFabric, "config/FabricProxy-Lite.toml", "secret.a = 'a'", "secret.a cannot be set by spec.configOverlay: use forwardingSecretRef of the Network"},
+		"below Fabric's secret":       {serverspec.FlavorFabric, "config/FabricProxy-Lite.toml", "secret.a = 'a'", "secret.a cannot be set by spec.configOverlay: use the Network's forwardingSecretRef"},
 		"an escaped property":         {serverspec.FlavorPaper, "server.properties", "max\\-players=7", "max-players cannot be set by spec.configOverlay"},
 	}
 	for _, reserved := range gameconfig.ReservedProperties() {
@@ -332,11 +332,11 @@ func TestTypingErrorIsRejectedUnlessAllowedOrExisting(t *testing.T) {
 		spec                       serverspec.Spec
 		path, over, existing, want string
 	}{
-		"server.properties": {lobby(), "server.properties", "view-distnace=8\n", "view-distnace=6\n", "view-distnace looks like a typing error for view-distance"},
+		"server.properties": {lobby(), "server.properties", "view-distnace=8\n", "view-distnace=6\n", "view-distnace looks like a typo for view-distance"},
 		"Paper": {
-			lobby(), "config/paper-global.yml", "spark: {enable: true}\n", "spark: {enable: false}\n", "spark.enable looks like a typing error for spark.enabled",
+			lobby(), "config/paper-global.yml", "spark: {enable: true}\n", "spark: {enable: false}\n", "spark.enable looks like a typo for spark.enabled",
 		},
-		"Fabric": {fabric, "config/FabricProxy-Lite.toml", "hackonlinemode = true\n", "hackonlinemode = false\n", "hackonlinemode looks like a typing error for hackOnlineMode"},
+		"Fabric": {fabric, "config/FabricProxy-Lite.toml", "hackonlinemode = true\n", "hackonlinemode = false\n", "hackonlinemode looks like a typo for hackOnlineMode"},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

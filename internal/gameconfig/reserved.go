@@ -16,7 +16,7 @@ func ReservedProperties() []ReservedKey {
 	return []ReservedKey{
 		{"server-port", "use spec.server.port"},
 		{"server-ip", "the game listens on the pod's address"},
-		{"online-mode", "use onlineMode of the Network, and spec.server.authentication"},
+		{"online-mode", "use the Network's onlineMode, and spec.server.authentication"},
 		{"max-players", "use spec.maxPlayers"},
 		{"enable-status", "the agent needs it to count players"},
 		{"prevent-proxy-connections", "players come through proxies"},
@@ -35,7 +35,7 @@ func ReservedVariables() []ReservedKey {
 		{"EULA", "use spec.server.acceptEula"},
 		{"SERVER_PORT", "use spec.server.port"},
 		{"SERVER_IP", "the game listens on the pod's address"},
-		{"ONLINE_MODE", "use onlineMode of the Network, and spec.server.authentication"},
+		{"ONLINE_MODE", "use the Network's onlineMode, and spec.server.authentication"},
 		{"MAX_PLAYERS", "use spec.maxPlayers"},
 		{"ENABLE_STATUS", "the agent needs it to count players"},
 		{"PREVENT_PROXY_CONNECTIONS", "players come through proxies"},
@@ -45,7 +45,7 @@ func ReservedVariables() []ReservedKey {
 		{"STOP_DURATION", "use spec.terminationGracePeriodSeconds"},
 		{"ENABLE_AUTOPAUSE", "a paused game does not respond; use spec.sleep, or scaling.minReplicas in an Ephemeral group"},
 		{"ENABLE_AUTOSTOP", "servers are stopped by the operator; use spec.sleep, or scaling in an Ephemeral group"},
-		{"PAPER_VELOCITY_SECRET", "use forwardingSecretRef of the Network"},
+		{"PAPER_VELOCITY_SECRET", "use the Network's forwardingSecretRef"},
 	}
 }
 
@@ -54,8 +54,8 @@ func reservedPaperKeys() map[string][]ReservedKey {
 	return map[string][]ReservedKey{
 		paperGlobalPath: {
 			{"proxies.velocity.enabled", "use spec.server.forwarding"},
-			{"proxies.velocity.online-mode", "use onlineMode of the Network"},
-			{paperSecret, "use forwardingSecretRef of the Network"},
+			{"proxies.velocity.online-mode", "use the Network's onlineMode"},
+			{paperSecret, "use the Network's forwardingSecretRef"},
 			{"proxies.proxy-protocol", "the proxies do not send the PROXY protocol to servers"},
 		},
 		spigotPath: {{"settings.bungeecord", "use spec.server.forwarding"}},
@@ -66,7 +66,7 @@ func reservedPaperKeys() map[string][]ReservedKey {
 // reservedFabricKeys returns the reserved keys of FabricProxy-Lite's file. They apply only with
 // forwarding.
 func reservedFabricKeys() []ReservedKey {
-	return []ReservedKey{{fabricSecret, "use forwardingSecretRef of the Network"}}
+	return []ReservedKey{{fabricSecret, "use the Network's forwardingSecretRef"}}
 }
 
 const anyValue = "*"

@@ -97,7 +97,7 @@ func (r fileRules) checkSpelling(o Overlay, keys, existing []string) []error {
 		// A key is not treated as a typing error if the overlay also sets the known key that it
 		// resembles.
 		if name, similar := r.known.misspelled(key); similar && !slices.Contains(keys, name) {
-			problems = append(problems, fmt.Errorf("%s looks like a typing error for %s: correct it, or set unknownKeys: Allow on its spec.configOverlay item if the key is valid", key, name))
+			problems = append(problems, fmt.Errorf("%s looks like a typo for %s: correct it, or set unknownKeys: Allow on its spec.configOverlay item if the key is valid", key, name))
 			continue
 		}
 		unknown = append(unknown, key)

@@ -150,7 +150,7 @@ func TestErrorListsAllConflicts(t *testing.T) {
 		"among defaults": {
 			[]gameconfig.Overlay{overlay("server.properties", standalone+"max-players=100\nserver-port=25566\nwhitelist=true\n")},
 			"server.properties (key file of the ConfigMap tuning): max-players cannot be set by spec.configOverlay: use spec.maxPlayers; " +
-				"server-port cannot be set by spec.configOverlay: use spec.server.port; whitelist looks like a typing error for white-list: " +
+				"server-port cannot be set by spec.configOverlay: use spec.server.port; whitelist looks like a typo for white-list: " +
 				"correct it, or set unknownKeys: Allow on its spec.configOverlay item if the key is valid",
 		},
 		"in two overlays": {

@@ -348,7 +348,7 @@ func TestPartyDoesNotPassQueue(t *testing.T) {
 		t.Fatal(err)
 	}
 	f.eventually("the queue has a player", func() bool { return f.proxies[0].orders.Queues.Length("arena") == 1 })
-	f.expectRefused(f.move(partyRequest("arena", "Ada", "Ben")), "a party must not pass them")
+	f.expectRefused(f.move(partyRequest("arena", "Ada", "Ben")), "a party cannot skip the queue")
 }
 
 func TestPartyWakesWorld(t *testing.T) {

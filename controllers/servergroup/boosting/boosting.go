@@ -93,7 +93,7 @@ func (r Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ServerGroup, 
 	}
 	w := boostWriter{r: r, group: group, now: now, objects: objects, active: observe.BoostsOfGroup(group, objects), earlier: earlier}
 	decided := plan.DecideBoosts(now, group, w.active)
-	w.delete(ctx, decided.Delete, "spec.scaling.schedules no longer asks for this boost")
+	w.delete(ctx, decided.Delete, "spec.scaling.schedules no longer requires this boost")
 	for _, entry := range decided.Entries {
 		if entry.Invalid != nil {
 			w.invalid = append(w.invalid, entry.Invalid.Error())
@@ -204,7 +204,7 @@ func (s *State) Report(conditions *status.Conditions, built *v1alpha1.ServerGrou
 		conditions.False(v1alpha1.ConditionBoostsScheduled, v1alpha1.ReasonInvalidSchedule, problems)
 	case len(s.refused) > 0:
 		conditions.False(v1alpha1.ConditionBoostsScheduled, v1alpha1.ReasonBoostRefused, fmt.Sprintf(
-			"%s. Check the namespace's quotas and admission policies for ScaleBoosts. The operator tries again every %s", problems, kube.RejectedRetryDelay))
+			"%s. Check the namespace's quotas and admission policies for ScaleBoosts. The operator retries every %s", problems, kube.RejectedRetryDelay))
 	case len(s.statuses) > 0:
 		next := slices.MinFunc(s.statuses, func(a, b v1alpha1.BoostScheduleStatus) int {
 			return model.FromAPITime(a.NextScheduleTime).Compare(model.FromAPITime(b.NextScheduleTime))

@@ -78,8 +78,8 @@ func (m Members) gameAddress(ctx context.Context, reader client.Reader, service 
 func (a Addresses) Report(conditions *status.Conditions, namespace string) string {
 	if len(a.pending) > 0 {
 		conditions.False(v1alpha1.ConditionAddressAssigned, v1alpha1.ReasonLoadBalancerPending, fmt.Sprintf(
-			"a load balancer has no address yet. If this lasts, check loadBalancerClass, give UDP ports their own Service in spec.service, "+
-				"or use the type NodePort. For the cloud's answer, run: kubectl describe service %s -n %s", strings.Join(a.pending, " "), namespace))
+			"a load balancer has no address yet. If this persists, check loadBalancerClass, give UDP ports their own Service in spec.service, "+
+				"or use the NodePort type. To see the cloud provider's response, run: kubectl describe service %s -n %s", strings.Join(a.pending, " "), namespace))
 	}
 	return a.direct
 }

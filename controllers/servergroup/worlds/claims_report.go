@@ -61,6 +61,6 @@ func (s *State) describeLostClaims(entries []v1alpha1.WorldStatus) string {
 	if names == "" {
 		return ""
 	}
-	return fmt.Sprintf("the claim of %s is gone, and the next start creates a new world. If you did not mean that, check storage.existingClaims, "+
+	return fmt.Sprintf("the claim of %s is gone, and the next start creates a new world. If this was not intended, check storage.existingClaims, "+
 		"or restore the last backup with: kubectl spawnery recover %s -n %s", names, s.Group.Name, s.Group.Namespace)
 }

@@ -48,7 +48,7 @@ func (s *State) reportPool(conditions *status.Conditions) {
 	case !s.Group.HasPrivateWorlds(), !s.assignmentsKnown:
 	case len(s.sleep.OutdatedProxies) > 0:
 		conditions.False(kind, v1alpha1.ReasonProxiesOutdated, fmt.Sprintf(
-			"the players of these proxies cannot reach their worlds, because the proxies are too old: %s. To replace them, change the annotation %s of their ProxyGroup",
+			"the players of these proxies cannot reach their worlds, because the proxies are too old: %s. To replace them, change the %s annotation of their ProxyGroup",
 			shorten.Join(s.sleep.OutdatedProxies, maxListedServers), v1alpha1.AnnotationRestartedAt))
 	default:
 		conditions.True(kind, v1alpha1.ReasonAssignmentsValid, fmt.Sprintf(

@@ -65,7 +65,7 @@ func (s *server) exportWorld(ctx context.Context) error {
 	if moves := s.dir.Inspect(folders[0]).ToVanilla(); s.SinglePlayer {
 		e.moves = moves
 	} else if len(moves) > 0 {
-		s.note("The world has the layout of Paper or Spigot. To open it in single-player, export it with --single-player.")
+		s.note("The world has the Paper or Spigot layout. To open it in single-player, export it with --single-player.")
 	}
 	pauser := job.Pauser{Agent: s.Agent, Clock: s.clock, Limits: job.DefaultPauseLimits, OnStep: func(step string) { s.note(step + ".") }}
 	if err := pauser.While(ctx, e.copy); err != nil {
@@ -76,7 +76,7 @@ func (s *server) exportWorld(ctx context.Context) error {
 
 func (s *server) foldersToExport() ([]string, error) {
 	if s.dir.Exists(datadir.ImportPlan) {
-		return nil, errors.New("an import was interrupted; start the world once, which finishes it")
+		return nil, errors.New("an import was interrupted; start the world once to finish the import")
 	}
 	world := s.path()
 	if world == "." {
@@ -88,7 +88,7 @@ func (s *server) foldersToExport() ([]string, error) {
 		s.note("Other worlds, which --world exports: " + strings.Join(others, ", "))
 	}
 	if !s.dir.IsFolder(world) {
-		return nil, fmt.Errorf("there is no world in %s; start the game once, or name the world's folder with --world", world)
+		return nil, fmt.Errorf("there is no world in %s; start the game once, or specify the world's folder with --world", world)
 	}
 	return folders, nil
 }

@@ -40,7 +40,7 @@ func (s *server) importWorld(ctx context.Context) error {
 			err = cmp.Or(err, s.checkName(source, world), s.checkShape(source, world))
 		}
 	}
-	if err := cmp.Or(err, s.checkSpace("the world needs %s beside the old one", needed)); err != nil {
+	if err := cmp.Or(err, s.checkSpace("the world needs %s in addition to the old one", needed)); err != nil {
 		return err
 	}
 	if s.DryRun {
@@ -119,7 +119,7 @@ func (s *server) receiveWorld() error {
 		return err
 	}
 	if !received.IsFolder(files.ImportedWorld) {
-		return errors.New("the plugin has sent no world")
+		return errors.New("the plugin did not send a world")
 	}
 	return s.adaptLayout(received)
 }
@@ -140,6 +140,6 @@ func (s *server) adaptLayout(received *files.Dir) error {
 			return err
 		}
 	}
-	s.note("This server has no bukkit.yml, so the world is converted from the layout of Paper or Spigot to the vanilla layout.")
+	s.note("This server has no bukkit.yml, so the world is converted from the Paper or Spigot layout to the vanilla layout.")
 	return nil
 }

@@ -85,7 +85,7 @@ func (s *server) get(context.Context) error {
 
 func (s *server) getFolder() error {
 	if !s.Folder {
-		return fmt.Errorf("%s is a folder; name a file, or use files ls or files get", s.path())
+		return fmt.Errorf("%s is a folder; specify a file, or use files ls or files get", s.path())
 	}
 	entry, err := s.dir.Describe(s.path())
 	if err != nil {
@@ -132,7 +132,7 @@ func (s *server) checkRemoval(name string) error {
 	case err != nil:
 		return err
 	case name == ".":
-		return errors.New("the whole directory cannot be removed; name its files and folders")
+		return errors.New("the whole directory cannot be removed; specify its files and folders")
 	case info.IsDir() && !s.Folder:
 		return fmt.Errorf("%s is a folder; add -r to remove it with all its files", name)
 	}

@@ -62,7 +62,7 @@ func (s *server) takeAway(name string, take func(name string) error) error {
 	if _, err := s.dir.Root.Stat(datadir.PropertiesFile); err == nil {
 		return nil
 	}
-	s.note("The game runs, so " + datadir.PropertiesFile + " was created again with the keys that the group or the operator sets.")
+	s.note("The game is running, so " + datadir.PropertiesFile + " was created again with the keys that the group or the operator sets.")
 	// A second merge would not find the secret, because the current file is gone.
 	plain := *s.dir
 	plain.Amend = nil

@@ -71,7 +71,7 @@ func (s *server) serve(ctx context.Context) error {
 		files.Import: s.importWorld, files.Export: s.exportWorld, files.SFTP: s.serveSFTP,
 	}[s.Operation]
 	if !known {
-		return fmt.Errorf("the pod does not know the operation %q; use the plugin of the operator's version", s.Operation)
+		return fmt.Errorf("the pod does not support the operation %q; use the plugin version that matches the operator", s.Operation)
 	}
 	if err := s.open(); err != nil {
 		return err
@@ -141,7 +141,7 @@ func explain(err error) string {
 			"set the Network's defaults.seLinuxLevel and start the world once", text, os.Getuid())
 	case isPath && failed.Err.Error() == "path escapes from parent":
 		// The package os does not export this error.
-		return failed.Path + " has a link that is absolute or leads out of the directory; name the link's target instead"
+		return failed.Path + " has a link that is absolute or leads out of the directory; specify the link's target instead"
 	}
 	return text
 }

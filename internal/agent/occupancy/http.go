@@ -78,7 +78,7 @@ func (h Handler) readSeatRequest(r *http.Request) (seatrequest.Request, error) {
 	case !protocol.ValidName(request.Player.Name):
 		err = fmt.Errorf("invalid player name %q", request.Player.Name)
 	case h.Passed == "" && request.Way != seatrequest.ByChoice && request.Way != seatrequest.ByName, h.Passed != "" && request.Way != h.Passed:
-		err = fmt.Errorf("invalid value %q for the field way", request.Way)
+		err = fmt.Errorf("invalid value %q for the \"way\" field", request.Way)
 	case len(r.PathValue("id")) > maxSeatIDLength:
 		err = fmt.Errorf("the seat ID is longer than %d characters", maxSeatIDLength)
 	case h.Passed != "":

@@ -87,7 +87,7 @@ func readPartyRequest(r *http.Request) (seatrequest.PartyRequest, error) {
 		return request, errors.New(denial.Message)
 	}
 	if request.Way != seatrequest.ByChoice && request.Way != seatrequest.ByName {
-		return request, fmt.Errorf("invalid value %q for the field way", request.Way)
+		return request, fmt.Errorf("invalid value %q for the \"way\" field", request.Way)
 	}
 	for i, player := range request.Players {
 		repeats := func(other seatrequest.Player) bool { return samePlayer(player, other) }

@@ -131,7 +131,7 @@ func (b *backup) warnOfManyFiles(world files) {
 	if world.count < b.Limits.ManyFiles || directory == "." {
 		return
 	}
-	warning := fmt.Sprintf("The folder %s holds %d of the %d files, and each file adds to the backup's memory and to the pause of autosave.", directory, count, world.count)
+	warning := fmt.Sprintf("The folder %s holds %d of the %d files, and each file increases the backup's memory use and the time that autosave is paused.", directory, count, world.count)
 	if world.terrainBytes(directory) == 0 {
 		warning += fmt.Sprintf(" If they can be generated again, as map tiles can, add /%s to backup.exclude.", patternFor(directory))
 	}
@@ -225,7 +225,7 @@ func (p pass) check(copyErr error, after files) error {
 		return unreadable(copyErr)
 	}
 	if at := slices.IndexFunc(p.changed, after.holdsTerrain); at >= 0 {
-		return fail(job.AutosaveNotPaused, "Region files such as %s kept changing, so the copy may be damaged and does not count. "+
+		return fail(job.AutosaveNotPaused, "Region files such as %s kept changing, so the copy may be damaged and does not count as a backup. "+
 			"Stop the plugin or program that saves this world, add the world to backup.exclude, or back it up while its server is stopped.", p.changed[at])
 	}
 	return nil

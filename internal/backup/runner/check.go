@@ -48,7 +48,7 @@ func (r *run) checkGroup(ctx context.Context, all catalog) (job.Result, error) {
 		}
 	}
 	if lost := len(r.lost.Select(r.Spec.Expected)); lost > 0 {
-		r.warn("It lacks %d of the %d snapshots that the group's Backups name.", lost, len(r.Spec.Expected))
+		r.warn("The repository lacks %d of the %d snapshots that the group's Backups refer to.", lost, len(r.Spec.Expected))
 	}
 	return job.Result{Worlds: []job.StoredWorld{}}, nil
 }

@@ -48,7 +48,7 @@ func (b *backup) checkCoverage() error {
 		if remedy := mistakeIn(pattern, b.Spec.DataDir); remedy != "" {
 			b.warn("The entry %q of backup.exclude matches nothing. %s", pattern, remedy)
 		} else {
-			b.progress.step(fmt.Sprintf("The entry %q of backup.exclude leaves nothing out", pattern))
+			b.progress.step(fmt.Sprintf("The entry %q of backup.exclude does not exclude anything", pattern))
 		}
 	}
 	return nil

@@ -51,7 +51,7 @@ func (r *run) drill(ctx context.Context) (job.Result, error) {
 		r.progress.step("Starting again, because old snapshots were removed meanwhile")
 	}
 	return job.Result{}, fail(job.Interrupted, "Old snapshots were removed from the repository during each of %d attempts, so the drill has no result. "+
-		"Run it at a time without backups.", maxDrillAttempts)
+		"Run the drill when no backup is running.", maxDrillAttempts)
 }
 
 // repositoryFiles holds the IDs of a repository's snapshots and index files.
@@ -80,7 +80,7 @@ func explainDamage(err error) error {
 		return err
 	}
 	return fail(job.RepositoryDamaged, "The repository has damaged or missing data. A new backup alone does not repair it. Run restic check --read-data "+
-		"and the repair that it prints, and then back up and drill again. Or switch to a new repository. Details: %v", err)
+		"and the repair commands that it prints, and then back up and run the drill again. Or switch to a new repository. Details: %v", err)
 }
 
 // attemptDrill is one attempt of a drill. ids are the snapshot files of the repository.
@@ -115,7 +115,7 @@ func (r *run) readBack(ctx context.Context, all catalog) (job.Result, error) {
 	read := listed.SizeBytes
 	if recorded := chosen.sizes()[bytesKey]; read < recorded {
 		return job.Result{}, fail(job.VerificationFailed, "Snapshot %s has %d bytes, but its backup recorded %d, so it was repaired or rewritten. "+
-			"Back up the world, and drill again.", chosen, read, recorded)
+			"Back up the world, and run the drill again.", chosen, read, recorded)
 	}
 	if room := r.Spec.CapacityBytes; room > 0 && read > room {
 		return job.Result{}, fail(job.ClaimTooSmall, "Snapshot %s is intact, but it has %s, and a Restore would create a claim of %s. "+
@@ -163,8 +163,8 @@ func (r *run) checkNewest(all catalog) error {
 	case found && !newest.Time.Before(recorded):
 		return nil
 	case recorded.IsZero():
-		return fail(job.SnapshotNotFound, "There is no snapshot of %s yet. Back up the world, and drill again. %s", nameOf(host, r.Spec.World.Title), all.overview())
+		return fail(job.SnapshotNotFound, "There is no snapshot of %s yet. Back up the world, and run the drill again. %s", nameOf(host, r.Spec.World.Title), all.overview())
 	}
 	return fail(job.VerificationFailed, "The snapshot of the last backup, from %s, is no longer in the repository. Find out what has removed it, "+
-		"and whether RESTIC_REPOSITORY has changed. Then back up the world, and drill again. %s", recorded.UTC().Format(time.RFC3339), all.overview())
+		"and whether RESTIC_REPOSITORY has changed. Then back up the world, and run the drill again. %s", recorded.UTC().Format(time.RFC3339), all.overview())
 }

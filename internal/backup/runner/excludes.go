@@ -90,7 +90,7 @@ func mistakeIn(pattern, dataDir string) string {
 	below, inDataDir := strings.CutPrefix(pattern, dataDir+"/")
 	switch {
 	case strings.Contains(pattern, ","):
-		return "Give each pattern an entry of its own."
+		return "Put each pattern in a separate entry."
 	case pattern != strings.TrimSpace(pattern):
 		return "Remove the white space around it."
 	case inDataDir && dataDir != "":

@@ -61,7 +61,7 @@ func (r *run) remedy(err restic.Error) string {
 	switch {
 	case err.Untrusted:
 		return "The storage's certificate is not trusted. If it is from a private CA, put the CA's certificate in PEM format " +
-			"into the key RESTIC_CACERT of the Secret. Otherwise check the certificate's names and dates."
+			"into the RESTIC_CACERT key of the Secret. Otherwise check the certificate's names and dates."
 	case remedies[err.Failure] != "":
 		return remedies[err.Failure]
 	case backend == "sftp" || backend == "rclone":
@@ -71,8 +71,8 @@ func (r *run) remedy(err restic.Error) string {
 	case err.FromStorage:
 		return "The repository's storage reported an error. Check RESTIC_REPOSITORY, the region and the credentials in the Secret, and the node's clock."
 	}
-	return "restic failed. Check that repository.image has restic 0.14 or newer in its PATH, " +
-		"that the pod has enough memory, and the repository with restic check."
+	return "restic failed. Check that repository.image has restic 0.14 or newer in its PATH and " +
+		"that the pod has enough memory. Then verify the repository with restic check."
 }
 
 // fitMessage makes a message one line of printable text that fits into a result.

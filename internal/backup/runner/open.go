@@ -44,8 +44,8 @@ func (r *run) findPassword(ctx context.Context) error {
 			continue
 		}
 		if r.restic = client; i > 0 {
-			r.warn("The repository's password has a line break or spaces around it, so a typed copy of RESTIC_PASSWORD does not open it. " +
-				"Add the password without them with restic key add.")
+			r.warn("The repository's password has a line break or spaces around it, so typing RESTIC_PASSWORD by hand does not open the " +
+				"repository. Use restic key add to add the password without the white space.")
 		}
 		break
 	}

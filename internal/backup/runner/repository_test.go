@@ -103,7 +103,7 @@ func TestPrivateCAIsTakenFromTheSecret(t *testing.T) {
 	defer server.Close()
 	f.Spec.RepositoryOnClaim = false
 	f.setenv("RESTIC_REPOSITORY", "rest:"+server.URL+"/worlds")
-	f.expect(Backup(t.Context(), f.Config), job.RepositoryUnreachable, "into the key RESTIC_CACERT")
+	f.expect(Backup(t.Context(), f.Config), job.RepositoryUnreachable, "into the RESTIC_CACERT key")
 
 	certificate := string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}))
 	tree{"in-image.pem": certificate}.write(t, f.ScratchDir)

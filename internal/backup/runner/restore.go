@@ -44,7 +44,7 @@ func (r *run) restore(ctx context.Context) (job.Result, error) {
 	}
 	if title := chosen.tag(titleKey); title != "" && r.Spec.World.Title == "" {
 		// The claim would not say whose world it holds.
-		return job.Result{}, fail(job.SnapshotNotFound, "The snapshot %s holds the private world %s. To restore it, name that title in source.title or --title.", chosen, title)
+		return job.Result{}, fail(job.SnapshotNotFound, "The snapshot %s holds the private world %s. To restore it, specify that title in source.title or --title.", chosen, title)
 	}
 	size, err := r.checkSize(ctx, chosen)
 	if err != nil {
@@ -78,7 +78,7 @@ func (r *run) checkContent(chosen snapshot, restored files) {
 func (r *run) checkTarget() error {
 	names, err := entries(r.WorldDir)
 	if len(names) > 0 {
-		return fail(job.ClaimNotEmpty, "The claim already holds %q, and a restore never overwrites. Restore to a new claim.", names[0])
+		return fail(job.ClaimNotEmpty, "The claim already holds %q, and a restore never overwrites data. Restore to a new claim.", names[0])
 	}
 	if err == nil {
 		err = unix.Access(r.WorldDir, unix.W_OK|unix.X_OK)
@@ -122,7 +122,7 @@ func (r *run) choose(all catalog) (snapshot, error) {
 // warnOfID gives the warnings for a snapshot that an ID has selected.
 func (r *run) warnOfID(all catalog, chosen snapshot) {
 	if title := r.Spec.World.Title; title != chosen.tag(titleKey) && title != "" {
-		r.warn("The snapshot has no title, and gets the title %s. Check that it is that world.", title)
+		r.warn("The snapshot has no title, and is restored with the title %s. Check that it contains the right world.", title)
 	}
 	if chosen.isOwn() && chosen.receipt == nil {
 		r.warn("The snapshot is not the result of a successful backup, and may be inconsistent.")

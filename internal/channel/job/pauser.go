@@ -128,7 +128,7 @@ func (a answer) refusal() error {
 	switch a.status {
 	case 0:
 		return notPaused("The server's agent cannot be reached to pause autosave. "+
-			"Check that the server runs, and the NetworkPolicies of the namespace. Details: %s", a.text)
+			"Check that the server is running, and check the NetworkPolicies of the namespace. Details: %s", a.text)
 	case http.StatusNotFound:
 		return notPaused("The server's agent is too old to pause autosave. Restart the server to update its agent.")
 	case http.StatusForbidden:
@@ -144,7 +144,7 @@ type RepeatableError struct{ error }
 func (e RepeatableError) Unwrap() error { return e.error }
 
 func (a answer) breach() error {
-	err := notPaused("The copy does not count, because autosave may have been on during it: %s. Try again.", a.text)
+	err := notPaused("The copy does not count as a backup, because autosave may have been on during the copy: %s. Try again.", a.text)
 	if a.retry {
 		return RepeatableError{err}
 	}

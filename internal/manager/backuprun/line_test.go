@@ -129,7 +129,7 @@ func TestRunLeavesTheBackOfALine(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := newPool(last + 1)
-			if got := p.turnOf(t, last); got.Recheck == 0 || !strings.HasPrefix(got.Message, "10 or more runs come first") {
+			if got := p.turnOf(t, last); got.Recheck == 0 || !strings.HasPrefix(got.Message, "10 or more backups or restores are ahead in the queue") {
 				t.Fatalf("got %+v, want a wait behind the head", got)
 			}
 			change(p)

@@ -80,7 +80,7 @@ func (s *slots) obstacle(entry Entry) string {
 	case s.repositories[entry.Repository] != "":
 		return s.repositories[entry.Repository] + " comes first, because " + oneAtATime + entry.Repository
 	case entry.Kind == podspec.KindBackup && s.backups >= maxBackups:
-		return fmt.Sprintf("other Backups come first, because at most %d run at the same time in a namespace", maxBackups)
+		return fmt.Sprintf("other Backups are ahead in the queue, because at most %d run at the same time in a namespace", maxBackups)
 	}
 	return ""
 }
@@ -116,7 +116,7 @@ func (o *Observation) TakeTurn() Decision {
 	}
 	own := o.ownEntry()
 	if o.FarBack {
-		return Queue(fmt.Sprintf("%d or more runs come first, because %s", headLength, oneAtATime+own.Repository))
+		return Queue(fmt.Sprintf("%d or more backups or restores are ahead in the queue, because %s", headLength, oneAtATime+own.Repository))
 	}
 	used := o.slotsOfPods()
 	for _, entry := range o.Others {
@@ -159,8 +159,8 @@ func (o *Observation) GiveWay() Decision {
 	}
 	for i := range o.Pods {
 		if pod := &o.Pods[i]; o.isWorking(pod) && !naming.IsDrillPod(pod) && pod.Annotations[podspec.AnnotationRepository] == podspec.RepositoryKey(o.Repository) {
-			return Fail(v1alpha1.ReasonInterrupted, fmt.Sprintf("the drill has no result, because it gave way to pod %s. That pod also needs "+
-				"claim %s, which is not ReadWriteMany. Drill again at a time without backups", pod.Name, o.Repository.ClaimName))
+			return Fail(v1alpha1.ReasonInterrupted, fmt.Sprintf("the drill has no result, because it was canceled so that pod %s could run. That pod also needs "+
+				"claim %s, which is not ReadWriteMany. Run the drill again when no backup is running", pod.Name, o.Repository.ClaimName))
 		}
 	}
 	return Decision{}

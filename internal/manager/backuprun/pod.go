@@ -78,7 +78,7 @@ func (o *Observation) decideWithoutPod(age time.Duration) Decision {
 		decision.Start, decision.Recheck = false, claims.InFlightTimeout-age
 		return decision
 	}
-	return Fail(v1alpha1.ReasonInterrupted, "the operator was interrupted while it created the pod, or the pod was deleted at once")
+	return Fail(v1alpha1.ReasonInterrupted, "the operator was interrupted while it created the pod, or the pod was deleted immediately")
 }
 
 // decideEnd decides whether a pod's work has ended. It reads the containers, because an injected

@@ -74,7 +74,7 @@ func (m Mount) Check(claim *corev1.PersistentVolumeClaim) Problem {
 		return m.notRecovered()
 	case claim == nil && m.Existing:
 		return Problem{v1alpha1.ReasonClaimNotFound, fmt.Sprintf(
-			"claim %s does not exist in namespace %s, and the operator never creates a claim of storage.existingClaims; "+
+			"claim %s does not exist in namespace %s, and the operator never creates a claim listed in storage.existingClaims; "+
 				"create the claim or correct its name", m.Claim, m.Namespace)}
 	case claim == nil:
 		return Problem{}
@@ -103,12 +103,12 @@ func CheckVolume(claim *corev1.PersistentVolumeClaim) Problem {
 	case claim == nil:
 		return Problem{}
 	case claim.Spec.VolumeMode != nil && *claim.Spec.VolumeMode == corev1.PersistentVolumeBlock:
-		detail = "has volumeMode Block, and a world needs a file system. Name a claim with volumeMode Filesystem"
+		detail = "has volumeMode Block, and a world needs a file system. Specify a claim with volumeMode Filesystem"
 	case claim.Status.Phase == corev1.ClaimLost:
-		detail = fmt.Sprintf("has lost its volume %q. Restore that PersistentVolume, or name another claim", claim.Spec.VolumeName)
+		detail = fmt.Sprintf("has lost its volume %q. Restore that PersistentVolume, or specify another claim", claim.Spec.VolumeName)
 	case claim.Status.Phase == corev1.ClaimPending && claim.Spec.VolumeName != "":
 		detail = fmt.Sprintf("is not bound to its volume %q yet. Check that the PersistentVolume exists, matches the claim and "+
-			"has no claimRef to another claim, or name another claim", claim.Spec.VolumeName)
+			"has no claimRef to another claim, or specify another claim", claim.Spec.VolumeName)
 	default:
 		return Problem{}
 	}
@@ -122,7 +122,7 @@ func (m Mount) checkRetention(claim *corev1.PersistentVolumeClaim) Problem {
 	case claim.DeletionTimestamp != nil:
 		return Problem{v1alpha1.ReasonClaimTerminating, fmt.Sprintf(
 			"claim %s is being deleted, and no new pod mounts it. It is removed when the last pod that mounts it stops. Before that, "+
-				"copy the world or set the reclaim policy of volume %q to Retain; then name another claim in storage.existingClaims",
+				"copy the world or set the reclaim policy of volume %q to Retain; then specify another claim in storage.existingClaims",
 			claim.Name, claim.Spec.VolumeName)}
 	case len(claim.OwnerReferences) > 0:
 		owner := claim.OwnerReferences[0]
@@ -132,7 +132,7 @@ func (m Mount) checkRetention(claim *corev1.PersistentVolumeClaim) Problem {
 			claim.Name, owner.Kind, owner.Name)}
 	case release != "" && !strings.EqualFold(strings.TrimSpace(claim.Annotations[helmPolicy]), "keep"):
 		return Problem{v1alpha1.ReasonClaimNotRetained, fmt.Sprintf(
-			"claim %s belongs to Helm release %s, and helm uninstall deletes it and its world. Add the annotation %s=keep "+
+			"claim %s belongs to Helm release %s, and helm uninstall deletes it and its world. Add the %s=keep annotation "+
 				"through the chart, with helm upgrade; helm uninstall ignores an annotation that was set with kubectl",
 			claim.Name, release, helmPolicy)}
 	}
@@ -152,7 +152,7 @@ func (m Mount) checkLabels(claim *corev1.PersistentVolumeClaim) Problem {
 			claim.Name, naming.LabelManagedBy, naming.ManagedBy)}
 	case group != "" && (managed || claim.Labels[v1alpha1.LabelWorldOf] != ""):
 		return Problem{v1alpha1.ReasonClaimNotOurs, fmt.Sprintf(
-			"claim %s belongs to ServerGroup %s; name another claim in storage.existingClaims, or take it from that group with: %s",
+			"claim %s belongs to ServerGroup %s; specify another claim in storage.existingClaims, or take it from that group with: %s",
 			claim.Name, group, handOver)}
 	}
 	return Problem{v1alpha1.ReasonClaimNotOurs, fmt.Sprintf(
@@ -228,7 +228,7 @@ func (m Mount) InUseBy(pod *corev1.Pod) Problem {
 			"if that node is permanently off, because it may still be writing to the world", pod.Spec.NodeName)
 	case naming.IsFilesPod(pod):
 		detail = ", because someone is working on its files with the plugin's files command. That pod ends with the command, " +
-			"or a minute after its last connection. To end it now, delete it"
+			"or a minute after its last connection. To end it now, delete the pod"
 	case m.isWorldOf(pod):
 		detail = fmt.Sprintf(" of ServerGroup %s, and only one server can use a world. Give that ordinal another claim and wait "+
 			"until it has stopped, or delete its Server", pod.Labels[naming.LabelGroup])

@@ -49,7 +49,7 @@ func TestCheckClaim(t *testing.T) {
 		"a default claim that was taken":   {claim("survival-0-data", worldOf("creative")), false, "ClaimNotOurs", "belongs to ServerGroup creative"},
 		"an owner comes before the labels": {claim("old", unlabelled, owned), true, "ClaimNotRetained", "owned by StatefulSet mc"},
 		"Helm would delete the claim":      {claim("old", ours, helm("")), true, "ClaimNotRetained", "Helm release mc"},
-		"the claim is being deleted":       {claim("old", ours, deleted), true, "ClaimTerminating", "name another claim"},
+		"the claim is being deleted":       {claim("old", ours, deleted), true, "ClaimTerminating", "specify another claim"},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

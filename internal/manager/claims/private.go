@@ -45,7 +45,7 @@ func CheckTitle(claim *corev1.PersistentVolumeClaim, title string) Problem {
 	case TitleOf(claim) == "":
 		remedy = "holds a world without a title. Use another ordinal, or hand the world over by putting the assignment's title into the claim's annotation "
 	default:
-		remedy = "holds a world with another title. Use another ordinal, or write the WorldAssignment again with the title in the claim's annotation "
+		remedy = "holds a world with another title. Use another ordinal, or recreate the WorldAssignment with the title in the claim's annotation "
 	}
 	return Problem{v1alpha1.ReasonClaimOfAnotherWorld, "claim " + claim.Name + " " + remedy + v1alpha1.AnnotationWorldTitle}
 }
@@ -115,7 +115,7 @@ func (s *Survey) checkAssignment(w *World, holder string) Problem {
 	mismatch := CheckTitle(w.Claim, w.Assignment.Spec.Title)
 	switch {
 	case !s.group.HasPrivateWorlds():
-		return Problem{v1alpha1.ReasonNoPrivateWorlds, "the group has no spec.privateWorlds, and creates no server meanwhile. Set that field, or delete the assignment"}
+		return Problem{v1alpha1.ReasonNoPrivateWorlds, "the group has no spec.privateWorlds, so it does not create servers. Set that field, or delete the assignment"}
 	case !w.Wanted:
 		return Problem{v1alpha1.ReasonOrdinalOutOfRange, fmt.Sprintf("its ordinal is not below spec.replicas, which is %d. Raise replicas", replicas(s.group))}
 	case holder != "" && !mismatch.Found():

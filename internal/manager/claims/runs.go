@@ -33,7 +33,7 @@ func IsRecovering(group *v1alpha1.ServerGroup) bool {
 
 func (m Mount) notRecovered() Problem {
 	return Problem{v1alpha1.ReasonClaimNotRestored, fmt.Sprintf(
-		"claim %s is not restored yet, and ServerGroup %s creates no world while it has the annotation %s. "+
+		"claim %s is not restored yet, and ServerGroup %s does not create worlds while it has the %s annotation. "+
 			"If kubectl spawnery recover was interrupted, run it again", m.Claim, m.Group, v1alpha1.AnnotationRecovering)}
 }
 
@@ -51,7 +51,7 @@ func (m Mount) CheckBackups(pods []corev1.Pod) Problem {
 		name := pod.Labels[naming.LabelBackup]
 		if name != "" && podspec.RunClaim(pod) == m.Claim && pod.DeletionTimestamp == nil && !podstatus.Finished(pod) {
 			return Problem{v1alpha1.ReasonClaimBeingBackedUp, fmt.Sprintf(
-				"Backup %s is copying claim %s, and the server starts when it has ended. To start the server now, delete that Backup", name, m.Claim)}
+				"Backup %s is copying claim %s, and the server starts when the backup has ended. To start the server now, delete that Backup", name, m.Claim)}
 		}
 	}
 	return Problem{}
@@ -78,13 +78,13 @@ func (m Mount) CheckSource(claim *corev1.PersistentVolumeClaim) Problem {
 	case m.checkLabels(claim).Found():
 		return m.checkLabels(claim)
 	case IsRestoring(claim):
-		detail = "holds no complete world, because Restore " + claim.Labels[v1alpha1.LabelRestoring] + " has not succeeded"
+		detail = "does not hold a complete world, because Restore " + claim.Labels[v1alpha1.LabelRestoring] + " has not succeeded"
 	case claim.DeletionTimestamp != nil:
-		detail = "is being deleted, and Kubernetes starts no new pod on it. Copy the files out of a pod that still mounts it"
+		detail = "is being deleted, and Kubernetes does not start new pods on it. Copy the files out of a pod that still mounts it"
 	case claim.Status.Phase == corev1.ClaimLost:
 		detail = "has lost its volume"
 	case !m.Existing && isBlank(claim):
-		detail = "is not bound to a volume, so it holds no world"
+		detail = "is not bound to a volume, so it does not hold a world"
 	case claim.Spec.VolumeMode != nil && *claim.Spec.VolumeMode == corev1.PersistentVolumeBlock:
 		detail = "has volumeMode Block, and a world needs a file system"
 	default:

@@ -142,7 +142,7 @@ func (s *Survey) checkIdentity(w *World) Problem {
 		remedy = fmt.Sprintf("Write the WorldAssignment with ordinal %d", ordinal)
 	}
 	if w.NextClaim == nil {
-		return Problem{v1alpha1.ReasonDuplicateTitle, fmt.Sprintf("claim %s holds the world with this title, so no new one is created. %s", holder.Name, remedy)}
+		return Problem{v1alpha1.ReasonDuplicateTitle, fmt.Sprintf("claim %s holds the world with this title, so a new world is not created. %s", holder.Name, remedy)}
 	}
 	return Problem{v1alpha1.ReasonClaimOfAnotherWorld, fmt.Sprintf(
 		"claim %s holds another world, and the one with this title is on claim %s. %s", w.Next.Claim, holder.Name, remedy)}

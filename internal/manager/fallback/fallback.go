@@ -157,11 +157,11 @@ func (p Predictor) obstacle(proxies *v1alpha1.ProxyGroup, name string) string {
 	case entrance.Maintenance:
 		return fmt.Sprintf("%s is under maintenance (to end it: kubectl spawnery maintenance off %s -n %s)", name, name, proxies.Namespace)
 	case entrance.NoPermission, entrance.Unchecked:
-		return fmt.Sprintf("%s takes only players with the permission %s", name, p.rules.View.Group(name).GetJoinPermission().GetNode())
+		return fmt.Sprintf("%s admits only players with the permission %s", name, p.rules.View.Group(name).GetJoinPermission().GetNode())
 	case entrance.NoWorldNamed, entrance.NotMember:
 		return name + " has only private worlds"
 	case entrance.GameAuthenticates:
-		return name + " logs its players in (server.authentication: Game)"
+		return name + " authenticates players itself (server.authentication: Game)"
 	case entrance.None:
 	}
 	return ""
@@ -182,7 +182,7 @@ func (p Predictor) sizeLimit(name string) string {
 	case group.GetType() == string(v1alpha1.GroupEphemeral):
 		return fmt.Sprintf("%s can grow to %s (scaling.maxReplicas)", name, english.Plural(int(group.GetMaxServers()), "server", ""))
 	}
-	return name + " does not grow with its players"
+	return name + " does not scale with its player count"
 }
 
 // Explain joins the limits of some outlooks, and names each once.

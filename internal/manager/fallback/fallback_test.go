@@ -67,14 +67,14 @@ func TestLeaving(t *testing.T) {
 		"a permission that only denies":        {func(o *Objects) { o.Groups[0].Spec.JoinPermission.Mode = v1alpha1.JoinDenyOnly }, 3, grows},
 		"a group that is not allowed":          {func(o *Objects) { o.Proxies[0].Spec.Routing.AllowedGroups = []string{"duels"} }, 0, "routing.allowedGroups of edge"},
 		"a pin":                                {func(o *Objects) { o.Groups[0].Status.PinnedReplicas = new(int32(2)) }, 3, "hub is pinned to 2 servers"},
-		"an ExternalServer":                    {external(metav1.ConditionTrue), 5, grows + ", old does not grow"},
+		"an ExternalServer":                    {external(metav1.ConditionTrue), 5, grows + ", old does not scale"},
 		"an ExternalServer that is down":       {external(metav1.ConditionFalse), 3, "old is not Ready"},
 		"enforced playable seats": {func(o *Objects) {
 			o.Groups[0].Spec.PlayableSlots, o.Groups[0].Spec.EnforcePlayableSlots = 8, new(true)
 		}, 1, grows},
-		"a game that logs its players in": {func(o *Objects) {
+		"a server that authenticates players itself": {func(o *Objects) {
 			o.Groups[0].Spec.Type, o.Servers[1].Name, o.Servers[1].Status.Authentication = v1alpha1.GroupPersistent, "hub-0", v1alpha1.AuthenticationGame
-		}, 0, "hub logs its players in"},
+		}, 0, "hub authenticates players itself"},
 		"private worlds": {func(o *Objects) {
 			o.Groups[0].Spec.Type, o.Groups[0].Spec.PrivateWorlds.MaxAwake = v1alpha1.GroupPersistent, 1
 		}, 0, "hub has only private worlds"},

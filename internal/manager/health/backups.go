@@ -27,14 +27,14 @@ func Backups(group *v1alpha1.ServerGroup, now time.Time) []Problem {
 	scheduled := err == nil && group.DeletionTimestamp == nil
 	if problem := ofCondition(conditionOf(group.Status.Conditions, v1alpha1.ConditionBackedUp)); problem.Severity != catalogue.None {
 		if scheduled && failedTwice(&group.Status.Backup, schedule, now) {
-			problem.Severity, problem.Message = catalogue.Error, "A world has had no backup for two scheduled times in a row: "+problem.Message
+			problem.Severity, problem.Message = catalogue.Error, "A world has missed two scheduled backups in a row: "+problem.Message
 		}
 		problems = append(problems, problem)
 	}
 	if next := group.Status.Backup.NextScheduleTime; scheduled && next != nil && now.Sub(next.Time) > scheduleGrace {
 		problem := Problem{
 			Severity: catalogue.Warning, Reason: ReasonBackupMissed,
-			Message: "No manager has started the backups that were due at " + model.FormatTime(next.Time) + ". Check that the manager runs.",
+			Message: "No manager has started the backups that were due at " + model.FormatTime(next.Time) + ". Check that the manager is running.",
 		}
 		if now.Sub(schedule.Next(next.Time)) > scheduleGrace {
 			problem.Severity = catalogue.Error

@@ -111,7 +111,7 @@ func ApplyHolds(wanted *v1alpha1.ServerGroup) (authentication.Group, claims.Prob
 		return group, claims.Problem{Reason: v1alpha1.ReasonAuthenticationUnsupported, Message: group.Refusal}
 	}
 	return group, claims.Problem{Reason: v1alpha1.ReasonVersionHeld, Message: "ServerGroup " + group.Name +
-		" has not allowed its new VERSION yet; if this lasts, see its condition Progressing"}
+		" has not allowed its new VERSION yet; if this persists, see its Progressing condition"}
 }
 
 // MayStart reports whether a world may start with the authentication and the VERSION of a group.
@@ -128,8 +128,8 @@ func DescribeHold(group authentication.Group, record v1alpha1.AllowedVersion, pr
 	if !MayStart(group, record) {
 		meanwhile = "Running servers are kept. No world starts, because other settings of the pods have changed too"
 	}
-	return fmt.Sprintf("the change of VERSION to %s is held, because the proxies admit only %s and the game would convert the worlds for good. %s. "+
-		"Undo the change, or upgrade Spawnery and restart the proxies. To go on anyway, for example with ViaBackwards, "+
+	return fmt.Sprintf("the change of VERSION to %s is held, because the proxies admit only %s and the game would convert the worlds permanently. %s. "+
+		"Undo the change, or upgrade Spawnery and restart the proxies. To continue anyway, for example with ViaBackwards, "+
 		"run: kubectl annotate servergroup %s -n %s --overwrite %s=%[1]s",
 		record.Held, proxies.releases(), meanwhile, group.Name, group.Namespace, v1alpha1.AnnotationConfirmVersion)
 }

@@ -130,12 +130,12 @@ func ReportRoutes(conditions *status.Conditions, group *v1alpha1.ServerGroup, pr
 	switch {
 	case len(routed) == 0 && !authentication.IsExposed(group):
 		conditions.False(v1alpha1.ConditionJoinable, v1alpha1.ReasonNoRoute, fmt.Sprintf(
-			"no player can join, because a game that logs its players in needs its own address. Make %s the first group of a forced host "+
+			"no player can join, because a server that authenticates players itself needs its own address. Make %s the first group of a forced host "+
 				"or the first fallback group of a ProxyGroup without spec.upstream, or set spec.expose. "+
 				"With routing.refuseUnknownHosts, only a forced host counts", group.Name))
 	case len(outdated) > 0:
 		conditions.False(v1alpha1.ConditionJoinable, v1alpha1.ReasonProxiesOutdated, fmt.Sprintf(
-			"these proxies are too old for server.authentication: Game, and send no player here: %s. To replace them, change the annotation %s of their ProxyGroup",
+			"these proxies are too old for server.authentication: Game, and do not send players to this group: %s. To replace them, change the %s annotation of their ProxyGroup",
 			shorten.Join(outdated, maxListed), v1alpha1.AnnotationRestartedAt))
 	}
 }

@@ -107,11 +107,11 @@ func (w *Worlds) readRequests(in Input) map[int]time.Time {
 		until, err := time.Parse(time.RFC3339, in.Group.Annotations[key])
 		switch ordinal, exists := ordinalOf(in.Group, name); {
 		case err != nil:
-			w.InvalidRequest = "the annotation " + key + " is ignored, because its value is not a time such as 2030-01-31T18:00:00Z"
+			w.InvalidRequest = "the " + key + " annotation is ignored, because its value is not a time such as 2030-01-31T18:00:00Z"
 		case exists:
 			requests[ordinal] = until.Truncate(time.Second)
 		case until.After(in.Now):
-			w.InvalidRequest = "the annotation " + key + " is ignored, because the group has no world with that name"
+			w.InvalidRequest = "the " + key + " annotation is ignored, because the group has no world with that name"
 		}
 	}
 	return requests

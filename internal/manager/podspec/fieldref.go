@@ -35,7 +35,7 @@ func ValidateEnv(group *v1alpha1.ServerGroup) error {
 	var errs []error
 	check := func(prefix string, variable v1alpha1.EnvVar) {
 		if variable.FieldRef.FieldPath != "" && (variable.Value != nil || variable.ValueFrom != nil) {
-			errs = append(errs, fmt.Errorf("%senv %s: fieldRef excludes value and valueFrom; keep one of them", prefix, variable.Name))
+			errs = append(errs, fmt.Errorf("%senv %s: fieldRef cannot be combined with value or valueFrom; keep one of them", prefix, variable.Name))
 		}
 	}
 	for _, variable := range group.Spec.Env {

@@ -19,11 +19,11 @@ func problemOf(group *v1alpha1.ServerGroup) string {
 	case !group.GameAuthenticates():
 		return ""
 	case group.IsEphemeral():
-		return needs + "needs the type Persistent, because its players cannot be moved. Remove the field, or create a Persistent group"
+		return needs + "requires a Persistent group, because its players cannot be moved. Remove the field, or create a Persistent group"
 	case group.HasPrivateWorlds():
 		return needs + "does not work with privateWorlds, because its players cannot be moved to their worlds. Remove one of the two fields"
 	case ptr.Deref(group.Spec.Replicas, 0) > 1:
-		return needs + "allows one world, because its players cannot choose among several. Set replicas to 1, and give each other world its own group"
+		return needs + "allows only one world, because its players cannot choose among several. Set replicas to 1, and give each other world its own group"
 	case group.Spec.JoinPermission.Mode != "":
 		return needs + "does not work with joinPermission, because the proxies do not learn the players' UUIDs. Remove it, and use the game's whitelist"
 	}

@@ -37,10 +37,10 @@ func TestRefusedSpecKeepsTheModeThatRan(t *testing.T) {
 		t.Errorf("Refusal = %q for one world", problem)
 	}
 	for want, change := range map[string]func(*v1alpha1.ServerGroupSpec){
-		"type Persistent": func(s *v1alpha1.ServerGroupSpec) { s.Type = v1alpha1.GroupEphemeral },
-		"one world":       func(s *v1alpha1.ServerGroupSpec) { s.Replicas = new(int32(2)) },
-		"privateWorlds":   func(s *v1alpha1.ServerGroupSpec) { s.PrivateWorlds.MaxAwake = 1 },
-		"joinPermission":  func(s *v1alpha1.ServerGroupSpec) { s.JoinPermission.Mode = "Required" },
+		"requires a Persistent group": func(s *v1alpha1.ServerGroupSpec) { s.Type = v1alpha1.GroupEphemeral },
+		"one world":                   func(s *v1alpha1.ServerGroupSpec) { s.Replicas = new(int32(2)) },
+		"privateWorlds":               func(s *v1alpha1.ServerGroupSpec) { s.PrivateWorlds.MaxAwake = 1 },
+		"joinPermission":              func(s *v1alpha1.ServerGroupSpec) { s.JoinPermission.Mode = "Required" },
 	} {
 		group := ranWithGame()
 		change(&group.Spec)

@@ -58,8 +58,8 @@ func (g Group) AsLastStarted() Group {
 
 func (g Group) held(field, value string) Group {
 	describe := func(meanwhile string) string {
-		return fmt.Sprintf("the change of server.%s to %s is held, because it gives every player a new UUID, so that they lose their "+
-			"inventories and claims. %s. Undo the change, or confirm it with: kubectl annotate servergroup %s -n %s --overwrite %s=%[2]s",
+		return fmt.Sprintf("the change of server.%s to %s is held, because it gives every player a new UUID, so they would lose their "+
+			"inventories and land claims. %s. Undo the change, or confirm it with: kubectl annotate servergroup %s -n %s --overwrite %s=%[2]s",
 			field, value, meanwhile, g.Name, g.Namespace, v1alpha1.AnnotationConfirmAuthentication)
 	}
 	g = g.with(withSource(g.Spec.Server, g.Record.Identity))

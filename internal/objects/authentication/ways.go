@@ -53,7 +53,7 @@ func CheckExposure(group Group, guards Guards) Closure {
 	case !group.GameAuthenticates():
 		return Closure{
 			v1alpha1.ReasonAuthenticationUnsupported,
-			"spec.expose admits no player unless server.authentication: Game is in effect. Set that field, or remove spec.expose",
+			"spec.expose does not admit players unless server.authentication: Game is in effect. Set that field, or remove spec.expose",
 		}
 	case ptr.Deref(group.Spec.Expose.ConfirmBypass, false):
 		return Closure{}
@@ -66,6 +66,6 @@ func CheckExposure(group Group, guards Guards) Closure {
 	default:
 		return Closure{}
 	}
-	return Closure{v1alpha1.ReasonConfirmationRequired, fmt.Sprintf("spec.expose admits no player, because %s. Remove spec.expose, or accept this with: "+
+	return Closure{v1alpha1.ReasonConfirmationRequired, fmt.Sprintf("spec.expose does not admit players, because %s. Remove spec.expose, or accept this with: "+
 		`kubectl patch servergroup %s -n %s --type merge -p '{"spec":{"expose":{"confirmBypass":true}}}'`, risk, group.Name, group.Namespace)}
 }

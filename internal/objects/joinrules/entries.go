@@ -80,13 +80,13 @@ func NewSpec(network string, kind v1alpha1.JoinRuleType, entries []string) v1alp
 func Problem(spec *v1alpha1.JoinRuleSpec) string {
 	switch {
 	case len(spec.Names) > 0 && !listsPlayers(spec):
-		return "spec.names has no effect with the type " + string(spec.Type)
+		return "spec.names has no effect with type " + string(spec.Type)
 	case len(spec.Names) == 0 && Kind(spec) != spec.Type:
-		return "spec.names is required for the type " + string(spec.Type)
+		return "spec.names is required for type " + string(spec.Type)
 	case len(spec.Addresses) > 0 && spec.Type != v1alpha1.JoinRuleBanAddress:
-		return "spec.addresses has no effect with the type " + string(spec.Type) + " and needs a rule of the type BanAddress"
+		return "spec.addresses has no effect with type " + string(spec.Type) + " and needs a BanAddress rule"
 	case len(spec.Addresses) == 0 && spec.Type == v1alpha1.JoinRuleBanAddress:
-		return "spec.addresses is required for the type BanAddress"
+		return "spec.addresses is required for type BanAddress"
 	}
 	for i, text := range spec.Addresses {
 		if _, err := iprange.Parse(text); err != nil {

@@ -59,10 +59,10 @@ func TestEveryNameReachesTheProxiesAsAPlayer(t *testing.T) {
 
 func TestMistakesAreNamed(t *testing.T) {
 	for want, spec := range map[string]v1alpha1.JoinRuleSpec{
-		"spec.names is required for the type AllowName":       {Type: v1alpha1.JoinRuleAllowName},
-		"spec.addresses is required for the type BanAddress":  {Type: v1alpha1.JoinRuleBanAddress},
+		"spec.names is required for type AllowName":           {Type: v1alpha1.JoinRuleAllowName},
+		"spec.addresses is required for type BanAddress":      {Type: v1alpha1.JoinRuleBanAddress},
 		"spec.addresses[0] is wider than /8, or /16 for IPv6": {Type: v1alpha1.JoinRuleBanAddress, Addresses: []string{"203.0.113.0/2"}},
-		"spec.names has no effect with the type Queue":        {Type: v1alpha1.JoinRuleQueue, Names: []string{"max-m"}},
+		"spec.names has no effect with type Queue":            {Type: v1alpha1.JoinRuleQueue, Names: []string{"max-m"}},
 	} {
 		if got := Problem(&spec); got != want || len(Entries(&spec)) > 0 {
 			t.Errorf("Problem() = %q and Entries() = %q, want %q and none", got, Entries(&spec), want)

@@ -132,7 +132,7 @@ func (e encounter) bypassed() bool {
 }
 
 const (
-	bypassText = "the players who join %s through spec.expose pass no JoinRule"
+	bypassText = "the players who join %s through spec.expose bypass all JoinRules"
 	ownLists   = "use the game's own whitelist and bans"
 	queueText  = "the players of %s cannot wait in a queue, because of server.authentication: Game"
 )
@@ -154,16 +154,16 @@ var gapKinds = []struct {
 	{Fault, func(e encounter) bool { return e.kind == v1alpha1.JoinRuleQueue }, queueText + "; delete the queue"},
 	{
 		Confirmed, func(e encounter) bool { return e.bypassed() && e.confirmed },
-		bypassText + ", as spec.expose.confirmBypass accepts; to keep them out, " + ownLists,
+		bypassText + ", which spec.expose.confirmBypass allows; to restrict access, " + ownLists,
 	},
-	{Note, func(e encounter) bool { return e.direct && e.kind == v1alpha1.JoinRuleAllow }, "the allowlist is not the whitelist of %s, whose players join through spec.expose"},
+	{Note, func(e encounter) bool { return e.direct && e.kind == v1alpha1.JoinRuleAllow }, "the allowlist does not change the game's own whitelist on %s, whose players join through spec.expose"},
 	{
 		Note, func(e encounter) bool { return e.exposed && !e.direct && e.kind == v1alpha1.JoinRuleAllowlistOnly },
-		"spec.expose of %s admits no player, not even one on the allowlist; see the group's condition Accepted",
+		"spec.expose of %s does not admit players, even if they are on the allowlist; see the group's Accepted condition",
 	},
 	{
 		Note, func(e encounter) bool { return e.passed && e.grantsByUUID && e.kind == v1alpha1.JoinRuleMaintenance },
-		"a maintenance also closes %s to staff who have their bypass by UUID or from LuckPerms; list them by name in the Network's spec.permissions",
+		"maintenance also closes %s to staff whose bypass is granted by UUID or by LuckPerms; list them by name in the Network's spec.permissions",
 	},
 }
 
@@ -241,7 +241,7 @@ func (s *State) guardNames(rules []v1alpha1.JoinRule) Plan {
 	if len(closed) == 0 || allowsAName(rules) {
 		return Plan{}
 	}
-	return refuse([]string{"allowlist", "add", "NAME"}, "the allowlist would have only UUIDs, so the proxies could admit no player to %s, "+
+	return refuse([]string{"allowlist", "add", "NAME"}, "the allowlist would have only UUIDs, so the proxies could not admit any player to %s, "+
 		"which has server.authentication: Game; to add a name", shorten.Join(closed, maxListed))
 }
 

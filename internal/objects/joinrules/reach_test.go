@@ -46,12 +46,12 @@ func TestCommandsWarnOfWhatTheStatusReports(t *testing.T) {
 		want       string
 		wantWeight Weight
 	}{
-		"a ban misses direct players":    {exposed, ban, "survival through spec.expose pass no JoinRule", Fault},
+		"a ban misses direct players":    {exposed, ban, "survival through spec.expose bypass all JoinRules", Fault},
 		"so does a maintenance":          {exposed, maintenance, "set spec.expose.confirmBypass", Fault},
 		"a confirmed ban is no fault":    {confirmed, banByUUID, "survival through spec.expose", Confirmed},
 		"nor is a confirmed allowlist":   {confirmed, allowlistSwitch, "survival through spec.expose", Confirmed},
-		"an entry is not in a whitelist": {exposed, allow("Bob"), "not the whitelist of survival", Note},
-		"the Service is closed already":  {exposed + offline, allowlistSwitch, "survival admits no player", Note},
+		"an entry is not in a whitelist": {exposed, allow("Bob"), "own whitelist on survival", Note},
+		"the Service is closed already":  {exposed + offline, allowlistSwitch, "survival does not admit players", Note},
 		"a UUID is not verified":         {passed, banByUUID, "cannot verify a UUID for survival", Fault},
 		"staff are listed by UUID":       {passed + ", network: {permissions: [{players: [Bob, " + evesID + "]}]}", maintenance, "closes survival to staff", Note},
 		"staff come from LuckPerms":      {passed + ", network: {luckPerms: {secretRef: {name: api}}}", maintenance, "closes survival to staff", Note},
@@ -92,8 +92,8 @@ func TestNoCommandClosesAWorldToEveryone(t *testing.T) {
 	}{
 		"an allowlist closes expose":     {at(exposed, byName).PlanAddition(on), "would close spec.expose of survival to everyone"},
 		"adding a player would not help": {at(exposed).PlanAddition(on), "use the game's own whitelist"},
-		"no UUID admits a passed client": {at(passed, byUUID).PlanAddition(on), "could admit no player to survival"},
-		"the last name stays":            {at(passed, byName, byUUID, on).PlanRemoval(byName.Subject), "could admit no player to survival"},
+		"no UUID admits a passed client": {at(passed, byUUID).PlanAddition(on), "could not admit any player to survival"},
+		"the last name stays":            {at(passed, byName, byUUID, on).PlanRemoval(byName.Subject), "could not admit any player to survival"},
 		"a queue has no effect":          {at(passed).Preview(Subject{Kind: v1alpha1.JoinRuleQueue, Group: "survival"}), "cannot wait in a queue"},
 		"the allowlist is off":           {plan: at(passed, byName, byUUID).PlanRemoval(byName.Subject)},
 		"the allowlist can always end":   {plan: at(passed, byUUID, on).PlanRemoval(allowlistSwitch)},

@@ -98,7 +98,7 @@ func (s *State) checkAddresses(spec *v1alpha1.JoinRuleSpec) error {
 			err = iprange.CheckBan(prefix, s.Forwarders)
 		}
 		if err != nil {
-			return fmt.Errorf("%s %w; if you mean it, apply a JoinRule of the type BanAddress", address, err)
+			return fmt.Errorf("%s %w; if this is intended, apply a JoinRule of type BanAddress", address, err)
 		}
 	}
 	return nil

@@ -15,7 +15,7 @@ import (
 )
 
 // ErrNotPlayer is the error for a text that fails IsPlayer.
-var ErrNotPlayer = errors.New("give a player's name of up to 16 letters, digits and other ASCII characters, or a UUID with hyphens")
+var ErrNotPlayer = errors.New("specify a player's name of up to 16 letters, digits and other ASCII characters, or a UUID with hyphens")
 
 // Subject is what a JoinRule is about. Commands keep one rule for each subject.
 type Subject struct {
@@ -59,7 +59,7 @@ func (s Subject) String() string {
 		return "the queue of " + s.Group
 	case v1alpha1.JoinRuleAllowlistOnly:
 	}
-	return "the switch of the allowlist"
+	return "the rule that enables the allowlist"
 }
 
 // matches reports whether a rule has the kind and the group, and lists the entry unless that is empty.

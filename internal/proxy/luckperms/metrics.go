@@ -34,7 +34,7 @@ func NewMetrics(registry prometheus.Registerer) *Metrics {
 		}, []string{"state"}),
 		answered: requests.WithLabelValues("answered"), failed: requests.WithLabelValues("failed"),
 		unanswered: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "spawnery_proxy_luckperms_unanswered_total", Help: "Permission lookups that got no answer from LuckPerms in time.",
+			Name: "spawnery_proxy_luckperms_unanswered_total", Help: "Permission lookups that timed out waiting for LuckPerms.",
 		}),
 		events: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "spawnery_proxy_luckperms_events_total", Help: "Changes that LuckPerms has announced.",

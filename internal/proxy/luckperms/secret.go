@@ -62,7 +62,7 @@ func checkURL(address string) error {
 	case err != nil || parsed.Scheme != "http" && parsed.Scheme != "https" || parsed.Hostname() == "":
 		return secretError(`"url" must be an address such as http://luckperms:8080`)
 	case parsed.User != nil || strings.ContainsAny(address, "?#"):
-		return secretError(`"url" must have no user, password, query or fragment, and the API key belongs in "key"`)
+		return secretError(`"url" must not contain a user, password, query or fragment, and the API key belongs in "key"`)
 	}
 	return nil
 }

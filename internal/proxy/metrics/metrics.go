@@ -170,7 +170,7 @@ func New(from Sources) *Metrics {
 	m.disconnects = m.counters("spawnery_proxy_refusals_total", "Logged-in players that this proxy disconnected, by the message that they were shown.",
 		"reason", reasons...)
 	m.sessionEnds = m.counters("spawnery_proxy_disconnects_total",
-		"Sessions of players that have ended, by cause. spawnery_proxy_refusals_total has the reasons of the kicks.",
+		"Player sessions that have ended, by cause. spawnery_proxy_refusals_total has the reasons of the kicks.",
 		"cause", causeLeft, causeTransferred, causeKicked, causeTimedOut, causeBroken)
 	m.switches = m.histograms("spawnery_proxy_switch_seconds", "Duration of server switches, including refused switches.",
 		[]float64{0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30}, switchArrived, switchStayed)
@@ -178,14 +178,14 @@ func New(from Sources) *Metrics {
 		[]float64{0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 3}, seatGranted, seatRefused, seatSilent)
 	m.StatusRequests = prometheus.NewCounter(prometheus.CounterOpts{Name: "spawnery_proxy_status_requests_total", Help: "Server list pings."})
 	m.Panics = prometheus.NewCounter(prometheus.CounterOpts{
-		Name: "spawnery_proxy_panics_total", Help: "Panics that the proxy has survived. Each ended one connection or one request.",
+		Name: "spawnery_proxy_panics_total", Help: "Panics that the proxy has recovered from. Each ended one connection or one request.",
 	})
 	m.Registry.MustRegister(m.StatusRequests, m.Panics, sessionsByProtocol{from.Roster, from.ConfigMaps},
 		traffic("from_clients", &m.ClientTraffic.In), traffic("to_clients", &m.ClientTraffic.Out),
 		traffic("from_servers", &m.ServerTraffic.In), traffic("to_servers", &m.ServerTraffic.Out),
 		gauge("spawnery_proxy_players", "Players who are authenticated on this proxy.", from.Roster.Size),
-		gauge("spawnery_proxy_passed_connections", "Connections that are passed through to games that log their players in.", from.Passed),
-		gauge("spawnery_proxy_players_held", "Players who are held until a server has a seat.", from.Held.Count),
+		gauge("spawnery_proxy_passed_connections", "Connections that are passed through to servers that authenticate players themselves.", from.Passed),
+		gauge("spawnery_proxy_players_held", "Players who are waiting at the proxy for a seat.", from.Held.Count),
 		gauge("spawnery_proxy_connections", "Open connections.", from.Gate.Count),
 		gauge("spawnery_proxy_manager_connected", "1 while the proxy is connected to the manager, otherwise 0.", func() int {
 			if from.Manager.Connected() {

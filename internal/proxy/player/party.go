@@ -78,7 +78,7 @@ func (m PartyMember) search(ctx context.Context, awaited string) PartySearch {
 	view := deps.Store.View()
 	group := m.group(view)
 	if hasQueue(view, group) && deps.Queues.Length(group) > 0 {
-		return PartySearch{Err: fmt.Errorf("players wait in the queue of group %s, and a party must not pass them", group)}
+		return PartySearch{Err: fmt.Errorf("players are waiting in the queue of group %s, and a party cannot skip the queue", group)}
 	}
 	req.placement.Waking.Awaited, req.placement.Labels = awaited, m.Labels
 	seats, err := deps.Finder.FindForParty(ctx, req.placement, m.Members)

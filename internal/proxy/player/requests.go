@@ -67,7 +67,7 @@ type WaitingError struct {
 // Error implements error.
 func (e *WaitingError) Error() string {
 	if e.Queued {
-		return fmt.Sprintf("the player is in the queue of group %s, and will be moved in turn", e.Group)
+		return fmt.Sprintf("the player is in the queue of group %s, and will be moved when it is their turn", e.Group)
 	}
 	if e.World != "" {
 		return fmt.Sprintf("world %s is starting; the player will be moved if it is ready within %d seconds", e.World, e.Seconds)

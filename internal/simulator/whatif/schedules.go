@@ -47,7 +47,7 @@ func (req *Request) traceZone() (*time.Location, error) {
 	case len(zones) == 0:
 		return nil, nil
 	case len(zones) > 1:
-		return nil, fmt.Errorf("the times of the trace have no zone, and the schedules use %s; name the zone of the trace with --time-zone",
+		return nil, fmt.Errorf("the times of the trace have no zone, and the schedules use %s; specify the trace's time zone with --time-zone",
 			english.WordSeries(zones, "and"))
 	}
 	zone, err := time.LoadLocation(zones[0])
@@ -73,7 +73,7 @@ func (t *Trace) inZone(zone *time.Location) (*Trace, error) {
 	for _, at := range times {
 		instant := time.Date(at.Year(), at.Month(), at.Day(), at.Hour(), at.Minute(), at.Second(), at.Nanosecond(), zone)
 		if wall := at.Format(time.DateTime); instant.Format(time.DateTime) != wall {
-			return nil, fmt.Errorf("%s: the clocks of %s skip the time %s; name the zone of the trace with --time-zone, such as UTC", t.Name, zone, wall)
+			return nil, fmt.Errorf("%s: the clocks of %s skip the time %s; specify the trace's time zone with --time-zone, such as UTC", t.Name, zone, wall)
 		}
 		if shown == nil {
 			shown = time.FixedZone(instant.Zone())

@@ -89,7 +89,7 @@ func TestUnclearCalendarIsAnError(t *testing.T) {
 		second         v1alpha1.BoostSchedule
 		want           string
 	}{
-		"two zones":       {"17:00", "18:00", "", boostSchedule("b", "@daily", "", time.Hour, 1), "use Europe/Berlin and UTC; name the zone of the trace with --time-zone"},
+		"two zones":       {"17:00", "18:00", "", boostSchedule("b", "@daily", "", time.Hour, 1), "use Europe/Berlin and UTC; specify the trace's time zone with --time-zone"},
 		"a bad schedule":  {"17:00", "18:00", "", boostSchedule("b", "often", "", time.Hour, 1), `spec.scaling.schedules[1].schedule "often" is invalid`},
 		"an unknown zone": {"17:00", "18:00", "Berlin", berlin, `--time-zone "Berlin" is unknown`},
 		"a needless flag": {"2026-09-18T17:00:00Z", "2026-09-18T18:00:00Z", "UTC", berlin, "remove the flag"},

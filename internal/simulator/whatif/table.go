@@ -144,7 +144,7 @@ func (h *header) indexes(names ...string) ([]int, error) {
 		case i < 0:
 			return nil, errorAt(h.line, "there is no column %q; the columns are %q", name, h.names)
 		case slices.Contains(found, i):
-			return nil, errorAt(h.line, "column %q is chosen twice; name it once", name)
+			return nil, errorAt(h.line, "column %q is chosen twice; specify it once", name)
 		case slices.ContainsFunc(h.names[i+1:], func(other string) bool { return sameName(other, name) }):
 			return nil, errorAt(h.line, "two columns are named %q; rename one", name)
 		}
@@ -165,7 +165,7 @@ func (r *traceReader) chooseColumns(h *header) (columnChoice, error) {
 	case h.index("players") >= 0:
 		names = []string{"players"}
 		if hasFlows {
-			r.note(h.line, "column players is used, and joins and leaves are ignored")
+			r.note(h.line, "the players column is used, and joins and leaves are ignored")
 		}
 	case hasFlows:
 		names, c.flows = []string{"joins", "leaves"}, true

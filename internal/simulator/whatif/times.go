@@ -222,7 +222,7 @@ func (r *traceReader) readNumericTimes(rows []row) ([]time.Time, error) {
 	for i, current := range rows {
 		n, ok := parseTimeNumber(current.time)
 		if !ok || !(n >= 0) {
-			return nil, errorAt(current.line, "%q is not a number of 0 or more; write all times like that of the first row", current.time)
+			return nil, errorAt(current.line, "%q is not a number of 0 or more; write all times in the format of the first row", current.time)
 		}
 		numbers[i] = n
 	}

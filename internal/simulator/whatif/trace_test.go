@@ -100,7 +100,7 @@ func TestReadTraceAcceptsSpreadsheetAndGrafanaExports(t *testing.T) {
 			"evening.csv:2: skipped 1 row without a number, beginning here; write 0 where the network was empty",
 		},
 		"counts and flows": {
-			"time,joins,leaves,players\n17:00,1,1,35\n18:00,1,1,80\n", "evening.csv:1: column players is used, and joins and leaves are ignored",
+			"time,joins,leaves,players\n17:00,1,1,35\n18:00,1,1,80\n", "evening.csv:1: the players column is used, and joins and leaves are ignored",
 		},
 		"Grafana":              {"\"Time\",\"sum(spawnery_proxy_players)\"\r\n2026-09-18 17:00:00,35\r\n2026-09-18 18:00:00,80.0", series},
 		"Grafana, unformatted": {"\"Time\",\"sum(spawnery_proxy_players)\"\r\n1789750800000,35.25\r\n1789754400000,79.66666666666667", series},
@@ -265,7 +265,7 @@ func TestInvalidTraceErrorNamesLine(t *testing.T) {
 			counts + "2026-09-18 11:00,5\n",
 			`3: "2026-09-18 11:00" is a date without a zone, but the first row has a time without a date; use the same format in all rows`,
 		},
-		"not seconds":     {"time,players\n0,4\n10:00,5\n", `3: "10:00" is not a number of 0 or more; write all times like that of the first row`},
+		"not seconds":     {"time,players\n0,4\n10:00,5\n", `3: "10:00" is not a number of 0 or more; write all times in the format of the first row`},
 		"digits of dates": {"time,players\n202609181700,4\n202609181800,5\n", `2: "202609181700" is too large for a time; write Unix time or a date like 2026-09-18 17:00`},
 		"backwards": {
 			dated + "2026-09-18 09:00,4\n",

@@ -49,7 +49,7 @@ var _ = Describe("the commands for JoinRules", func() {
 	})
 
 	It("says first that a rule misses the direct players of a world, and never closes it to them", func(ctx SpecContext) {
-		const warning = "Warning: the players who join survival through spec.expose pass no JoinRule"
+		const warning = "Warning: the players who join survival through spec.expose bypass all JoinRules"
 		n.patchSurvival(ctx, `{"spec":{"replicas":1,"server":{"authentication":"Game"},"expose":{"type":"NodePort"}}}`)
 		Expect(n.as(ctx, "admin", "ban", "Mallory")).To(HavePrefix(warning))
 		bans, whitelist := filepath.Join(GinkgoT().TempDir(), "banned-players.txt"), filepath.Join(GinkgoT().TempDir(), "white-list.txt")
@@ -127,7 +127,7 @@ var _ = Describe("the commands for JoinRules", func() {
 
 	It("explains a refusal, and creates nothing", func(ctx SpecContext) {
 		for line, want := range map[string]string{
-			"ban a_name_that_is_too_long":                  "give a player's name",
+			"ban a_name_that_is_too_long":                  "specify a player's name",
 			"ban Eve --for=soon":                           `--for is "soon"`,
 			"ban Eve --for=40000d":                         "between 1s and 36500d",
 			"ban Eve --uuid=7":                             `--uuid is "7"`,

@@ -83,7 +83,7 @@ var _ = Describe("A Backup", Label("backup"), func() {
 		elsewhere, vanished := finish("elsewhere", "11111111", "aaaaaaaa"), finish("vanished", "22222222", "bbbbbbbb")
 		Expect(vanished.succeeded()).To(And(HavePrefix("True Completed"), Not(ContainSubstring("no longer"))))
 		Expect(finish("next", "33333333", "bbbbbbbb").succeeded()).To(And(HavePrefix("True Completed"), ContainSubstring("no longer in the repository (1 in all)")))
-		vanished.expect("True SnapshotLost: Backup next has not found snapshot 22222222")
+		vanished.expect("True SnapshotLost: Backup next did not find snapshot 22222222")
 		elsewhere.expect("True Completed")
 	})
 

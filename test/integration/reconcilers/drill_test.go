@@ -91,7 +91,7 @@ var _ = Describe("A drill", Label("backup"), func() {
 			corev1.VolumeMount{Name: "repository", MountPath: job.RepositoryDir, ReadOnly: true}))
 		drill.expect("Unknown PodStarting")
 		Expect(createBackup("nightly").succeeded()).To(HavePrefix("Unknown PodStarting"))
-		drill.expect("False Interrupted: the drill has no result, because it gave way to pod backup-nightly")
+		drill.expect("False Interrupted: the drill has no result, because it was canceled so that pod backup-nightly")
 		Expect(drill.hasPod()).To(BeFalse())
 		f.reconcileUntilStable(serverGroupKind, "survival")
 		Expect(f.get.groupCondition("survival", "Restorable")).To(BeEmpty())
@@ -116,7 +116,7 @@ var _ = Describe("A drill", Label("backup"), func() {
 		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.Backup.DrillSchedule = "weekly" })
 		Expect(f.get.groupCondition("survival", "Restorable")).To(HavePrefix(`False InvalidSchedule: spec.backup.drillSchedule "weekly" is invalid`))
 		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.Backup.DrillSchedule = "0 6 * * 0" })
-		Expect(f.get.groupCondition("survival", "Restorable")).To(Equal("False NoDrillYet: survival-0 has had no drill yet"))
+		Expect(f.get.groupCondition("survival", "Restorable")).To(Equal("False NoDrillYet: survival-0 has not had a drill yet"))
 
 		due := f.get.groupStatus("survival").Backup.NextDrillScheduleTime.UTC()
 		f.clock.SetTime(due.Add(13 * time.Hour))

@@ -256,7 +256,7 @@ var _ = Describe("An ExternalServer", Label("network"), func() {
 		broken := readyExternal(0)
 		broken.LoginFailure = "EOF"
 		reportExternal(broken)
-		expect("Joinable", "False Unreachable: the latest logins of players to modded.example.org:25565 broke off (EOF)")
+		expect("Joinable", "False Unreachable: recent player logins to modded.example.org:25565 were interrupted (EOF)")
 		expectDoor(agentv1alpha1.DoorState_DOOR_STATE_OPEN)
 		reportExternal(readyExternal(1))
 		Expect(f.get.health(externalKind, modded)).To(HavePrefix("Current"))

@@ -62,7 +62,7 @@ var _ = Describe("The ConfigApplied condition of a ProxyGroup", Label("proxygrou
 		f.startProxies(1)
 		f.proxies.reportConfigProblems(f.get.proxyNames()[0], invalidFavicon)
 		f.reconcileUntilStable(proxyGroupKind, "front")
-		Expect(f.get.proxyGroupCondition("ConfigApplied")).To(Equal("True ConfigApplied: spec.config references no ConfigMap"))
+		Expect(f.get.proxyGroupCondition("ConfigApplied")).To(Equal("True ConfigApplied: spec.config does not reference a ConfigMap"))
 	})
 })
 

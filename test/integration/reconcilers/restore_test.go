@@ -77,7 +77,7 @@ var _ = Describe("A Restore", Label("backup"), func() {
 		f.delete(r.object)
 		f.assignClaims("survival", map[int32]string{0: "broken"})
 		f.expectWaitForClaim("survival-0", "ClaimNotRestored")
-		Expect(createBackup("nightly").succeeded()).To(HavePrefix("False ClaimNotUsable: claim broken holds no complete world"))
+		Expect(createBackup("nightly").succeeded()).To(HavePrefix("False ClaimNotUsable: claim broken does not hold a complete world"))
 		Expect(createRestore("broken").succeeded()).To(HavePrefix("False ClaimExists"))
 	})
 

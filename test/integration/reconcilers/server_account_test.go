@@ -63,7 +63,7 @@ var _ = Describe("A variable with fieldRef", Label("servergroup"), func() {
 		}}}}
 		f.createNetworkWith(group)
 		Expect(f.get.groupCondition("survival", "Accepted")).To(And(
-			HavePrefix("False PodRefused: env POD_IP: fieldRef excludes value and valueFrom"), ContainSubstring("container map, env POD_IP")))
+			HavePrefix("False PodRefused: env POD_IP: fieldRef cannot be combined with value or valueFrom"), ContainSubstring("container map, env POD_IP")))
 		Expect(f.get.serverNames()).To(BeEmpty())
 
 		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.Env[0].Value, spec.Sidecars[0].Env[0].ValueFrom = nil, nil })

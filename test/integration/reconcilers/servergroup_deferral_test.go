@@ -34,7 +34,7 @@ var _ = Describe("A deferred update", Label("servergroup", "persistent", "rollou
 		f.reconcileUntilStable(serverGroupKind, "survival")
 		Expect(f.get.terminatingServers()).To(BeEmpty())
 		Expect(f.get.groupCondition("survival", "Progressing")).To(And(
-			HavePrefix("True UpdateDeferred"), HaveSuffix("is empty; the latest time is "+latest.UTC().Format(time.RFC3339))))
+			HavePrefix("True UpdateDeferred"), HaveSuffix("is empty; the deadline is "+latest.UTC().Format(time.RFC3339))))
 		Expect(f.get.health(serverGroupKind, "survival")).To(HavePrefix("Current"))
 	}
 	playUntil := func(at time.Time) time.Duration {

@@ -23,7 +23,7 @@ var _ = Describe("A ServerGroup on a cordoned node", Label("servergroup", "noded
 		f.startServerOn(names[1], node2, 0)
 		players := map[string]int32{names[0]: 5, names[1]: 0}
 		f.resyncHubWithPlayers(players)
-		Expect(f.nodeDrainingCondition()).To(Equal("False NoNodesDraining: no server is on a leaving node"))
+		Expect(f.nodeDrainingCondition()).To(Equal("False NoNodesDraining: no server is on a node that is being drained"))
 		f.nodes.cordon(node1)
 		f.nodes.cordon(node2)
 		for range 5 {
@@ -190,7 +190,7 @@ var _ = Describe("A ServerGroup on a cordoned node", Label("servergroup", "noded
 			HavePrefix("True NodeDraining: survival-0: "), ContainSubstring("no other node can run")))
 		editAndReconcile("survival", func(g *v1alpha1.ServerGroup) { g.Spec.Image = "example.test/newer:1" })
 		Expect(f.isDeleted(serverKind, "survival-0")).To(BeFalse(), "a new pod could not be scheduled")
-		Expect(f.get.groupCondition("survival", "Progressing")).To(ContainSubstring("survival-0 is not recreated because its node accepts no new pods"))
+		Expect(f.get.groupCondition("survival", "Progressing")).To(ContainSubstring("survival-0 is not recreated because its node does not accept new pods"))
 	})
 
 	It("moves an ordinal whose volume can be mounted on other nodes", func() {

@@ -202,7 +202,7 @@ var _ = Describe("Private worlds", Label("servergroup", "persistent", "private")
 		restore := createRestore("adas", func(r *v1alpha1.Restore) { r.Spec.Source.Title, r.Spec.Repository = "ada", testRepository })
 		restore.exit(goodResult)
 		Expect(restore.reconcile().succeeded()).To(HaveSuffix("{ordinal: 1, name: adas}"))
-		expectEnforced("False DuplicateTitle: WorldAssignment survival-1: claim adas holds the world with this title, so no new one is created. Put {ordinal: 1, name: adas}")
+		expectEnforced("False DuplicateTitle: WorldAssignment survival-1: claim adas holds the world with this title, so a new world is not created. Put {ordinal: 1, name: adas}")
 		Expect(claimStates()).To(HaveEach(claims.InService))
 
 		giveFirstOrdinal("adas")

@@ -27,7 +27,7 @@ var _ = Describe("A world on the only node that suits it", Label("servergroup", 
 	It("is not restarted for a new image until the node is uncordoned", func() {
 		f.changeSurvivalImage()
 		Expect(f.get.terminatingServers()).To(BeEmpty(), "a new pod could not be scheduled")
-		Expect(f.get.groupCondition("survival", "Progressing")).To(ContainSubstring("survival-0 is not recreated because its node accepts no new pods"))
+		Expect(f.get.groupCondition("survival", "Progressing")).To(ContainSubstring("survival-0 is not recreated because its node does not accept new pods"))
 		f.nodes.setUnschedulable(node1, false)
 		f.reconcileUntilStable(serverGroupKind, "survival")
 		Expect(f.get.terminatingServers()).To(ConsistOf("survival-0"))

@@ -279,7 +279,7 @@ var _ = Describe("Worlds that sleep", Label("servergroup", "persistent", "sleep"
 		putToSleep(first)
 
 		annotate("tomorrow")
-		expectSleepReady("False InvalidAnnotation: the annotation awake.spawnery.cloud/survival-0 is ignored")
+		expectSleepReady("False InvalidAnnotation: the awake.spawnery.cloud/survival-0 annotation is ignored")
 		Expect(f.get.serverNames()).To(BeEmpty())
 		annotate(f.clock.Now().Add(time.Hour).Format(time.RFC3339))
 		expectWorld(0, v1alpha1.WorldWaking, v1alpha1.AwakeRequested)

@@ -55,7 +55,7 @@ var _ = Describe("A limit of concurrent rollouts", Label("servergroup", "rollout
 	}
 	rollsOut := HavePrefix("True RollingOut")
 	waitsFor := func(groups string) OmegaMatcher {
-		return And(HavePrefix("True RolloutQueued"), ContainSubstring("its turn after "+groups+", because"))
+		return And(HavePrefix("True RolloutQueued"), ContainSubstring("waiting for the rollout of "+groups+", because"))
 	}
 
 	It("lets the groups go in the order in which they asked", func() {

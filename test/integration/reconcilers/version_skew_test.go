@@ -22,7 +22,7 @@ var _ = Describe("An upgraded manager", Label("servergroup", "proxygroup"), func
 		}
 		Expect(progressingAfterUpgrade("0.4.1")).To(HavePrefix("False Settled"))
 		Expect(progressingAfterUpgrade("0.5.0")).To(Equal("False AgentOutdated: operator 0.5.0 supports agents and proxies of version 0.3 or later, " +
-			"but older versions run in survival-0 (0.2); to replace them, change this group's annotation spawnery.cloud/restartedAt"))
+			"but older versions run in survival-0 (0.2); to replace them, change this group's spawnery.cloud/restartedAt annotation"))
 		Expect(f.takeEvents()).To(ContainSubstring("Warning AgentOutdated"))
 		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.Backup.Repository = testRepository })
 		Expect(progressingAfterUpgrade("0.4.1")).To(HavePrefix(

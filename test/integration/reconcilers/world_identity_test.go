@@ -216,7 +216,7 @@ var _ = Describe("A sleeping world with a backup and a drill", Label("backup", "
 		f.expectWaitForClaim("survival-0", "ClaimBeingBackedUp")
 		backup.expect("Unknown")
 		f.clock.Step(15 * time.Second)
-		backup.expect("False Interrupted: the backup had not begun to copy, and gave way to server survival-0")
+		backup.expect("False Interrupted: the backup had not begun to copy, and was canceled so that server survival-0")
 		f.startServer("survival-0", 1)
 	})
 })

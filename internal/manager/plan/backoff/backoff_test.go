@@ -158,7 +158,7 @@ func TestDecideBackoff(t *testing.T) {
 		"retries when the delay has ended":    {streak(5, 0), at(160), backoff.Retrying, time.Time{}, model.Gate{}, "no server has failed to start recently; 5 of 6 attempts failed"},
 		"gives up after the sixth failure":    {streak(6, 0), at(1), backoff.GaveUp, time.Time{}, model.GivenUp(), "gave up after 6 failed attempts"},
 		"stays given up and suggests an edit": {streak(6, 0), at(1e8), backoff.GaveUp, time.Time{}, model.GivenUp(), "edit the group's spec"},
-		"stays given up and suggests a retry": {streak(7, 0), at(1e8), backoff.GaveUp, time.Time{}, model.GivenUp(), "change the value of its annotation spawnery.cloud/retry"},
+		"stays given up and suggests a retry": {streak(7, 0), at(1e8), backoff.GaveUp, time.Time{}, model.GivenUp(), "change the value of its spawnery.cloud/retry annotation"},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {

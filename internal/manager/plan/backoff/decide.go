@@ -65,7 +65,7 @@ func DecideBackoff(s Streak, now time.Time) Decision {
 	case s.Failures >= GiveUpAfter:
 		d.State = GaveUp
 		d.Note = fmt.Sprintf("gave up after %d failed attempts, the last at %s; "+
-			"to retry, edit the group's spec or change the value of its annotation %s",
+			"to retry, edit the group's spec or change the value of its %s annotation",
 			s.Failures, model.FormatTime(s.LastFailureAt), v1alpha1.AnnotationRetry)
 	case now.Before(s.delayEnd()):
 		d.State, d.NextAttempt, d.Recheck = BackingOff, s.delayEnd(), s.delayEnd()

@@ -72,7 +72,7 @@ func TestDrillIsNoBackupAndHoldsNoServer(t *testing.T) {
 
 func TestResultOutlivesItsDrillButNotItsClaimTitleOrRepository(t *testing.T) {
 	g := newGroup(t)
-	g.expectResult("", v1alpha1.ReasonNoDrillYet, "survival-0 has had no drill yet")
+	g.expectResult("", v1alpha1.ReasonNoDrillYet, "survival-0 has not had a drill yet")
 	g.nextDrill()
 	g.endDrill(v1alpha1.ReasonRepositoryDamaged)
 	g.expectResult(v1alpha1.DrillFailed, v1alpha1.ReasonDrillFailed, "with RepositoryDamaged. Drill survival-0-drill-2701020600 reports: the remedy")
@@ -87,7 +87,7 @@ func TestResultOutlivesItsDrillButNotItsClaimTitleOrRepository(t *testing.T) {
 		*g.world = failed
 		*part = "other"
 		g.expectDrills()
-		g.expectResult("", v1alpha1.ReasonNoDrillYet, "no drill yet")
+		g.expectResult("", v1alpha1.ReasonNoDrillYet, "not had a drill yet")
 	}
 }
 

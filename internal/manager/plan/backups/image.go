@@ -26,7 +26,7 @@ const (
 )
 
 // HowToSkip tells the user how to start a new image without a backup.
-const HowToSkip = "To go on without a backup, set spec.backup.beforeImageChange to false"
+const HowToSkip = "To continue without a backup, set spec.backup.beforeImageChange to false"
 
 // guardImage sets the software that may start on a world. The Server controller creates no pod with
 // other software, so the record is always written before that software runs.
@@ -77,7 +77,7 @@ func lastNumbered(world *World, prefix string) (Backup, int) {
 // a running world on request.
 func (p *planner) attempt(in *Input, world *World, last Backup, number int) {
 	next := Creation{Name: attemptPrefix(world.Server, in.Revision) + strconv.Itoa(number+1), Ordinal: world.Ordinal, Trigger: v1alpha1.TriggerImageChange}
-	hold := "its world is backed up before the new image or version starts"
+	hold := "its world must be backed up before the new image or version starts"
 	switch retryAt := last.CompletedAt.Add(retryDelay(world, number)); {
 	case unfinished(world) != nil:
 		hold += ", and Backup " + unfinished(world).Name + " has not ended"
@@ -85,7 +85,7 @@ func (p *planner) attempt(in *Input, world *World, last Backup, number int) {
 		// The server has stopped for this attempt, so a delay would only keep the world down.
 		p.create(world, next.Name, next.Trigger)
 	case last.Phase == v1alpha1.RunFailed && in.Now.Before(retryAt):
-		hold += fmt.Sprintf(", and Backup %s failed; the next attempt is at %s. See the condition BackedUp", last.Name, model.FormatTime(retryAt))
+		hold += fmt.Sprintf(", and Backup %s failed; the next attempt is at %s. See the BackedUp condition", last.Name, model.FormatTime(retryAt))
 		p.Recheck = model.Earliest(p.Recheck, retryAt)
 	case world.Pod == PodNone:
 		p.create(world, next.Name, next.Trigger)

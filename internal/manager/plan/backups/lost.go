@@ -51,6 +51,6 @@ func describeLost(in *Input, records []Record) string {
 	if in.Due.IsZero() {
 		remedy = "Back them up again"
 	}
-	return fmt.Sprintf("the last snapshot of %s, from Backup %s, is no longer in the repository; worlds with such a loss: %d. %s. Find out what removes snapshots%s",
+	return fmt.Sprintf("the last snapshot of %s, from Backup %s, is no longer in the repository; affected worlds: %d. %s. Find out what removes snapshots%s",
 		lost[0].Server, newest(lost[0], v1alpha1.RunSucceeded).Name, len(lost), remedy, describeUnfinished(lost[0]))
 }

@@ -98,7 +98,7 @@ func (p *planner) withdrawSuccess(in *Input) {
 	switch {
 	case in.Repository.MissedBy != "":
 		backup, drill = v1alpha1.ReasonBackupFailed, v1alpha1.ReasonDrillFailed
-		message = in.Repository.MissedBy + " has found no repository. Check RESTIC_REPOSITORY in the Secret, and back up the group"
+		message = in.Repository.MissedBy + " did not find the repository. Check RESTIC_REPOSITORY in the Secret, and back up the group"
 		p.clearSuccesses()
 	case len(in.Absent) > 0:
 		message = in.Absent[0] + " is left out, because its claim is lost or unusable; its snapshots are kept"

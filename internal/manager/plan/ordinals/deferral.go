@@ -191,7 +191,7 @@ func deferralNote(in *Input, servers []string) string {
 		note += "is stopped or restarted, because deferUpdate.until is Asleep and the group has no spec.sleep"
 	}
 	if d.MaxDelay == 0 {
-		return note + "; there is no latest time, because deferUpdate.maxDelaySeconds is unset"
+		return note + "; there is no deadline, because deferUpdate.maxDelaySeconds is unset"
 	}
-	return note + "; the latest time is " + model.FormatTime(d.latest(in.Now))
+	return note + "; the deadline is " + model.FormatTime(d.latest(in.Now))
 }

@@ -65,7 +65,7 @@ func TestOrdinalMovesOffLeavingNode(t *testing.T) {
 		"waits for a pending delete":                                  {group(2, with(with(all(0, 1), 0, onLeavingNode), 1, deleted)), "", "survival-0 is waiting for survival-1, which is being removed"},
 		"waits for a missing ordinal":                                 {group(2, with(all(0), 0, onLeavingNode)), "", "survival-0 is waiting for ordinal 1, which has no server yet"},
 		"waits for a pending create":                                  {group(2, with(all(0), 0, onLeavingNode), pendingCreates(1)), "", "survival-0 is waiting for ordinal 1, which has no server yet"},
-		"waits until the server can be recreated":                     {group(1, with(all(0), 0, onLeavingNode, empty), gate(model.GivenUp())), "", "survival-0 is waiting until it can be recreated: too many starts have failed, and no server is created until you edit the group or change its annotation spawnery.cloud/retry"},
+		"waits until the server can be recreated":                     {group(1, with(all(0), 0, onLeavingNode, empty), gate(model.GivenUp())), "", "survival-0 is waiting until it can be recreated: too many starts have failed, and no server is created until you edit the group or change its spawnery.cloud/retry annotation"},
 		"keeps a server whose claim is being deleted":                 {group(1, with(all(0), 0, onLeavingNode, claimTerminating)), "", "survival-0 is not recreated because its claim is being deleted; its world will be lost when its pod is deleted"},
 		"deletes a surplus ordinal first":                             {group(1, with(all(0, 1), 0, onLeavingNode)), "survival-1", ""},
 		"deletes a surplus ordinal on a leaving node":                 {group(1, with(all(0, 1), 1, onLeavingNode)), "survival-1", ""},

@@ -34,7 +34,7 @@ var checks = [...]struct {
 	}},
 	{claimUnusable, func(in *Input, s *model.Server) string { return in.Claims.Problems[s.Name] }},
 	{volumeBound, func(_ *Input, s *model.Server) string {
-		return when(s.Node == model.NodeDepartingVolumeBound, "its node accepts no new pods and no other node can run it with its volume. "+
+		return when(s.Node == model.NodeDepartingVolumeBound, "its node does not accept new pods, and no other node can run it with its volume. "+
 			"Uncordon the node, or delete the Server to take its world offline until then")
 	}},
 	{downgrade, func(in *Input, s *model.Server) string { return in.Claims.Downgrades[s.Name] }},
@@ -46,7 +46,7 @@ var checks = [...]struct {
 	{backOff, findBackOff},
 	{gaveUp, func(in *Input, _ *model.Server) string {
 		return when(in.Gate.State() == model.GateGivenUp,
-			"too many starts have failed, and no server is created until you edit the group or change its annotation "+v1alpha1.AnnotationRetry)
+			"too many starts have failed, and no server is created until you edit the group or change its "+v1alpha1.AnnotationRetry+" annotation")
 	}},
 	{specInvalid, func(in *Input, _ *model.Server) string { return in.InvalidSpec }},
 	{otherStarting, findOtherStarting},

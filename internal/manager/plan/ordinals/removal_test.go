@@ -75,7 +75,7 @@ func TestRequiredOrdinalIsDeletedOnlyToRecreateIt(t *testing.T) {
 		"does not delete a failed old server":                {group(1, with(oldServers(0), 0, failedMinuteAgo)), waits("the remaining old servers are not Ready; they get the new spec when they are recreated")},
 		"does not update a duplicate":                        {group(2, append(oldServers(0, 1), duplicate)), updates("survival-0")},
 		"waits for the end of a backoff":                     {group(2, oldServers(0, 1), gate(model.WaitUntil(soon))), waits("survival-1 is waiting: servers failed to start, and no server is created before 2026-09-18T20:00:40Z")},
-		"waits in a group that gave up":                      {group(2, oldServers(0, 1), gate(model.GivenUp())), waits("survival-1 is waiting: too many starts have failed, and no server is created until you edit the group or change its annotation spawnery.cloud/retry")},
+		"waits in a group that gave up":                      {group(2, oldServers(0, 1), gate(model.GivenUp())), waits("survival-1 is waiting: too many starts have failed, and no server is created until you edit the group or change its spawnery.cloud/retry annotation")},
 		"waits while the spec is invalid":                    {group(2, oldServers(0, 1), invalidSpec), waits("survival-1 is waiting: a mount is invalid")},
 
 		"does not update a server whose claim is being deleted": {group(1, with(oldServers(0), 0, claimTerminating)), waits(
@@ -84,11 +84,11 @@ func TestRequiredOrdinalIsDeletedOnlyToRecreateIt(t *testing.T) {
 		"does not resize a server whose claim is being deleted": {group(1, with(ready(0), 0, resized, claimTerminating)), waits(
 			"survival-0 is not recreated because its claim is being deleted; its world will be lost when its pod is deleted")},
 		"does not update a server that is bound to a cordoned node": {group(1, with(oldServers(0), 0, volumeBound)), waits(
-			"survival-0 is not recreated because its node accepts no new pods and no other node can run it with its volume. " +
+			"survival-0 is not recreated because its node does not accept new pods, and no other node can run it with its volume. " +
 				"Uncordon the node, or delete the Server to take its world offline until then")},
 		"updates the others if one server is bound to a cordoned node": {group(2, with(oldServers(0, 1), 1, volumeBound)), updates("survival-0")},
 		"does not resize a server that is bound to a cordoned node": {group(1, with(ready(0), 0, resized, volumeBound)), waits(
-			"survival-0 is not recreated because its node accepts no new pods and no other node can run it with its volume. Uncordon the node, or delete the Server to take its world offline until then")},
+			"survival-0 is not recreated because its node does not accept new pods, and no other node can run it with its volume. Uncordon the node, or delete the Server to take its world offline until then")},
 
 		"resizes the highest ordinal first":         {group(3, with(with(ready(0, 1, 2), 0, resized), 1, resized)), resizes("survival-1")},
 		"updates before resizing":                   {group(2, with(with(ready(0, 1), 0, old), 1, resized)), updates("survival-0")},
@@ -99,7 +99,7 @@ func TestRequiredOrdinalIsDeletedOnlyToRecreateIt(t *testing.T) {
 			"survival-0 is waiting: survival-1 has the current spec and failed at 2026-09-18T19:59:00Z. Fix or revert the spec; a Server that you delete is still recreated with the current spec")},
 		"does not delete a failed server for a resize": {group(1, with(ready(0), 0, resized, failedMinuteAgo)), waits("")},
 		"does not resize in a group that gave up": {group(1, with(ready(0), 0, resized), gate(model.GivenUp())), waits(
-			"survival-0 is waiting: too many starts have failed, and no server is created until you edit the group or change its annotation spawnery.cloud/retry")},
+			"survival-0 is waiting: too many starts have failed, and no server is created until you edit the group or change its spawnery.cloud/retry annotation")},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -163,14 +163,14 @@ func TestUnreadyMessages(t *testing.T) {
 		}},
 		"Failed server in a group that gave up": {group(1, with(ready(0), 0, failedMinuteAgo), kept, gate(model.GivenUp())), []string{
 			"survival-0 failed at 2026-09-18T19:59:00Z and is kept until 2026-09-18T20:59:00Z, or until you delete it; its claim is kept, but it will not be recreated automatically; " +
-				"fix the cause, then edit the group or change the value of its annotation spawnery.cloud/retry",
+				"fix the cause, then edit the group or change the value of its spawnery.cloud/retry annotation",
 		}},
 		"missing ordinal during a backoff": {group(2, ready(0), kept, gate(model.WaitUntil(soon))), []string{
 			"ordinal 1 is waiting because a start failed at 2026-09-18T19:59:00Z; next attempt at 2026-09-18T20:00:40Z",
 		}},
 		"missing ordinal in a group that gave up": {group(2, ready(0), kept, gate(model.GivenUp())), []string{
 			"ordinal 1 is waiting because too many starts have failed, the last at 2026-09-18T19:59:00Z; its claim is kept; " +
-				"fix the cause, then edit the group or change the value of its annotation spawnery.cloud/retry",
+				"fix the cause, then edit the group or change the value of its spawnery.cloud/retry annotation",
 		}},
 		"missing ordinal with a degraded channel": {group(1, nil, func(in *ordinals.Input) { in.Channel = model.ChannelDegraded }), []string{
 			"ordinal 0 is waiting until the agents are reachable again",

@@ -186,7 +186,7 @@ func (w wait) note() string {
 	case w.obstacle == imageNeedsBackup:
 		return w.server + " keeps running: " + w.reason
 	case w.obstacle&(backupStarted|backupQueued) != 0:
-		return w.server + " is waiting: " + w.reason + ". To go on at once, delete that Backup"
+		return w.server + " is waiting: " + w.reason + ". To continue immediately, delete that Backup"
 	}
 	return w.server + " is waiting: " + w.reason
 }

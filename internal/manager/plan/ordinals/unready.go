@@ -12,7 +12,7 @@ import (
 )
 
 // howToRetry tells the user what to do after a group has given up starting servers.
-const howToRetry = "fix the cause, then edit the group or change the value of its annotation " + v1alpha1.AnnotationRetry
+const howToRetry = "fix the cause, then edit the group or change the value of its " + v1alpha1.AnnotationRetry + " annotation"
 
 // describeUnready describes each required ordinal that is not Ready, lowest first.
 func describeUnready(in *Input) []string {

@@ -52,7 +52,7 @@ func Decide(request Request, server *v1alpha1.Server, group *v1alpha1.ServerGrou
 		return unretire(server)
 	}
 	return Decision{Next: StateOf(server), Denial: &requestrules.Denial{
-		Cause: requestrules.Malformed, Message: fmt.Sprintf("the annotation %s must be true or false", v1alpha1.AnnotationRetire),
+		Cause: requestrules.Malformed, Message: fmt.Sprintf("the %s annotation must be true or false", v1alpha1.AnnotationRetire),
 	}}
 }
 
@@ -73,7 +73,7 @@ func retire(server *v1alpha1.Server, group *v1alpha1.ServerGroup) Decision {
 	}
 	// The group's reason stays, because maxStaleSeconds, maxUnavailable and node drains depend on it.
 	return Decision{Next: State{Reason: current.Reason, Kept: true}, Note: fmt.Sprintf(
-		"%s was already retired by its group (%s), and now stays retired when that reason ends", server.Name, current.Reason)}
+		"%s was already retired by its group (%s), and now stays retired even if that reason no longer applies", server.Name, current.Reason)}
 }
 
 // unretire cancels only a requested retirement, because a group would retire its server again.

@@ -71,7 +71,7 @@ func (g *group) pauseReason() string {
 	case model.GateWaiting:
 		return g.Gate.WaitNote() + "; the old servers keep running"
 	case model.GateGivenUp:
-		return "too many starts have failed; the old servers keep running until you edit the group or change its annotation " + v1alpha1.AnnotationRetry
+		return "too many starts have failed; the old servers keep running until you edit the group or change its " + v1alpha1.AnnotationRetry + " annotation"
 	case model.GateOpen:
 	}
 	return ""

@@ -38,7 +38,7 @@ func TestFirstServerWithNewSpec(t *testing.T) {
 		"replaces a server that was never Ready":               {group(servers{oldServer("a", 0), starting("b", old), starting("c", old, aged(time.Second))}, ceiling(3)), 1, []string{"c", "b"}, "creating"},
 		"is requested immediately with WhenEmpty":              {group(servers{oldServer("a", 5)}, whenEmpty), 1, nil, "creating"},
 		"is not requested during a backoff":                    {group(servers{oldServer("a", 5)}, gated(model.WaitUntil(now.Add(10*time.Second)))), 0, nil, "next attempt at 2026-09-18T20:00:10Z; the old servers keep running"},
-		"is not requested after the group gave up":             {group(servers{oldServer("a", 5)}, gated(model.GivenUp())), 0, nil, "keep running until you edit the group or change its annotation spawnery.cloud/retry"},
+		"is not requested after the group gave up":             {group(servers{oldServer("a", 5)}, gated(model.GivenUp())), 0, nil, "keep running until you edit the group or change its spawnery.cloud/retry annotation"},
 		"is not requested while the channel is degraded":       {group(servers{oldServer("a", 5)}, degraded), 0, nil, "most agents are unreachable"},
 		"is not requested while a new leader is syncing":       {group(servers{oldServer("a", 5, unknownCount)}, leaderFor(time.Second)), 0, nil, "new leader"},
 		"is not requested if all servers are current":          {group(servers{serving("a", 5), starting("b")}), 0, nil, ""},

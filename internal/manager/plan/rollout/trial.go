@@ -28,7 +28,7 @@ func (g *group) trialNote() string {
 	switch {
 	case g.Crashes > 1:
 		return fmt.Sprintf("servers with the new spec have crashed %d times, so no old server is retired before %s; "+
-			"undo the change, or change the annotation %s to continue", g.Crashes, until, v1alpha1.AnnotationRetry)
+			"undo the change, or change the %s annotation to continue", g.Crashes, until, v1alpha1.AnnotationRetry)
 	case g.Crashes > 0:
 		return "a server with the new spec has crashed; waiting for another to stay Ready until " + until
 	}

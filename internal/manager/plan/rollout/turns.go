@@ -33,7 +33,7 @@ func (g *group) awaitTurn(plan *Plan) {
 		ahead += fmt.Sprintf(" and %d more", more)
 	}
 	plan.Surge, plan.Retirements, plan.Queued = 0, nil, true
-	plan.Note = "waiting for its turn after " + ahead + ", because of the Network's maxConcurrentRollouts"
+	plan.Note = "waiting for the rollout of " + ahead + ", because of the Network's maxConcurrentRollouts"
 }
 
 // HoldsTurn reports whether a group's servers show a rollout that runs extra servers and makes progress.

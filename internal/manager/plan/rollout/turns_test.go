@@ -38,7 +38,7 @@ func TestOnlyStepsThatAddPodsWaitForATurn(t *testing.T) {
 				t.Errorf("removals = %v, want exactly the server that was never Ready", plan.Removals)
 			}
 			acts := plan.Surge+len(plan.Retirements) > 0
-			if plan.Queued && (acts || !strings.Contains(plan.Note, "after a, b, c, d, e and 2 more")) {
+			if plan.Queued && (acts || !strings.Contains(plan.Note, "the rollout of a, b, c, d, e and 2 more")) {
 				t.Errorf("plan = %+v, want no new pod, and a note with the groups ahead", plan)
 			}
 		})

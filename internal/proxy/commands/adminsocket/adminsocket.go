@@ -110,7 +110,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case request.Verb == admin.SendParty:
 		response.Players, err = s.sendParty(r.Context(), request)
 	default:
-		err = fmt.Errorf("this proxy does not know the verb %q; restart its group to update it", request.Verb)
+		err = fmt.Errorf("this proxy does not support the command %q; restart its group to update it", request.Verb)
 	}
 	if err != nil {
 		response.Error = err.Error()
