@@ -361,7 +361,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.6.0
-    createdAt: "2027-01-01T22:39:04Z"
+    createdAt: "2027-01-02T03:06:55Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -1605,7 +1605,7 @@ spec:
         path: authentication
       - description: |-
           conditions describe the state of the server. The types are Accepted, Ready, ForwardingActive,
-          ForwardingSecretCurrent, ConfigMapsCurrent, CountsAgree, DrainProgressing and SidecarsRunning.
+          ForwardingSecretCurrent, ConfigMapsCurrent, CountsAgree, Lagging, DrainProgressing and SidecarsRunning.
         displayName: Conditions
         path: conditions
         x-descriptors:

@@ -35,7 +35,7 @@ func reportConfigMaps(conditions *status.Conditions, rs *reconcileState) {
 	switch {
 	case len(followed) == 0:
 	case len(missing) > 0:
-		conditions.False(condition, v1alpha1.ReasonConfigMapIncomplete, "a new pod could not start, so no edit of a ConfigMap replaces this server; "+
+		conditions.False(condition, v1alpha1.ReasonConfigMapIncomplete, "a new pod would fail to start, so ConfigMap changes do not replace this server; "+
 			"restore the keys that the group uses in "+nameConfigMaps(missing))
 	case len(changed) > 0:
 		conditions.False(condition, v1alpha1.ReasonConfigMapChanged, nameConfigMaps(changed)+" "+english.PluralWord(len(changed), "has", "have")+" changed")

@@ -67,7 +67,7 @@ const lifecycleFoot = `
 The startup deadline does not run while another pod uses the name of the
 server's pod, or while the server's claim cannot be mounted. It also does not run
 while a persistent server *waits for a node that is down*, because that node has
-its pod or its volume. The deadline restarts when the wait ends.
+its pod or its volume, or while the game saves or upgrades its world. The deadline restarts when the wait ends.
 `
 
 // lifecyclePage returns the reference as Markdown.

@@ -87,7 +87,7 @@ func adminPermissions() []Permission {
 		},
 		{
 			Scope: Cluster, Resource: "pods/exec", Verbs: []string{"get", "create"},
-			Reason: "`players`, `send`, `exec`, `console` and `files` run a program in a pod. A WebSocket request is a get, and an SPDY request is a create.",
+			Reason: "`players`, `send`, `exec`, `console`, `files` and `why` run a program in a pod. A WebSocket request is a get, and an SPDY request is a create.",
 		},
 		{Scope: Cluster, Resource: "pods/log", Verbs: []string{"get"}, Reason: "`logs` and `report` read logs. `backup` and `restore` use logs to show their progress."},
 		{

@@ -160,7 +160,7 @@ spec:
               conditions:
                 description: |-
                   conditions describe the state of the server. The types are Accepted, Ready, ForwardingActive,
-                  ForwardingSecretCurrent, ConfigMapsCurrent, CountsAgree, DrainProgressing and SidecarsRunning.
+                  ForwardingSecretCurrent, ConfigMapsCurrent, CountsAgree, Lagging, DrainProgressing and SidecarsRunning.
                 items:
                   properties:
                     lastTransitionTime:

@@ -1248,7 +1248,7 @@ spec:
         path: authentication
       - description: |-
           conditions describe the state of the server. The types are Accepted, Ready, ForwardingActive,
-          ForwardingSecretCurrent, ConfigMapsCurrent, CountsAgree, DrainProgressing and SidecarsRunning.
+          ForwardingSecretCurrent, ConfigMapsCurrent, CountsAgree, Lagging, DrainProgressing and SidecarsRunning.
         displayName: Conditions
         path: conditions
         x-descriptors:

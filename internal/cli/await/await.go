@@ -102,11 +102,11 @@ func (c *Command) Follow(ctx context.Context, task Task) error {
 func (c *Command) unfinished(ctx context.Context, task Task) error {
 	switch {
 	case ctx.Err() != nil:
-		return fmt.Errorf("stopped waiting, but %s goes on; to follow it: %s", task.Name, task.Watch)
+		return fmt.Errorf("stopped waiting, but %s continues; to follow it: %s", task.Name, task.Watch)
 	case !task.Reacted():
 		return ErrNoManager
 	}
-	return fmt.Errorf("timed out after %s, but %s goes on; to follow it: %s", c.timeout, task.Name, task.Watch)
+	return fmt.Errorf("timed out after %s, but %s continues; to follow it: %s", c.timeout, task.Name, task.Watch)
 }
 
 // FollowAccepted is Follow for a request that stays in force while no manager runs.

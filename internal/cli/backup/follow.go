@@ -140,7 +140,7 @@ func (f *follower) poll(ctx context.Context, r *run) error {
 	case apierrors.IsNotFound(err):
 		return fmt.Errorf("%s was deleted before it ended", r)
 	case apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err):
-		return fmt.Errorf("%w; %s goes on", err, r)
+		return fmt.Errorf("%w; %s continues", err, r)
 	case err == nil:
 		// The message of a success may hold a warning. That of a failure becomes the command's error.
 		if *r.phase != v1alpha1.RunFailed {

@@ -107,7 +107,7 @@ func (w *wayBack) hasOtherWorlds(ordinal int32) bool {
 
 // notice says that the software differs.
 func (w *wayBack) notice() string {
-	return fmt.Sprintf("ServerGroup %s has other software than the snapshot. A newer version converts a world irreversibly.\n"+
+	return fmt.Sprintf("ServerGroup %s runs different software from the snapshot. A newer version converts a world irreversibly.\n"+
 		"  snapshot: %s\n  group:    %s\n\n", w.group.Name, describeSoftware(w.last), describeSoftware(w.now))
 }
 

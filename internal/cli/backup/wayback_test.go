@@ -32,7 +32,7 @@ func adviceFor(group *v1alpha1.ServerGroup, then, version string) string {
 }
 
 func TestWayBack(t *testing.T) {
-	const image, pack, differs, pinned = "itzg/minecraft-server ", "itzg/minecraft-server TYPE=AUTO_CURSEFORGE CF_SLUG=a", "other software", `{"name":"VERSION","value":"1.21.4"}`
+	const image, pack, differs, pinned = "itzg/minecraft-server ", "itzg/minecraft-server TYPE=AUTO_CURSEFORGE CF_SLUG=a", "different software", `{"name":"VERSION","value":"1.21.4"}`
 	for name, test := range map[string]struct{ now, then, version, want, unwanted string }{
 		"the same software":                {"a VERSION=1.21.4 MOTD=new", "a VERSION=1.21.4", "1.21.4", "--type merge", differs},
 		"an older snapshot":                {"a VERSION=26.1.2", "", "", "--type merge", differs},

@@ -30,7 +30,7 @@ var checks = []struct {
 	{"quotas", perNamespace(checkQuotas), "No quota refuses the next pod of a group."},
 	{"pod-security", perNamespace(checkPodSecurity), "The API server admits the pods of every group."},
 	{"addresses", perNamespace(checkAddresses), "Every ProxyGroup and every exposed world has a Service and an address."},
-	{"games", perNamespace(checkGames), "No spec.env shows a moving version or too large a heap, and no game is reported as unsupported or unreachable."},
+	{"games", perNamespace(checkGames), "No spec.env has a floating version or too large a heap, and no game is reported as unsupported or unreachable."},
 	{"platform", perNamespace(checkPlatform), "No setting is known to be missing for this platform."},
 	{"velocity", checkVelocity, "velocity.toml routes to the proxies and to each entry."},
 	{"versions", checkVersions, "Kubernetes, the manager, the plugin, agents and proxies are compatible."},

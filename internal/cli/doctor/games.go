@@ -16,7 +16,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
 )
 
-const seeAuthentication = `See "Choose who logs players in" in the manual.`
+const seeAuthentication = `See "Choose how players are authenticated" in the manual.`
 
 func checkGames(_ *Facts, namespace *Namespace, found *findings) {
 	for i := range namespace.ServerGroups {

@@ -109,9 +109,9 @@ func checkRoles(facts *Facts, found *findings) {
 		switch {
 		case len(missing) == 0:
 		case facts.knowsNeedsOf(manager):
-			found.fail(account, "It may not "+some(missing)+".", "Apply the roles and bindings of the manager's version again.")
+			found.fail(account, "It is not allowed to "+some(missing)+".", "Apply the roles and bindings of the manager's version again.")
 		default:
-			found.warn(account, fmt.Sprintf("It may not %s. Version %s needs this access, but the manager may be older.", some(missing), facts.Client),
+			found.warn(account, fmt.Sprintf("It is not allowed to %s. Version %s needs this access, but the manager may be older.", some(missing), facts.Client),
 				"Apply the roles and bindings of the manager's version again.")
 		}
 		const remove = "Remove the rule or the binding that grants this."

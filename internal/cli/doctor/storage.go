@@ -99,7 +99,7 @@ func checkPendingClaim(facts *Facts, claim *corev1.PersistentVolumeClaim, found 
 	}
 	object := describe("PersistentVolumeClaim", claim)
 	if problem := facts.classProblem(claim.Spec.StorageClassName); problem != "" {
-		found.fail(object, "It gets no volume, because "+problem+".", facts.classRemedy(claim.Spec.StorageClassName))
+		found.fail(object, "It cannot get a volume, because "+problem+".", facts.classRemedy(claim.Spec.StorageClassName))
 	} else if facts.Now.Sub(claim.CreationTimestamp.Time) > provisioningTime {
 		found.warn(object, "It has had no volume for more than five minutes.",
 			fmt.Sprintf("Its events show the cause: kubectl describe pvc %s -n %s", claim.Name, claim.Namespace))

@@ -27,7 +27,7 @@ func GapOf(err error, action, namespace string) Gap {
 	case err == nil, apierrors.IsNotFound(err):
 		return ""
 	case apierrors.IsForbidden(err):
-		return Gap("you may not " + action)
+		return Gap("you are not allowed to " + action)
 	}
 	return Gap(fmt.Sprintf("the request to %s failed: %v", action, err))
 }

@@ -81,7 +81,9 @@ func (o *operation) checkStop(ctx context.Context, why ordinals.Cause, servers .
 type RiskError struct{ Risk string }
 
 // Error names the risk, and the flag that accepts it.
-func (e *RiskError) Error() string { return e.Risk + " Nothing was changed; add --yes to go on anyway" }
+func (e *RiskError) Error() string {
+	return e.Risk + " Nothing was changed; add --yes to continue anyway"
+}
 
 // confirm asks whether to go on despite a risk. An empty risk needs no confirmation.
 func (o *operation) confirm(ctx context.Context, risk string) error {
@@ -122,7 +124,7 @@ func (o *operation) task(name string, check func(context.Context) (progress, err
 	poll := func(ctx context.Context) (bool, error) {
 		current, err := check(ctx)
 		if apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err) {
-			return true, fmt.Errorf("%w; %s goes on", err, name)
+			return true, fmt.Errorf("%w; %s continues", err, name)
 		} else if err != nil {
 			current = progress{last.stage, "Retrying after an error: " + err.Error()}
 		}

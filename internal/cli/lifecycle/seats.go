@@ -97,7 +97,7 @@ func (o *operation) confirmProxyRestart(ctx context.Context, group *v1alpha1.Pro
 		if len(passed) == 0 {
 			return nil
 		}
-		obstacle = "cannot transfer those of " + strings.Join(passed, ", ") + " (server.authentication: Game)"
+		obstacle = "cannot transfer the players of " + strings.Join(passed, ", ") + " (server.authentication: Game)"
 	}
 	return o.confirm(ctx, fmt.Sprintf("%s has %s, and %s. Players who stay on an old proxy for %d seconds are disconnected.",
 		group.Name, players(connected), obstacle, podspec.ProxyDrainSeconds(podspec.WithDrainFor(group, objects.Groups))))

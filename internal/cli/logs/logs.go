@@ -65,7 +65,7 @@ With --follow, the command also follows pods that start later and containers tha
 		},
 	}
 	flags := cmd.Flags()
-	flags.BoolVarP(&opts.follow, "follow", "f", false, "keep printing new lines, also of pods that start later")
+	flags.BoolVarP(&opts.follow, "follow", "f", false, "keep printing new lines, including those of pods that start later")
 	flags.Int64Var(&opts.tail, "tail", 100, "number of old lines of each pod; -1 prints all, which is the default with --since")
 	flags.DurationVar(&opts.since, "since", 0, "print only lines that are newer than this duration, such as 10m")
 	flags.BoolVarP(&opts.previous, "previous", "p", false, "print the logs from before the last restart of each container")

@@ -22,7 +22,7 @@ import (
 func (n *Network) Describe() string {
 	accepted := when(!n.Accepted && n.State != Missing && n.State != NoStatus, "not accepted")
 	return phrases(when(n.SilentSince != nil, "stale data"), n.State.describe(), accepted, when(n.Maintenance, "under maintenance"), when(n.AllowlistOnly, "allowlist on"),
-		when(len(n.Bypassed) > 0, "direct players of "+strings.Join(n.Bypassed, " and ")+" pass no JoinRule"), n.describe())
+		when(len(n.Bypassed) > 0, "direct players of "+strings.Join(n.Bypassed, " and ")+" bypass all JoinRules"), n.describe())
 }
 
 // Describe returns the state of the group in a few words.

@@ -75,7 +75,7 @@ func (r *ruleChange) remove(ctx context.Context) error {
 		r.Say("Deleted JoinRule %s.", plan.Delete[i].Name)
 	}
 	if len(plan.Kept) > 0 {
-		return fmt.Errorf("the %s goes on because of %s", r.describe(), r.describeKept(plan.Kept))
+		return fmt.Errorf("the %s continues because of %s", r.describe(), r.describeKept(plan.Kept))
 	}
 	// Even without a rule, the proxies may still enforce one that an earlier command has deleted.
 	if err := r.confirm(ctx, "the end of the "+r.describe(), ""); err != nil {

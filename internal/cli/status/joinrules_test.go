@@ -46,7 +46,7 @@ func TestConfirmedBypassIsNamedButNoProblem(t *testing.T) {
 		group.Spec.Type, group.Spec.Replicas, group.Spec.Server.Authentication = v1alpha1.GroupPersistent, new(int32(1)), v1alpha1.AuthenticationGame
 		group.Spec.Expose = v1alpha1.ServerExpose{Type: v1alpha1.ServiceNodePort, ConfirmBypass: new(true)}
 	}))
-	if !strings.Contains(text, "direct players of hub pass no JoinRule") || !strings.Contains(text, "No problems.") {
+	if !strings.Contains(text, "direct players of hub bypass all JoinRules") || !strings.Contains(text, "No problems.") {
 		t.Errorf("want the bypass and no problem in:\n%s", text)
 	}
 }

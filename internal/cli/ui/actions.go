@@ -161,7 +161,7 @@ var actions = map[string]action{
 		Steps: []string{
 			"The snapshot is copied to a new claim, and its files are verified. The world keeps running.",
 			"You give the new claim to the world, in the group's storage.existingClaims. The world's page then shows the exact change.",
-			"The world is drained, and restarts on the new claim. The old claim is kept, so you can go back.",
+			"The world is drained, and restarts on the new claim. The old claim is kept, so you can roll back.",
 		},
 	},
 	"send": {
@@ -221,11 +221,11 @@ var actions = map[string]action{
 		command: playerlists.NewMaintenanceCommand, words: "maintenance off", needs: mayEndRules, Fields: []field{ofNetwork},
 	},
 	"game-ban": {
-		Label: "Ban a player", title: "Ban a player in the game", Help: "Runs the game's own ban command. Its answer says whether it worked.", Disrupts: true,
+		Label: "Ban a player", title: "Ban a player in the game", Help: "Runs the game's own ban command. The reply shows whether it worked.", Disrupts: true,
 		command: gameconsole.NewExecCommand, words: "exec", needs: mayAskPods, Fields: gameCommand("ban"),
 	},
 	"game-unban": {
-		Label: "Unban a player", title: "Unban a player in the game", Help: "Runs the game's own pardon command. Its answer says whether it worked.",
+		Label: "Unban a player", title: "Unban a player in the game", Help: "Runs the game's own pardon command. The reply shows whether it worked.",
 		command: gameconsole.NewExecCommand, words: "exec", needs: mayAskPods, Fields: gameCommand("pardon"),
 	},
 	"exec": {

@@ -35,9 +35,9 @@ func guard(token string, next http.Handler) http.Handler {
 		given, _, isFolder := strings.Cut(strings.TrimPrefix(r.URL.Path, "/"), "/")
 		switch {
 		case !isLoopback(r.Host):
-			http.Error(w, "The console answers only under localhost or a loopback address.", http.StatusForbidden)
+			http.Error(w, "The console is available only at localhost or a loopback address.", http.StatusForbidden)
 		case !isOwn(r):
-			http.Error(w, "The console answers no request from another origin.", http.StatusForbidden)
+			http.Error(w, "The console rejects cross-origin requests.", http.StatusForbidden)
 		case subtle.ConstantTimeCompare([]byte(given), []byte(token)) != 1:
 			http.Error(w, "The token is missing or wrong. Open the address that kubectl spawnery ui has printed. It changes with each start.", http.StatusForbidden)
 		case !isFolder:

@@ -33,7 +33,7 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 		Use:   "ui",
 		Short: "Open a web console for the network",
 		Long: "Serves a web console for one namespace on this machine, and opens it in the browser. It installs\n" +
-			"nothing, and acts with your own permissions. The role spawnery-viewer is enough to look.\n" +
+			"nothing, and acts with your own permissions. The spawnery-viewer role gives read-only access.\n" +
 			"Its address holds a random token, which is valid until Ctrl-C ends the command.",
 		Example: "  kubectl spawnery ui -n minecraft\n  kubectl spawnery ui --port 8123 --no-browser",
 		Args:    cluster.Arguments(),

@@ -74,7 +74,7 @@ func checkNetworks(s *survey) error {
 		if owner := installation.OwnerOf(o); owner.Tool != "" && o.DeletionTimestamp == nil && !isWorkload(o) {
 			problems = append(problems, fmt.Sprintf("%s belongs to %s: %s", describe(o), owner.Name, owner.Removal))
 		} else if s.protected[o.UID] {
-			problems = append(problems, "you may not delete "+describe(o))
+			problems = append(problems, "you are not allowed to delete "+describe(o))
 		}
 	}
 	if len(problems) > 0 {
@@ -106,7 +106,7 @@ func (p *plan) mayDelete(s *survey, o object) bool {
 			p.next = append(p.next, owner.Removal)
 		}
 	case s.protected[o.UID]:
-		p.stays = append(p.stays, describe(o)+", which you may not delete")
+		p.stays = append(p.stays, describe(o)+", which you are not allowed to delete")
 	default:
 		return true
 	}

@@ -28,7 +28,7 @@ func (g groupExplainer) explainBounds() {
 	case g.pinned() && pin > d.Ceiling:
 		g.reason("A pin asks for %s, but maxReplicas is %d, so the floor and the ceiling are %d.", servers(pin), d.Ceiling, d.Ceiling)
 	case g.pinned():
-		g.reason("A pin sets both the floor and the ceiling to %s. Demand, minReplicas and boosts do not count meanwhile.", servers(d.Ceiling))
+		g.reason("A pin sets both the floor and the ceiling to %s. Demand, minReplicas and boosts are ignored until the pin ends.", servers(d.Ceiling))
 	case g.boosted() > 0:
 		g.reason("The floor is %s: minReplicas %d, plus %d from boosts. The ceiling is %s (maxReplicas).",
 			servers(d.Floor), d.Floor-g.boosted(), g.boosted(), servers(d.Ceiling))
@@ -90,7 +90,7 @@ func (g groupExplainer) explainDemand() {
 	case d.Wanted > 0:
 		g.reason("%s, so demand asks for %s.", has, english.Plural(d.Wanted, "more server", ""))
 	case d.Headroom() < 0:
-		g.reason("%s. It asks for no further server while player counts are missing.", has)
+		g.reason("%s. The group does not add servers while player counts are missing.", has)
 	default:
 		g.reason("%s, so demand asks for no more servers.", has)
 	}

@@ -79,7 +79,7 @@ func lastSeen(e *corev1.Event) time.Time {
 
 func describeEventsError(err error) string {
 	if apierrors.IsForbidden(err) {
-		return "Events are left out, because you may not list them."
+		return "Events are left out, because you are not allowed to list them."
 	}
 	return fmt.Sprintf("Events are left out: %v", err)
 }

@@ -161,7 +161,7 @@ func (e *explainer) held(state overview.State, conditions []metav1.Condition) bo
 	case state == overview.Deleting:
 		e.change("The group is being deleted. This cannot be undone.")
 	case state != overview.Current:
-		e.suggest("The manager has not acted on the current spec yet. If this lasts, check the manager.", "spawnery doctor")
+		e.suggest("The manager has not acted on the current spec yet. If this persists, check the manager.", "spawnery doctor")
 	case apimeta.IsStatusConditionFalse(conditions, v1alpha1.ConditionAccepted):
 		e.change("The group is not accepted. Fix the error above first.")
 	default:

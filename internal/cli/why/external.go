@@ -30,9 +30,9 @@ func (e *explainer) explainExternal() {
 		}
 	}
 	if object.Spec.Forwarding == v1alpha1.ForwardingNone {
-		e.reason("It accepts any name from anyone who reaches it (spec.forwarding).")
+		e.reason("Anyone who can reach it directly can join under any player name (spec.forwarding).")
 	}
-	e.change("The operator never starts or stops the server. It gets players whenever it answers and its forwarding is right.")
+	e.change("The operator never starts or stops the server. Players can join whenever it responds and its forwarding is configured correctly.")
 	e.suggest("The agent logs each change, and each login that fails.", "logs "+pod)
 	e.change("Deleting the ExternalServer moves its players to the fallback groups within %d s.", podspec.ExternalDrainSeconds)
 }

@@ -143,7 +143,7 @@ func (e *explainer) describeKept(group *v1alpha1.ServerGroup, kept v1alpha1.Kept
 		v1alpha1.KeepAtFloor:         {because: "the group is not larger than minReplicas"},
 		v1alpha1.KeepBoosted:         {because: "boosts have raised the floor"},
 		v1alpha1.KeepServerStarting:  {"another server is starting", "The scale-down continues when the starting servers are Ready or have failed."},
-		v1alpha1.KeepCountUnknown:    {"the player count is unknown", "A server without a count stays until its agent reports again, or until it fails."},
+		v1alpha1.KeepCountUnknown:    {"the player count is unknown", "A server with an unknown player count stays until its agent reports again, or until it fails."},
 		v1alpha1.KeepRollout:         {rollout, "The rollout needs a server until another one can take its place, or until no old server is left."},
 		v1alpha1.KeepSeatsNeeded:     seats,
 		v1alpha1.KeepOccupied:        {"a server with players is not deleted", "A server with players stays until they have left."},
@@ -200,6 +200,6 @@ func (s serverExplainer) explainKept() {
 		s.reason("A scale-down keeps it, because %s.", text.because)
 		s.suggest(cmp.Or(text.next, "Its group says when it can shrink."), askGroup)
 	} else if since := s.object.Status.EmptySince; since != nil && s.in.Phase == v1alpha1.ServerReady {
-		s.suggest("From "+s.at(since.Add(stabilization(s.group)))+", a scale-down may delete it, if its group can do without it.", askGroup)
+		s.suggest("From "+s.at(since.Add(stabilization(s.group)))+", a scale-down may delete it, if its group does not need its seats.", askGroup)
 	}
 }

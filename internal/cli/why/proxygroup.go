@@ -48,11 +48,11 @@ func (e *explainer) explainProxyGroup(object *v1alpha1.ProxyGroup) {
 	object = podspec.WithDrainFor(object, e.objects.ServerGroups.Items)
 	if object.Scales() {
 		e.change("Change spec.scaling to run more or fewer proxies.")
-		e.change("A proxy that must go is cordoned first, and is deleted when it is empty. After %d s (spec.drain.timeoutSeconds), "+
+		e.change("A proxy that is being removed is cordoned first, and is deleted when it is empty. After %d s (spec.drain.timeoutSeconds), "+
 			"a surplus proxy returns to service, and a replaced one is deleted.", podspec.ProxyDrainSeconds(object))
 	} else {
 		e.change("Change spec.replicas to run more or fewer proxies.")
-		e.change("A proxy that must go is cordoned first. It is deleted when it is empty, or after %d s (spec.drain.timeoutSeconds).",
+		e.change("A proxy that is being removed is cordoned first. It is deleted when it is empty, or after %d s (spec.drain.timeoutSeconds).",
 			podspec.ProxyDrainSeconds(object))
 	}
 	if group.RollingOut && podspec.ProxyTransfer(object) == v1alpha1.TransferDisabled {

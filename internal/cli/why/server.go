@@ -56,7 +56,7 @@ func (e *explainer) explainServer(object *v1alpha1.Server) {
 	s.in.Spec = model.SpecOld
 	if object.Status.Phase == "" {
 		e.reason("The manager has not written a status yet.")
-		e.suggest("If this lasts, check the manager.", "spawnery doctor")
+		e.suggest("If this persists, check the manager.", "spawnery doctor")
 		return
 	}
 	if server.Problem == overview.ReasonDeletionPending {
@@ -164,7 +164,7 @@ func (s serverExplainer) explainReady() {
 	}
 	s.explainKept()
 	if s.object.Spec.Ordinal == nil {
-		s.suggest("A retirement sends it no new players, and lets its players stay.", "spawnery retire "+s.Name)
+		s.suggest("If you retire it, it accepts no new players, and its current players can stay.", "spawnery retire "+s.Name)
 	}
 	s.suggestDrain()
 }
@@ -248,6 +248,6 @@ func (s serverExplainer) explainFailed() {
 	if s.object.Spec.Ordinal == nil {
 		s.change("It does not count towards its group's size. It is deleted earlier if another server of the group fails.")
 	} else {
-		s.suggestStop("Its ordinal gets no new server while it is kept. You can delete it now. Its claim is kept.", "delete server/"+s.Name)
+		s.suggestStop("The world is not restarted while this Server is kept. You can delete it now. Its claim is kept.", "delete server/"+s.Name)
 	}
 }

@@ -34,7 +34,7 @@ func (e *explainer) explainServerGroup(object *v1alpha1.ServerGroup) {
 	g.explainSchedules()
 	g.explainProgress()
 	if authentication.InEffect(object).GameAuthenticates() {
-		e.reason("Its game logs its players in, so they cannot be moved to or from it (spec.server.authentication).")
+		e.reason("The server authenticates players itself, so they cannot be moved to or from it (spec.server.authentication).")
 	}
 	if e.held(g.group.State, object.Status.Conditions) || g.channelDegraded() {
 		return
@@ -154,7 +154,7 @@ func (g groupExplainer) suggestForBlockedStart() {
 	switch blocked := apimeta.FindStatusCondition(g.object.Status.Conditions, v1alpha1.ConditionStartBlocked); {
 	case blocked == nil, blocked.Status != metav1.ConditionTrue:
 	case blocked.Reason == v1alpha1.ReasonGameExited, blocked.Reason == v1alpha1.ReasonServerFailed && g.hasDeadGame():
-		g.change("Its game exits during the start. If an edit caused this, apply the previous spec again.")
+		g.change("Its game crashes or exits during startup. If an edit caused this, apply the previous spec again.")
 		if crashed := g.object.Status.RecentCrashes; len(crashed) > 0 && !g.object.IsEphemeral() {
 			g.suggest("If a file caused it, read the crash report with files cat, and remove the file with files rm.", "spawnery files ls "+crashed[0].Server)
 		}
@@ -176,9 +176,9 @@ func (g groupExplainer) suggestRetry() {
 	retry := fmt.Sprintf(`annotate servergroup/%s --overwrite %s="$(date +%%s)"`, g.object.Name, v1alpha1.AnnotationRetry)
 	switch {
 	case !g.mayCreate() && conditionOf(g.object.Status.Conditions, v1alpha1.ConditionBackingOff).Reason != v1alpha1.ReasonRepeatedCrashes:
-		g.suggest("Failed starts hold back new servers. Fix the cause. A change of the spec then ends the wait, and so does this command.", retry)
+		g.suggest("Failed starts delay new servers. Fix the cause. A change of the spec then ends the wait, and so does this command.", retry)
 	case g.object.IsEphemeral() && apimeta.IsStatusConditionTrue(g.object.Status.Conditions, v1alpha1.ConditionCrashing):
-		g.suggest("Repeated crashes delay new servers and hold a rollout. Fix the cause, or undo the last change. This command ends the wait without a change.", retry)
+		g.suggest("Repeated crashes delay new servers and pause a rollout. Fix the cause, or roll back the last change. This command ends the wait without a change.", retry)
 	}
 }
 
@@ -221,7 +221,7 @@ func (g groupExplainer) explainRolloutWait() {
 		}
 		g.change("Restart a server to update it now. Remove spec.deferUpdate to update all of them now.")
 	case v1alpha1.ReasonRolloutQueued:
-		g.change("The rollout goes on by itself in its turn. Raise spec.maxConcurrentRollouts of Network %s to go on now.", g.object.Spec.NetworkRef.Name)
+		g.change("The rollout continues when another group's rollout has finished. Raise spec.maxConcurrentRollouts of Network %s to continue now.", g.object.Spec.NetworkRef.Name)
 	}
 }
 

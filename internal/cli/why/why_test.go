@@ -187,11 +187,11 @@ func TestServerGroup(t *testing.T) {
 		},
 		"a held change to Game": {
 			group: `spec: {type: Persistent, replicas: 1, server: {authentication: Game}}, status: {identitySource: Name, firstRegisteredAt: "2026-01-01T00:00:00Z"}`,
-			want:  []string{"Raise spec.replicas"}, wantNot: []string{"logs its players in"},
+			want:  []string{"Raise spec.replicas"}, wantNot: []string{"authenticates players itself"},
 		},
 		"a held change from Game": {
 			group: `spec: {type: Persistent, replicas: 1, server: {forwarding: None}}, status: {identitySource: Game, firstRegisteredAt: "2026-01-01T00:00:00Z"}`,
-			want:  []string{"logs its players in"}, wantNot: []string{"Raise spec.replicas"},
+			want:  []string{"authenticates players itself"}, wantNot: []string{"Raise spec.replicas"},
 		},
 		"a Persistent group": {
 			group: `spec: {type: Persistent, replicas: 3}, status: {lastDecision: "replicas 3: create ordinals [2]", conditions: [
@@ -206,7 +206,7 @@ func TestKeptServer(t *testing.T) {
 	const (
 		keeps   = "A scale-down keeps it"
 		idle    = `status: {players: 0, emptySince: "2026-10-09T17:00:00Z"}`
-		perhaps = "if its group can do without it"
+		perhaps = "if its group does not need its seats"
 	)
 	kept := func(entries string) string {
 		return `status: {decision: {spare: 12, outcome: no change needed, kept: [` + entries + `]}}`

@@ -21,7 +21,7 @@ import (
 const kindWorld = "World"
 
 var awakeCauses = map[v1alpha1.AwakeReason]string{
-	v1alpha1.AwakePlayers:         "players are there or on their way, or their number is unknown",
+	v1alpha1.AwakePlayers:         "players are online or connecting, or the player count is unknown",
 	v1alpha1.AwakeWindow:          "a window of spec.sleep.awake is open",
 	v1alpha1.AwakeRequested:       "a user asked for it",
 	v1alpha1.AwakePlugin:          "a plugin asked for it",
@@ -141,7 +141,7 @@ func (e *explainer) explainAbsentWorld() {
 	world, found := e.worldNamed(e.Name)
 	if !found {
 		e.Summary = "no server"
-		e.reason("The world has no valid WorldAssignment. Its group's condition AssignmentsEnforced names the invalid ones.")
+		e.reason("The world has no valid WorldAssignment. Its group's AssignmentsEnforced condition names the invalid ones.")
 		return
 	}
 	g := groupExplainer{e, world.Group, e.serverGroup(world.Group.Name)}
@@ -164,7 +164,7 @@ func (e *explainer) explainAbsentWorld() {
 	}
 	e.suggestForWorld(world)
 	if !world.IsAtRest() {
-		e.suggest("Its group creates its Server, and says what it waits for.", "spawnery why servergroup/"+world.Group.Name)
+		e.suggest("The group has not created this world's Server yet. The group reports what it is waiting for.", "spawnery why servergroup/"+world.Group.Name)
 	}
 }
 
@@ -200,7 +200,7 @@ func (e *explainer) suggestForWorld(world cluster.World) {
 	case status.Reason == v1alpha1.AwakeRequested:
 		e.suggest("You can end the request that keeps it awake.", "spawnery wake "+name+" --end")
 	case status.Reason == v1alpha1.AwakeProxiesOutdated, status.Reason == v1alpha1.AwakeInvalidSchedule:
-		e.suggest("Its group says what must change before it can sleep.", "spawnery why servergroup/"+world.Group.Name)
+		e.suggest("Its group reports what must change before it can sleep.", "spawnery why servergroup/"+world.Group.Name)
 	case status.Reason != "":
 		e.suggest(fmt.Sprintf("It sleeps after %d s without players. You can keep it awake.", world.Group.SleepSeconds()), "spawnery wake "+name)
 	}

@@ -70,15 +70,15 @@ var rules = []Rule{
 		deletionRequested, staticNote("Deletion was requested, and the server has no players."),
 	},
 	{
-		"it is a world that can come back, and its game was Ready and has crashed without exiting", afterReady, terminating, 0, v1alpha1.ReasonGameCrashed,
+		"it is a world that is able to start again, and its game was Ready and has crashed without exiting", afterReady, terminating, 0, v1alpha1.ReasonGameCrashed,
 		deadWorld, staticNote(deadSentence + " Its pod is replaced, and its claim is kept."),
 	},
 	{
-		"it is a world that can come back, and its game has been frozen for startupDeadlineSeconds", afterReady, terminating, 0, v1alpha1.ReasonUnresponsive,
-		frozenWorld, limitNote("The game has given no answer for %s (startupDeadlineSeconds). Its pod is replaced, and its claim is kept.", startupLimit),
+		"it is a world that is able to start again, and its game has been frozen for startupDeadlineSeconds", afterReady, terminating, 0, v1alpha1.ReasonUnresponsive,
+		frozenWorld, limitNote("The game has not responded for %s (startupDeadlineSeconds). Its pod is replaced, and its claim is kept.", startupLimit),
 	},
 	{
-		"it is a world that can come back, its game was stopped, and the kubelet delays a fourth or later restart", serving, terminating, 0, v1alpha1.ReasonGameNotReady,
+		"it is a world that is able to start again, its game was stopped, and the kubelet delays a fourth or later restart", serving, terminating, 0, v1alpha1.ReasonGameNotReady,
 		all(isWorld, podIs(PodFinished)), staticNote("The game was stopped. Its pod is replaced, because the kubelet would restart it late."),
 	},
 	{

@@ -210,7 +210,7 @@ var _ = Describe("retire, drain and restart", func() {
 	It("ask only if players have nowhere to go", func(ctx SpecContext) {
 		n.addServer(ctx, "survival", "survival-0", 8)
 		for _, args := range [][]string{{"drain", "hub-a"}, {"restart", "survival-0"}, {"restart", "survival"}} {
-			Expect(n.refusal(ctx, "admin", args...)).To(HaveSuffix("within 60 seconds are disconnected. Nothing was changed; add --yes to go on anyway"))
+			Expect(n.refusal(ctx, "admin", args...)).To(HaveSuffix("within 60 seconds are disconnected. Nothing was changed; add --yes to continue anyway"))
 		}
 		edge := &v1alpha1.ProxyGroup{ObjectMeta: n.meta("edge")}
 		Expect(env.Client.Status().Patch(ctx, edge, client.RawPatch("application/merge-patch+json", []byte(`{"status":{"connectedPlayers":11}}`)))).To(Succeed())
@@ -229,7 +229,7 @@ var _ = Describe("retire, drain and restart", func() {
 		Expect(n.as(ctx, "admin", "maintenance", "on", "hub")).Error().NotTo(HaveOccurred())
 		for _, command := range []string{"drain", "stop", "restart"} {
 			Expect(n.refusal(ctx, "admin", command, "survival-0")).To(And(
-				ContainSubstring("have 0 free seats elsewhere: hub is under maintenance"), HaveSuffix("add --yes to go on anyway")))
+				ContainSubstring("have 0 free seats elsewhere: hub is under maintenance"), HaveSuffix("add --yes to continue anyway")))
 		}
 		Expect(n.as(ctx, "admin", "maintenance", "off", "hub")).Error().NotTo(HaveOccurred())
 		Expect(n.as(ctx, "admin", "drain", "survival-0", "--wait=false")).To(HavePrefix("Draining survival-0."))
@@ -246,7 +246,7 @@ var _ = Describe("retire, drain and restart", func() {
 		for _, command := range []string{"drain", "stop", "restart"} {
 			Expect(n.refusal(ctx, "admin", command, "survival-0")).To(ContainSubstring("has 2 players, who cannot be moved"))
 		}
-		Expect(n.refusal(ctx, "admin", "restart", "edge")).To(MatchRegexp("cannot transfer those of survival .* for 3600 seconds"))
+		Expect(n.refusal(ctx, "admin", "restart", "edge")).To(MatchRegexp("cannot transfer the players of survival .* for 3600 seconds"))
 	})
 
 	It("know an ExternalServer by the name of its server, like send, players and why", func(ctx SpecContext) {
@@ -270,7 +270,7 @@ var _ = Describe("retire, drain and restart", func() {
 		defer interrupt()
 		args := []string{"restart", "hub", "--kubeconfig", kubeconfig, "-n", n.namespace}
 		err := plugin.Run(interruptible, args, genericiooptions.IOStreams{Out: actionInterrupter(interrupt), ErrOut: GinkgoWriter})
-		Expect(err).To(MatchError(HavePrefix("stopped waiting, but the restart of hub goes on")))
+		Expect(err).To(MatchError(HavePrefix("stopped waiting, but the restart of hub continues")))
 		hub := &v1alpha1.ServerGroup{ObjectMeta: n.meta("hub")}
 		Expect(env.Client.Get(ctx, client.ObjectKeyFromObject(hub), hub)).To(Succeed())
 		Expect(hub.Annotations).To(HaveKey(v1alpha1.AnnotationRestartedAt))

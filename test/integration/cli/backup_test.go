@@ -151,7 +151,7 @@ var _ = Describe("backup", func() {
 		setRunStatus(ctx, backup, runState(v1alpha1.RunPending, "Waiting", "another backup runs"))
 		Eventually(progress, actionTimeout).Should(gbytes.Say("^  Waiting: another backup runs\n"))
 		interrupt()
-		Eventually(result, actionTimeout).Should(Receive(MatchError(HavePrefix("stopped waiting, but Backup %s goes on", backup.Name))))
+		Eventually(result, actionTimeout).Should(Receive(MatchError(HavePrefix("stopped waiting, but Backup %s continues", backup.Name))))
 		Expect(n.backups(ctx)).To(HaveLen(1))
 	})
 

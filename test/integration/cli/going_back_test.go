@@ -89,7 +89,7 @@ var _ = Describe("going back", func() {
 		Expect(err).NotTo(HaveOccurred())
 		file := filepath.Join(GinkgoT().TempDir(), "trial.json")
 		Expect(os.WriteFile(file, manifest, 0o600)).To(Succeed())
-		Expect(runCommand(ctx, "recover", "trial", "--source-group=survival", "-f", file)).To(MatchRegexp(`(?s)has other software.*Restored trial-0`))
+		Expect(runCommand(ctx, "recover", "trial", "--source-group=survival", "-f", file)).To(MatchRegexp(`(?s)runs different software.*Restored trial-0`))
 		trial := &v1alpha1.ServerGroup{ObjectMeta: n.meta("trial")}
 		Expect(env.Client.Get(ctx, client.ObjectKeyFromObject(trial), trial)).To(Succeed())
 		Expect(trial.Annotations[corev1.LastAppliedConfigAnnotation]).To(MatchJSON(manifest))

@@ -65,7 +65,7 @@ var _ = Describe("the commands for JoinRules", func() {
 	It("keeps a rule from a manifest, and says that the ban goes on", func(ctx SpecContext) {
 		Expect(env.Client.Create(ctx, &v1alpha1.JoinRule{ObjectMeta: n.meta("griefers"), Spec: joinrules.NewSpec("production", v1alpha1.JoinRuleBan, []string{id})})).To(Succeed())
 		Expect(n.as(ctx, "admin", "ban", "Mallory", "--uuid", id)).Error().NotTo(HaveOccurred())
-		Expect(n.refusal(ctx, "admin", "unban", "Mallory")).To(ContainSubstring("goes on because of JoinRule griefers"))
+		Expect(n.refusal(ctx, "admin", "unban", "Mallory")).To(ContainSubstring("continues because of JoinRule griefers"))
 		Expect(rules(ctx)).To(ConsistOf(HaveField("Name", "griefers")))
 	})
 
@@ -86,7 +86,7 @@ var _ = Describe("the commands for JoinRules", func() {
 	It("bans a range in its standard form, and names the rule that still covers an address", func(ctx SpecContext) {
 		Expect(n.as(ctx, "admin", "ban-ip", "203.0.113.7/24")).To(ContainSubstring("To undo: kubectl spawnery unban-ip 203.0.113.0/24"))
 		Expect(rules(ctx)).To(ConsistOf(HaveField("Spec.Addresses", ConsistOf("203.0.113.0/24"))))
-		Expect(n.refusal(ctx, "admin", "unban-ip", "203.0.113.7")).To(ContainSubstring("goes on because of JoinRule banaddress-"))
+		Expect(n.refusal(ctx, "admin", "unban-ip", "203.0.113.7")).To(ContainSubstring("continues because of JoinRule banaddress-"))
 		Expect(n.as(ctx, "admin", "unban-ip", "203.0.113.9/24")).To(ContainSubstring("has ended"))
 		Expect(rules(ctx)).To(BeEmpty())
 	})

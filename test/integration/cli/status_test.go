@@ -91,7 +91,7 @@ networks:
 		viewer := statusViewer(ctx, namespace)
 		Expect(spawnery(ctx, namespace, "status", "--as", viewer)).To(ContainSubstring("group0-s0: Ready, 50/100 players"))
 		Expect(spawnery(ctx, namespace, "why", "group0", "--as", viewer)).To(And(
-			ContainSubstring("The floor is 1 server"), HaveSuffix("Events are left out, because you may not list them.\n")))
+			ContainSubstring("The floor is 1 server"), HaveSuffix("Events are left out, because you are not allowed to list them.\n")))
 		for _, args := range [][]string{{"status", "-A"}, {"status", "-A", "--watch"}} {
 			_, err := spawnery(ctx, namespace, append(args, "--as", viewer)...)
 			Expect(err).To(MatchError(ContainSubstring("cannot list")))

@@ -124,7 +124,7 @@ var _ = Describe("wake, stop and start", func() {
 
 	It("ask before players are disconnected, or many worlds start", func(ctx SpecContext) {
 		n.addServer(ctx, "survival", "survival-0", 3)
-		Expect(n.refusal(ctx, "admin", "stop", "survival-0")).To(HaveSuffix("Nothing was changed; add --yes to go on anyway"))
+		Expect(n.refusal(ctx, "admin", "stop", "survival-0")).To(HaveSuffix("Nothing was changed; add --yes to continue anyway"))
 		n.waitForStopped(ctx, 2)
 		n.addServer(ctx, "hub", "hub-a", 0)
 		out, err := n.as(ctx, "admin", "stop", "survival-0", "--timeout", "50ms")

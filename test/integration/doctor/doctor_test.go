@@ -98,7 +98,7 @@ var _ = Describe("doctor", func() {
 			"failed crds CustomResourceDefinition proxygroups.spawnery.cloud: It is older than the manager .* lacks .*spec"),
 		Entry("a missing RoleBinding", func(ctx context.Context) {
 			remove(ctx, ref("rbac.authorization.k8s.io/v1", "RoleBinding", system, "spawnery-manager"))
-		}, "failed roles "+account+": It may not get secrets spawnery-manager-tls in namespace spawnery-system"),
+		}, "failed roles "+account+": It is not allowed to get secrets spawnery-manager-tls in namespace spawnery-system"),
 		Entry("a manager that may delete claims", func(ctx context.Context) {
 			add(ctx, `{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: cleaner},
   rules: [{apiGroups: [""], resources: [persistentvolumeclaims], verbs: [delete]}]}`)
@@ -137,7 +137,7 @@ var _ = Describe("doctor", func() {
 		Entry("a missing StorageClass", func(ctx context.Context) {
 			remove(ctx, ref("storage.k8s.io/v1", "StorageClass", "", "standard"))
 			setStatus(ctx, claim(), `{"phase":"Pending"}`)
-		}, "failed storage PersistentVolumeClaim minecraft/world-0-data: It gets no volume"),
+		}, "failed storage PersistentVolumeClaim minecraft/world-0-data: It cannot get a volume"),
 		Entry("a restored world that its group does not use", func(ctx context.Context) { addRestoredClaim(ctx, "world", "") },
 			"warning storage PersistentVolumeClaim minecraft/world-0-restored: .*ServerGroup world does not use"),
 		Entry("a quota that demands CPU limits", func(ctx context.Context) { addQuota(ctx, "limits.cpu", "8", "0") },
@@ -227,7 +227,7 @@ var _ = Describe("doctor", func() {
 			"get customresourcedefinitions", "list deployments in all namespaces", "get configmaps in namespace minecraft",
 			"list pods in", "list persistentvolumeclaims in", "create pods (as a dry run) in", "list services in",
 		} {
-			Expect(out).To(ContainSubstring("you may not " + permission))
+			Expect(out).To(ContainSubstring("you are not allowed to " + permission))
 		}
 	})
 
@@ -240,7 +240,7 @@ var _ = Describe("doctor", func() {
 		grant(ctx, "owner", "reader", minecraft)
 		grant(ctx, "owner", "reader", system)
 		Expect(spawnery(ctx, "doctor", "-n", minecraft, "--as", "owner")).To(And(
-			MatchRegexp(`ok +manager`), MatchRegexp(`skipped +roles .*you may not create subjectaccessreviews`)))
+			MatchRegexp(`ok +manager`), MatchRegexp(`skipped +roles .*you are not allowed to create subjectaccessreviews`)))
 	})
 
 	It("reads no Secret and writes nothing", func(ctx SpecContext) {
@@ -258,7 +258,7 @@ var _ = Describe("version", func() {
 		install(ctx)
 		Expect(spawnery(ctx, "version")).To(HavePrefix(fmt.Sprintf(
 			"Client:     %s\nOperator:   %[1]s in namespace spawnery-system (%s)\nKubernetes: v1.", version.Client(), operatorImage)))
-		Expect(spawnery(ctx, "version", "--as", "stranger")).To(ContainSubstring("you may not list deployments"))
+		Expect(spawnery(ctx, "version", "--as", "stranger")).To(ContainSubstring("you are not allowed to list deployments"))
 	})
 
 	It("prints the plugin's version without a cluster", func(ctx SpecContext) {

@@ -179,7 +179,7 @@ var _ = Describe("report", func() {
 		grant(ctx, "viewer", "spawnery-viewer", minecraft)
 		files := report(ctx, "--as", "viewer")
 		Expect(files).To(HaveKey("minecraft/servers.yaml"))
-		Expect(files["left-out.txt"]).To(ContainSubstring("minecraft/pods.yaml, because you may not list pods in namespace minecraft"))
+		Expect(files["left-out.txt"]).To(ContainSubstring("minecraft/pods.yaml, because you are not allowed to list pods in namespace minecraft"))
 	})
 
 	It("never overwrites a file, and leaves none after an error", func(ctx SpecContext) {

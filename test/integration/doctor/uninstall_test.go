@@ -85,7 +85,7 @@ var _ = Describe("uninstall", Ordered, ContinueOnFailure, orderUninstall, func()
 {apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRoleBinding, metadata: {name: reader},
   roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: reader}, subjects: [{kind: User, name: reader}]}`)
 			Expect(env.WaitForPermissions(ctx, "reader")).To(Succeed())
-		}, []string{"--as", "reader"}, "you may not delete ServerGroup minecraft/world"),
+		}, []string{"--as", "reader"}, "you are not allowed to delete ServerGroup minecraft/world"),
 	)
 
 	It("removes one tenant, and keeps the others and what they share", func(ctx SpecContext) {
