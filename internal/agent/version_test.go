@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 )
 
 // The double accepts every supported client, like a game with ViaBackwards. Its management protocol
@@ -17,7 +18,8 @@ func TestReportHasEveryProtocolThatTheGameAccepts(t *testing.T) {
 	p.startGame(p.gameSettings())
 	p.startAgent()
 	game := manager.waitForReport("the game's protocols", func(r *agentv1alpha1.ServerReport) bool { return len(r.GetGame().GetProtocols()) > 0 }).GetGame()
-	if game.GetVersion() != "26.3" || !slices.Contains(game.GetProtocols(), 766) || !slices.Contains(game.GetProtocols(), 777) {
-		t.Errorf("game = %v, want 26.3 with the protocols 766 to 777", game)
+	newest, release := protocol.NewestBuiltIn()
+	if game.GetVersion() != release || !slices.Contains(game.GetProtocols(), 766) || !slices.Contains(game.GetProtocols(), newest) {
+		t.Errorf("game = %v, want %s with the protocols 766 to %d", game, release, newest)
 	}
 }

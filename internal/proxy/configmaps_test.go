@@ -9,6 +9,7 @@ import (
 	"image/png"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -70,11 +71,13 @@ func TestFaviconIsServedAndReloaded(t *testing.T) {
 }
 
 // unknownProtocol is a protocol number that is not in the proxy's built-in protocol table.
-const unknownProtocol = 778
+const unknownProtocol = 9001
+
+var newestProtocol, newestRelease = protocol.NewestBuiltIn()
 
 // protocolRow returns the JSON for a custom row of the protocol table. It copies the built-in row
-// of Minecraft 1.21.4, and changes the version name to 26.3.1 and the protocol number to number.
-func protocolRow(t *testing.T, number string) []byte {
+// of Minecraft 1.21.4, and turns it into a patch of the newest release, with unknownProtocol.
+func protocolRow(t *testing.T) []byte {
 	t.Helper()
 	table, err := os.ReadFile("../minecraft/protocol/protocols.json")
 	if err != nil {
@@ -84,13 +87,13 @@ func protocolRow(t *testing.T, number string) []byte {
 	end := begin + bytes.Index(table[begin:], []byte(`"protocol": 770`))
 	row := table[begin:end]
 	row = row[:bytes.LastIndexByte(row, '}')+1]
-	row = bytes.Replace(row, []byte(`"1.21.4"`), []byte(`"26.3.1"`), 1)
-	return append([]byte("{"), bytes.Replace(row, []byte("769"), []byte(number), 1)...)
+	row = bytes.Replace(row, []byte(`"1.21.4"`), []byte(`"`+newestRelease+`.1"`), 1)
+	return append([]byte("{"), bytes.Replace(row, []byte("769"), []byte(strconv.Itoa(unknownProtocol)), 1)...)
 }
 
 func TestCustomProtocolRowAdmitsNewClientVersion(t *testing.T) {
 	n := newNetwork(t)
-	row := protocolRow(t, "778")
+	row := protocolRow(t)
 	rows, err := protocol.ParseTable(bytes.Join([][]byte{[]byte("["), row, []byte("]")}, nil))
 	if err != nil {
 		t.Fatal(err)

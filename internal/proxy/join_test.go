@@ -108,7 +108,7 @@ func TestUnsupportedVersionsAreRejectedWithReason(t *testing.T) {
 	p := n.startProxy()
 	for number, want := range map[int32]string{
 		47: "This network needs Minecraft 1.20.5 or newer.", 765: "This network needs Minecraft 1.20.5 or newer.",
-		10000: "This network supports Minecraft 1.20.5 to 26.3.", 1<<30 + 7: "This network supports Minecraft 1.20.5 to 26.3.",
+		10000: "This network supports Minecraft 1.20.5 to " + newestRelease + ".", 1<<30 + 7: "This network supports Minecraft 1.20.5 to " + newestRelease + ".",
 	} {
 		if got := loginRejection(t, p, number); got != want {
 			t.Errorf("protocol %d: rejection = %q, want %q", number, got, want)
@@ -271,10 +271,10 @@ func TestProxyAnswersPingsWithoutServers(t *testing.T) {
 	n.publish()
 	lobby.Stop()
 	<-lobby.Done()
-	for number, want := range map[int32]int32{766: 766, 769: 769, 777: 777, 47: 777, 9999: 777} {
+	for number, want := range map[int32]int32{766: 766, 769: 769, newestProtocol: newestProtocol, 47: newestProtocol, 9999: newestProtocol} {
 		got := serverList(t, p, number)
-		if got.Version.Protocol != want || got.Version.Name != "1.20.5 - 26.3" {
-			t.Errorf("protocol %d: version = %+v, want protocol %d and 1.20.5 - 26.3", number, got.Version, want)
+		if got.Version.Protocol != want || got.Version.Name != "1.20.5 - "+newestRelease {
+			t.Errorf("protocol %d: version = %+v, want protocol %d and 1.20.5 - %s", number, got.Version, want, newestRelease)
 		}
 		if got.Players.Online != 2 || got.Players.Max != 500 {
 			t.Errorf("protocol %d: players = %+v, want 2 of 500", number, got.Players)

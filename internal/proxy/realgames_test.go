@@ -31,7 +31,7 @@ func TestForcedHostMatchesBothNamesOfAnSRVRecord(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			f := newPassFixture(newNetwork(t))
 			accept := f.listenAsWorld()
-			conn := f.startLoginAs(t, 778, host)
+			conn := f.startLoginAs(t, unknownProtocol, host)
 			_, _ = accept().Write(framed(protocol.LoginEncryptionRequest, nil))
 			var answer protocol.Frame
 			if err := conn.ReadFrame(&answer); err != nil || answer.ID != protocol.LoginEncryptionRequest {

@@ -71,7 +71,7 @@ func TestLoginRejectionUsesFallbackLocale(t *testing.T) {
 	n.waitForTranslation(p, "", "Rien.")
 	n.join(p, "First", "lobby-a")
 	n.expectDisconnect(n.connect(p, "Second", withLocale("de_de")), "Complet: 1")
-	table, err := protocol.ParseTable([]byte("[" + string(protocolRow(t, "778")) + "]"))
+	table, err := protocol.ParseTable([]byte("[" + string(protocolRow(t)) + "]"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,7 +13,7 @@ import (
 
 func TestPlayersReadTheVersionsThatTheServersAccept(t *testing.T) {
 	t.Parallel()
-	rows, err := protocol.ParseTable([]byte("[" + string(protocolRow(t, "778")) + "]"))
+	rows, err := protocol.ParseTable([]byte("[" + string(protocolRow(t)) + "]"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -25,13 +25,13 @@ func TestPlayersReadTheVersionsThatTheServersAccept(t *testing.T) {
 	}{
 		"one version":                       {[]int32{775}, []string{"survival", "missing"}, 775, "Please join with Minecraft 26.1."},
 		"ViaVersion":                        {[]int32{763, 769, 775, 776, 777}, []string{"survival"}, 777, "Please join with Minecraft 1.21.4, 26.1 - 26.3."},
-		"a later group that may accept all": {[]int32{775}, []string{"survival", "lobby"}, 777, "This network supports Minecraft 1.20.5 to 26.3."},
-		"an unsupported game":               {[]int32{778}, []string{"survival"}, 0, "The servers run Minecraft 26.4, which this network does not support. Please tell its owner."},
+		"a later group that may accept all": {[]int32{775}, []string{"survival", "lobby"}, 777, "This network supports Minecraft 1.20.5 to " + newestRelease + "."},
+		"an unsupported game":               {[]int32{unknownProtocol}, []string{"survival"}, 0, "The servers run Minecraft 99.1, which this network does not support. Please tell its owner."},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newWorldFixture(t, tt.fallback...)
 			f.changeWorlds(func(g *agentv1alpha1.DirectoryGroup) {
-				g.Game = &agentv1alpha1.GameVersion{Version: "26.4", Protocols: tt.protocols}
+				g.Game = &agentv1alpha1.GameVersion{Version: "99.1", Protocols: tt.protocols}
 			})
 			if status, err := ping.Ping(f.ctx, f.proxy.address(), 777); err != nil || status.Protocol != tt.wantListed {
 				t.Errorf("Ping() = %+v, %v, want protocol %d", status, err, tt.wantListed)

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
 
@@ -50,7 +51,8 @@ func startManagedDouble(t *testing.T) (*mctest.Server, *Peer) {
 func TestManagementClientSeesPlayersOfDouble(t *testing.T) {
 	t.Parallel()
 	s, p := startManagedDouble(t)
-	if status := call(t, p, "status"); status.Message != "" || len(status.Names) != 0 || status.State != "started" || status.Text != "26.3" {
+	_, release := protocol.NewestBuiltIn()
+	if status := call(t, p, "status"); status.Message != "" || len(status.Names) != 0 || status.State != "started" || status.Text != release {
 		t.Fatalf("status of an empty server: %+v", status)
 	}
 	b, err := mctest.Join(testContext(t), mctest.BotSettings{Address: s.Address(), Name: "visitor"})

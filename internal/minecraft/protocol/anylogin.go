@@ -19,7 +19,7 @@ const (
 // have gaps (PaperMC/Velocity 69ee655, ProtocolVersion).
 func ReleaseNumbers() []int32 {
 	var numbers []int32
-	for number := int32(newestLogin); number >= 753; number-- {
+	for number, _ := NewestBuiltIn(); number >= 753; number-- {
 		numbers = append(numbers, number)
 	}
 	return append(numbers, 751, 736, 735, 578, 575, 573, 498, 490, 485, 480, 477, 404, 401, 393, 340, 338, 335, 316, 315, 210, 110, 109, 108, 107, 47, 5, 4)
@@ -60,6 +60,7 @@ func AnyLoginStartPayload(version int32, profile Profile) []byte {
 // DemandsAuthentication reports whether a game's first answer to a Login Start makes the client prove its
 // account. Of a version that this package does not know, only the packet's ID is checked.
 func DemandsAuthentication(version int32, answer *Frame) bool {
+	newestLogin, _ := NewestBuiltIn()
 	if answer.ID != LoginEncryptionRequest || version < oldestLogin || version > newestLogin {
 		return answer.ID == LoginEncryptionRequest
 	}

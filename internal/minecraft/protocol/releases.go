@@ -3,31 +3,45 @@
 package protocol
 
 import (
+	"encoding/json"
 	"fmt"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 )
 
-// The oldest and newest protocol versions whose login and Transfer packet this package implements:
-// Minecraft 1.20.5 and 26.3. The pre-releases of 26.4 replace the RSA key exchange with X25519 and
-// add properties to Transfer (BungeeCord 0c60c8a, SessionKeyExchange.java).
-const (
-	oldestLogin = 766
-	newestLogin = 777
+// oldestLogin is the oldest protocol whose login and Transfer packet this package implements:
+// Minecraft 1.20.5.
+const oldestLogin = 766
 
-	newestLoginMajor, newestLoginMinor = 26, 3
-)
+// NewestBuiltIn returns the protocol number and the newest release of the last row of protocols.json.
+// A row there declares that this package implements the version's login and Transfer packet. The
+// pre-releases of 26.4 replace the RSA key exchange with X25519 and add properties to Transfer
+// (BungeeCord 0c60c8a, SessionKeyExchange.java).
+func NewestBuiltIn() (int32, string) { return newestBuiltIn() }
+
+// newestBuiltIn cannot call ParseTable, which checks each row against this result.
+var newestBuiltIn = sync.OnceValues(func() (int32, string) {
+	var rows []tableRow
+	if err := json.Unmarshal(embeddedTable, &rows); err != nil {
+		panic(fmt.Errorf("parsing the built-in protocol table: %w", err))
+	}
+	last := rows[len(rows)-1]
+	return last.Protocol, last.Versions[len(last.Versions)-1]
+})
 
 var releaseName = regexp.MustCompile(`^(\d{1,4})\.(\d{1,4})(\.\d+)?`)
 
 // checkLogin returns an error if clients of this version could not log in. A protocol after
-// newestLogin is accepted only for a patch release, which is assumed not to change the login.
+// NewestBuiltIn is accepted only for a patch release, which is assumed not to change the login.
 func (p *Version) checkLogin() error {
 	if p.Number < oldestLogin {
 		return fmt.Errorf("the login of protocols before %d (Minecraft 1.20.5) is not supported; remove the row", oldestLogin)
 	}
+	newestLogin, release := NewestBuiltIn()
+	newestLoginMajor, newestLoginMinor, _ := parseRelease(release)
 	newest := fmt.Sprintf("%d.%d", newestLoginMajor, newestLoginMinor)
 	for _, version := range p.Releases {
 		major, minor, patch := parseRelease(version)

@@ -15,12 +15,16 @@ func TestEmbeddedTableCoversTheSupportedVersions(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := []int32{766, 767, 768, 769, 770, 771, 772, 773, 774, 775, 776, 777}
+	newest, _ := NewestBuiltIn()
+	var want []int32
+	for number := int32(766); number <= newest; number++ {
+		want = append(want, number)
+	}
 	if got := table.Numbers(); !slices.Equal(got, want) {
 		t.Fatalf("Numbers() = %v, want %v", got, want)
 	}
-	if table.Oldest().Number != 766 || table.Newest().Number != 777 {
-		t.Fatalf("oldest and newest = %d and %d, want 766 and 777", table.Oldest().Number, table.Newest().Number)
+	if table.Oldest().Number != 766 || table.Newest().Number != newest {
+		t.Fatalf("oldest and newest = %d and %d, want 766 and %d", table.Oldest().Number, table.Newest().Number, newest)
 	}
 }
 
@@ -53,8 +57,8 @@ func TestEmbeddedTableHasTheKnownIDs(t *testing.T) {
 			t.Errorf("protocol %d: IDs = %#x, want %#x", number, got, want)
 		}
 	}
-	newest, _ := table.Lookup(777)
-	if c := newest.ConfigClient; c.Transfer != 0x0c || c.KnownPacks != 0x0f || c.RegistryData != 0x07 || c.StoreCookie != 0x0b {
+	shifted, _ := table.Lookup(777)
+	if c := shifted.ConfigClient; c.Transfer != 0x0c || c.KnownPacks != 0x0f || c.RegistryData != 0x07 || c.StoreCookie != 0x0b {
 		t.Errorf("protocol 777 has unexpected configuration IDs: %+v", c)
 	}
 	oldest, _ := table.Lookup(766)
@@ -102,22 +106,23 @@ func TestWithMergesTablesIntoCopy(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	rows := strings.Replace(string(embeddedTable), `"protocol": 777`, `"protocol": 778`, 1)
-	rows = strings.Replace(rows, `"26.3"`, `"26.3.1"`, 1)
+	_, release := NewestBuiltIn()
+	rows := strings.Replace(string(embeddedTable), `"protocol": 777`, `"protocol": 9001`, 1)
+	rows = strings.Replace(rows, `"26.3"`, `"`+release+`.1"`, 1)
 	rows = strings.Replace(rows, `"keep_alive": "0x2d"`, `"keep_alive": "0x2f"`, 1)
 	extra, err := ParseTable([]byte(rows))
 	if err != nil {
 		t.Fatal(err)
 	}
 	both := table.With(extra)
-	p, ok := both.Lookup(778)
+	p, ok := both.Lookup(9001)
 	if !ok || p.PlayClient.KeepAlive != 0x2f {
-		t.Fatalf("Lookup(778) = %+v, want the added row with keep-alive 0x2f", p)
+		t.Fatalf("Lookup(9001) = %+v, want the added row with keep-alive 0x2f", p)
 	}
 	if _, ok := both.Lookup(777); !ok {
 		t.Fatal("the merged table lost protocol 777")
 	}
-	if _, ok := table.Lookup(778); ok {
+	if _, ok := table.Lookup(9001); ok {
 		t.Fatal("With() modified its receiver")
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -22,6 +23,7 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 )
 
 // icon returns a square PNG. If noise is true, the pixels are random, which makes the file large.
@@ -164,11 +166,16 @@ func TestUnmountedConfigMapsAreNoProblem(t *testing.T) {
 	}
 }
 
+var (
+	newestProtocol, newestRelease = protocol.NewestBuiltIn()
+	newestNumber                  = strconv.Itoa(int(newestProtocol))
+)
+
 // row returns the JSON of the newest version in protocols.json, changed to the given protocol
-// number and the release 26.3.1.
+// number and a patch release.
 func row(t *testing.T, number string) string {
 	t.Helper()
-	return rowOfVersion(t, number, "26.3.1")
+	return rowOfVersion(t, number, newestRelease+".1")
 }
 
 func rowOfVersion(t *testing.T, number, version string) string {
@@ -179,8 +186,8 @@ func rowOfVersion(t *testing.T, number, version string) string {
 	}
 	last := string(content[bytes.LastIndex(content, []byte(`"protocol":`)):])
 	last = "{" + strings.TrimSuffix(strings.TrimSpace(last), "]")
-	last = strings.Replace(last, `"26.3"`, `"`+version+`"`, 1)
-	return strings.Replace(last, `"protocol": 777`, `"protocol": `+number, 1)
+	last = strings.Replace(last, strconv.Quote(newestRelease), `"`+version+`"`, 1)
+	return strings.Replace(last, `"protocol": `+newestNumber, `"protocol": `+number, 1)
 }
 
 func TestProtocolsSkipOnlyInvalidRows(t *testing.T) {
@@ -189,31 +196,31 @@ func TestProtocolsSkipOnlyInvalidRows(t *testing.T) {
 		known []int32
 		want  []string
 	}{
-		"a row":               {files: map[string]string{"27.json": row(t, "778")}, known: []int32{778}},
-		"a list of rows":      {files: map[string]string{"27.json": "[" + row(t, "778") + ", " + row(t, "779") + "]"}, known: []int32{778, 779}},
-		"several keys":        {files: map[string]string{"a": row(t, "778"), "b": row(t, "779")}, known: []int32{778, 779}},
-		"a built-in protocol": {files: map[string]string{"a": row(t, "777")}},
+		"a row":               {files: map[string]string{"27.json": row(t, "9001")}, known: []int32{9001}},
+		"a list of rows":      {files: map[string]string{"27.json": "[" + row(t, "9001") + ", " + row(t, "9002") + "]"}, known: []int32{9001, 9002}},
+		"several keys":        {files: map[string]string{"a": row(t, "9001"), "b": row(t, "9002")}, known: []int32{9001, 9002}},
+		"a built-in protocol": {files: map[string]string{"a": row(t, newestNumber)}},
 		"no keys": {
 			files: map[string]string{},
 			want:  []string{"protocols : the ConfigMap does not exist or has no keys; create it in the group's namespace"},
 		},
 		"a bad row beside a good one": {
-			files: map[string]string{"a": `[{"protocol": 779, "versions": ["x"], "source": "y", "loginSuccess": "plain"}, ` + row(t, "778") + "]"},
-			known: []int32{778},
-			want:  []string{"protocols a: row 1 is skipped: protocol 779: configClient: the id of cookie_request is missing"},
+			files: map[string]string{"a": `[{"protocol": 9002, "versions": ["x"], "source": "y", "loginSuccess": "plain"}, ` + row(t, "9001") + "]"},
+			known: []int32{9001},
+			want:  []string{"protocols a: row 1 is skipped: protocol 9002: configClient: the id of cookie_request is missing"},
 		},
 		"the same row twice": {
-			files: map[string]string{"a": row(t, "778"), "b": row(t, "778")},
-			known: []int32{778},
-			want:  []string{"protocols b: row 1 is skipped: protocol 778 is already defined in key a"},
+			files: map[string]string{"a": row(t, "9001"), "b": row(t, "9001")},
+			known: []int32{9001},
+			want:  []string{"protocols b: row 1 is skipped: protocol 9001 is already defined in key a"},
 		},
 		"invalid JSON": {
-			files: map[string]string{"a": "protocol: 778", "b": row(t, "778")},
-			known: []int32{778},
+			files: map[string]string{"a": "protocol: 9001", "b": row(t, "9001")},
+			known: []int32{9001},
 			want:  []string{"protocols a: invalid JSON (invalid character 'p' looking for beginning of value); use the format of the built-in table"},
 		},
 		"two rows without brackets": {
-			files: map[string]string{"a": row(t, "778") + ", " + row(t, "779")},
+			files: map[string]string{"a": row(t, "9001") + ", " + row(t, "9002")},
 			want:  []string{"protocols a: invalid JSON (invalid character ',' after top-level value); use the format of the built-in table"},
 		},
 	} {
@@ -226,7 +233,7 @@ func TestProtocolsSkipOnlyInvalidRows(t *testing.T) {
 			}
 			var known []int32
 			for _, number := range content.Protocols.Numbers() {
-				if number > 777 {
+				if number > newestProtocol {
 					known = append(known, number)
 				}
 			}
@@ -238,30 +245,36 @@ func TestProtocolsSkipOnlyInvalidRows(t *testing.T) {
 }
 
 func TestRowWithUnsupportedLoginIsSkipped(t *testing.T) {
-	const upgrade = " is not supported, because it changes after 26.3; remove the row and upgrade to a release of Spawnery that supports this version"
-	const noPatch = " is not a patch release such as 26.3.1; a row can add no other version after protocol 777, because the login changes after 26.3"
+	var major, minor int
+	if _, err := fmt.Sscanf(newestRelease, "%d.%d", &major, &minor); err != nil {
+		t.Fatal(err)
+	}
+	next, tenth := fmt.Sprintf("%d.%d", major, minor+1), fmt.Sprintf("%d.10", major)
+	upgrade := " is not supported, because it changes after " + newestRelease + "; remove the row and upgrade to a release of Spawnery that supports this version"
+	noPatch := fmt.Sprintf(" is not a patch release such as %s.1; a row can add no other version after protocol %d, because the login changes after %[1]s",
+		newestRelease, newestProtocol)
 	for name, tc := range map[string]struct{ number, version, want string }{
-		"the next release":             {"778", "26.4", "versions: the login of Minecraft 26.4" + upgrade},
-		"a later year":                 {"790", "27.1.2", "versions: the login of Minecraft 27.1.2" + upgrade},
-		"a new name for an old number": {"777", "26.10", "versions: the login of Minecraft 26.10" + upgrade},
-		"an old name for a new number": {"778", "26.3", `versions: "26.3"` + noPatch},
-		"a name that is not a release": {"778", "latest", `versions: "latest"` + noPatch},
+		"the next release":             {"9001", next, "versions: the login of Minecraft " + next + upgrade},
+		"a later year":                 {"9003", "99.1.2", "versions: the login of Minecraft 99.1.2" + upgrade},
+		"a new name for an old number": {newestNumber, tenth, "versions: the login of Minecraft " + tenth + upgrade},
+		"an old name for a new number": {"9001", newestRelease, "versions: " + strconv.Quote(newestRelease) + noPatch},
+		"a name that is not a release": {"9001", "latest", `versions: "latest"` + noPatch},
 		"a release before 1.20.5":      {"765", "1.20.4", "the login of protocols before 766 (Minecraft 1.20.5) is not supported; remove the row"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
-			writeConfigMap(t, dir, "protocols", map[string]string{"a": "[" + rowOfVersion(t, tc.number, tc.version) + ", " + row(t, "779") + "]"})
+			writeConfigMap(t, dir, "protocols", map[string]string{"a": "[" + rowOfVersion(t, tc.number, tc.version) + ", " + row(t, "9002") + "]"})
 			content := newTestReader(t, dir).Content()
 			if diff := cmp.Diff([]string{"protocols a: row 1 is skipped: protocol " + tc.number + ": " + tc.want}, problemLines(content)); diff != "" {
 				t.Error(diff)
 			}
 			var versions []string
 			for _, number := range content.Protocols.Numbers() {
-				if protocol, _ := content.Protocols.Lookup(number); number < 766 || number >= 777 {
-					versions = append(versions, protocol.Releases...)
+				if version, _ := content.Protocols.Lookup(number); number < 766 || number >= newestProtocol {
+					versions = append(versions, version.Releases...)
 				}
 			}
-			if diff := cmp.Diff([]string{"26.3", "26.3.1"}, versions); diff != "" {
+			if diff := cmp.Diff([]string{newestRelease, newestRelease + ".1"}, versions); diff != "" {
 				t.Error(diff)
 			}
 		})
@@ -284,10 +297,10 @@ func TestProblemsAreBounded(t *testing.T) {
 func TestWatchAppliesEdits(t *testing.T) {
 	dir := t.TempDir()
 	writeConfigMap(t, dir, "favicon", map[string]string{})
-	writeConfigMap(t, dir, "protocols", map[string]string{"a": row(t, "778")})
+	writeConfigMap(t, dir, "protocols", map[string]string{"a": row(t, "9001")})
 	clk := clocktesting.NewFakeClock(time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC))
 	r := newTestReader(t, dir)
-	before, _ := r.Content().Protocols.Lookup(778)
+	before, _ := r.Content().Protocols.Lookup(9001)
 	changes, key := atomic.Int32{}, atomic.Pointer[string]{}
 	key.Store(new("icon.png"))
 	ctx, cancel := context.WithCancel(t.Context())
@@ -309,8 +322,10 @@ func TestWatchAppliesEdits(t *testing.T) {
 		{"another key is named", func() { key.Store(new("other.png")) }, func(c *Content) bool { return c.Favicon == "" && len(c.Problems) == 1 }},
 		{"no key is named", func() { key.Store(new("")) }, func(c *Content) bool { return c.Favicon == "" && len(c.Problems) == 0 }},
 		{
-			"a row is added", func() { writeConfigMap(t, dir, "protocols", map[string]string{"a": row(t, "778"), "b": row(t, "779")}) },
-			func(c *Content) bool { _, ok := c.Protocols.Lookup(779); return ok },
+			"a row is added", func() {
+				writeConfigMap(t, dir, "protocols", map[string]string{"a": row(t, "9001"), "b": row(t, "9002")})
+			},
+			func(c *Content) bool { _, ok := c.Protocols.Lookup(9002); return ok },
 		},
 	}
 	for i, step := range steps {
