@@ -118,6 +118,14 @@ test-imports: tools ## Test the linter's rules for imports.
 test-unit: test-tools ## Run the tests that need only Go, like go test ./... does.
 	@hack/run-tests.sh unit
 
+.PHONY: coverage
+coverage: PACKAGES ?= . ./cmd/... ./controllers/... ./internal/...
+coverage: ## Write the unit tests' coverage to bin/reports/coverage.html (PACKAGES=./internal/manager/...).
+	@mkdir -p $(BIN)/reports
+	@go test -vet=off -timeout 25m -coverprofile $(BIN)/reports/coverage.out $(PACKAGES)
+	@go tool cover -html $(BIN)/reports/coverage.out -o $(BIN)/reports/coverage.html
+	@go tool cover -func $(BIN)/reports/coverage.out | awk '$$1 == "total:" {print $$1, $$3, "of statements"}'
+
 .PHONY: test-rules
 test-rules: test-tools kube-api-programs ## Test sizing, boosts, pins, claims, the failure clock and permissions on one API server.
 	@hack/run-tests.sh rules markers
