@@ -23,11 +23,11 @@ const agentCountTTL = 2 * time.Second
 type estimates struct {
 	clock clock.PassiveClock
 
-	mu           sync.Mutex
-	local        map[string]int        // by server: this proxy's players, including those connecting
-	reported     map[string]agentCount // by server: the agent's last count
-	openRequests map[string]int        // by server: the seat requests without a response
-	declined     map[string]int        // by server: the declined seats, until local drops to 0
+	mu       sync.Mutex
+	local    map[string]int        // by server: this proxy's players, including those connecting
+	reported map[string]agentCount // by server: the agent's last count
+	bursts   map[string]burst      // by server, while a seat request is open
+	declined map[string]int        // by server: the declined seats, until local drops to 0
 }
 
 type agentCount struct {
@@ -35,32 +35,45 @@ type agentCount struct {
 	at    time.Time
 }
 
+// burst describes the overlapping seat requests to one server.
+type burst struct {
+	// open is the number of requests without a response.
+	open int
+	// players is the server's count if all requests succeed. Each request adds to it when it begins.
+	// Adding open to the agent's count would count a seat twice if a later response overtook its own.
+	players int
+}
+
+// expected returns the count after the open requests. Its upper limit drops the players who were
+// refused or have left during the burst.
+func (b burst) expected(known int) int { return min(max(known, b.players), known+b.open) }
+
 func newEstimates(clk clock.PassiveClock) *estimates {
-	return &estimates{clock: clk, local: map[string]int{}, reported: map[string]agentCount{}, openRequests: map[string]int{}, declined: map[string]int{}}
+	return &estimates{clock: clk, local: map[string]int{}, reported: map[string]agentCount{}, bursts: map[string]burst{}, declined: map[string]int{}}
 }
 
 // players returns a lower bound of the players who are on the server or connecting to it.
 func (e *estimates) players(s *agentv1alpha1.DirectoryServer) int {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return e.playersWith(s, 0)
+	return e.known(s)
 }
 
-// expected also counts the open seat requests, and serves to order servers. The agent's count may
-// already include some of them, so they never make a server look full.
+// expected also counts the open seat requests, and serves to order servers. They may fail, so they
+// never make a server look full.
 func (e *estimates) expected(s *agentv1alpha1.DirectoryServer) int {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	known, withRequests := e.playersWith(s, 0), e.playersWith(s, e.openRequests[s.GetName()])
 	almostFull := int(s.GetPlayableSlots()) - 1
-	return max(known, min(withRequests, almostFull))
+	known := e.known(s)
+	return max(known, min(e.bursts[s.GetName()].expected(known), almostFull))
 }
 
-// playersWith adds requests to the agent's count. The caller holds the lock.
-func (e *estimates) playersWith(s *agentv1alpha1.DirectoryServer, requests int) int {
+// known returns the highest of the three counts. The caller holds the lock.
+func (e *estimates) known(s *agentv1alpha1.DirectoryServer) int {
 	n := max(int(s.GetPlayers()), e.local[s.GetName()])
 	if count, ok := e.reported[s.GetName()]; ok && e.clock.Since(count.at) < agentCountTTL {
-		n = max(n, count.taken+requests)
+		n = max(n, count.taken)
 	}
 	return n
 }
@@ -87,14 +100,26 @@ func (e *estimates) addLocal(server string, delta int) {
 	}
 }
 
-// addOpenRequests changes the number of open seat requests. Without them, a burst of players would all
+// beginRequest counts a player before the seat request is sent. Otherwise a burst of players would all
 // choose the server whose last count was lowest.
-func (e *estimates) addOpenRequests(server string, delta int) {
+func (e *estimates) beginRequest(s *agentv1alpha1.DirectoryServer) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if e.openRequests[server] += delta; e.openRequests[server] == 0 {
-		delete(e.openRequests, server)
+	b := e.bursts[s.GetName()]
+	e.bursts[s.GetName()] = burst{open: b.open + 1, players: b.expected(e.known(s)) + 1}
+	e.local[s.GetName()]++
+}
+
+// endRequest ends a request whose result is recorded. The player remains in the local count.
+func (e *estimates) endRequest(server string) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	b := e.bursts[server]
+	if b.open--; b.open == 0 {
+		delete(e.bursts, server)
+		return
 	}
+	e.bursts[server] = b
 }
 
 // declinedOn returns a counter of the seats on a server that lessCrowded has given up.

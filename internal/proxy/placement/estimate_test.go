@@ -50,8 +50,14 @@ func TestOpenRequestsCountButNeverFillAServer(t *testing.T) {
 	e := newEstimates(clocktesting.NewFakePassiveClock(time.Unix(1000, 0)))
 	lobby := &agentv1alpha1.DirectoryServer{Name: "lobby-a", PlayableSlots: 20}
 	e.recordAgentCount("lobby-a", 10)
-	for _, step := range []struct{ delta, want int }{{3, 13}, {30, 19}, {-33, 10}} {
-		e.addOpenRequests("lobby-a", step.delta)
+	for _, step := range []struct{ delta, want int }{{3, 13}, {12, 19}, {-14, 11}, {1, 12}, {-2, 10}} {
+		for range step.delta {
+			e.beginRequest(lobby)
+		}
+		for range -step.delta {
+			e.addLocal("lobby-a", -1)
+			e.endRequest("lobby-a")
+		}
 		if got := e.expected(lobby); got != step.want {
 			t.Errorf("players after %+d requests = %d, want %d", step.delta, got, step.want)
 		}

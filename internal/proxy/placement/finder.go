@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"sync"
 	"time"
 
 	"k8s.io/utils/clock"
@@ -30,6 +31,9 @@ type Finder struct {
 	store     *directory.Store
 	agents    *seatrequest.Client
 	estimates *estimates
+	// choosing is held from a ranking until the player counts on the chosen server, so that no two
+	// searches choose from the same counts. It is never held during a request.
+	choosing sync.Mutex
 	// OnSeatRequest is called with the duration and error of each seat request. It is optional.
 	OnSeatRequest func(took time.Duration, err error)
 }
@@ -50,7 +54,12 @@ func (f *Finder) Find(ctx context.Context, r Request) (*Place, error) {
 		return nil, &NoPlaceError{Reason: NotMember, Group: view.GroupOf(r.Server)}
 	}
 	r.strategy = strategyOf(view)
-	ranking := f.rank(view, r)
+	// A permission check may wait for LuckPerms, so it comes before the lock.
+	privileges := r.privileges()
+	f.choosing.Lock()
+	unlock := sync.OnceFunc(f.choosing.Unlock)
+	defer unlock()
+	ranking := f.rank(view, r, privileges)
 	reason := reasonFor(ranking.Shortage)
 	var unavailable []string
 	for i, candidate := range ranking.Candidates {
@@ -58,7 +67,10 @@ func (f *Finder) Find(ctx context.Context, r Request) (*Place, error) {
 			reason = NoServers
 			break
 		}
-		place, err := f.requestSeat(ctx, view.Server(candidate.Server), r)
+		server := view.Server(candidate.Server)
+		f.estimates.beginRequest(server)
+		unlock()
+		place, err := f.sendRequest(ctx, server, r)
 		if err == nil {
 			return f.improve(ctx, place, r.alternatives(view, ranking.Candidates[i:]), r), nil
 		}
@@ -192,18 +204,21 @@ func (f *Finder) compare(a alternative, place, other *Place) (*Place, *Place) {
 	return other, place
 }
 
-// requestSeat requests a seat from one agent. Cancelling ctx does not cancel the request, because a
-// seat can only be released after the agent's response has arrived. Otherwise players who
-// disconnect immediately could fill a server with unused seats.
+// requestSeat requests a seat from one agent.
 func (f *Finder) requestSeat(ctx context.Context, server *agentv1alpha1.DirectoryServer, r Request) (*Place, error) {
+	f.estimates.beginRequest(server)
+	return f.sendRequest(ctx, server, r)
+}
+
+// sendRequest sends a request that beginRequest has counted. Cancelling ctx does not cancel the
+// request, because a seat can only be released after the agent's response has arrived. Otherwise
+// players who disconnect immediately could fill a server with unused seats.
+func (f *Finder) sendRequest(ctx context.Context, server *agentv1alpha1.DirectoryServer, r Request) (*Place, error) {
+	defer f.estimates.endRequest(server.GetName())
 	request := seatrequest.Request{Server: server.GetName(), Player: r.Player, Way: r.way(), Bypass: r.privilege(server.GetGroup()) == routing.MayJoinFull}
 	request.Labels = r.Labels
 	requestCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), agentTimeout)
 	defer cancel()
-	// Count the player before the request, so that concurrent searches include this player.
-	f.estimates.addLocal(server.GetName(), 1)
-	f.estimates.addOpenRequests(server.GetName(), 1)
-	defer f.estimates.addOpenRequests(server.GetName(), -1)
 	start := f.clock.Now()
 	seat, err := f.reserve(requestCtx, server.GetSeatAddress(), r.Seat, request)
 	if f.OnSeatRequest != nil {

@@ -85,7 +85,7 @@ func (r Request) mostSeats(view *directory.View) int {
 // members already is no candidate.
 func (f *Finder) partyCandidates(view *directory.View, r Request, members []Member) []*agentv1alpha1.DirectoryServer {
 	var servers []*agentv1alpha1.DirectoryServer
-	for _, candidate := range f.rank(view, r).Candidates {
+	for _, candidate := range f.rank(view, r, nil).Candidates {
 		server := view.Server(candidate.Server)
 		needed := len(arriving(members, server))
 		if needed > 0 && (r.Kind == routing.ByName || f.estimates.players(server)+needed <= int(server.GetPlayableSlots())) {

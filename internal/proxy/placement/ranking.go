@@ -10,7 +10,7 @@ import (
 )
 
 // rank calls routing.Rank with the estimated player count of each server.
-func (f *Finder) rank(view *directory.View, r Request) routing.Ranking {
+func (f *Finder) rank(view *directory.View, r Request, privileges map[string]routing.Privilege) routing.Ranking {
 	request := routing.Request{Kind: r.Kind, Strategy: r.strategy, Exclude: r.Exclude}
 	if r.Kind == routing.ByName {
 		if server := view.Server(r.Server); server != nil && admitsPlayers(server) && server.HasLabels(r.Labels) {
@@ -19,7 +19,7 @@ func (f *Finder) rank(view *directory.View, r Request) routing.Ranking {
 		return routing.Rank(request)
 	}
 	for _, name := range r.Groups {
-		group := routing.Group{Name: name, Privilege: r.privilege(name), Staying: int(view.Group(name).GetStayingServers())}
+		group := routing.Group{Name: name, Privilege: privileges[name], Staying: int(view.Group(name).GetStayingServers())}
 		for _, server := range view.Servers(name) {
 			if admitsPlayers(server) && server.HasLabels(r.Labels) && !view.IsPrivate(name) {
 				group.Servers = append(group.Servers, f.toRoutingServer(server, r))

@@ -50,6 +50,18 @@ func (r Request) privilege(group string) routing.Privilege {
 	return r.Privilege(group)
 }
 
+// privileges returns the player's privilege in each group that the search ranks.
+func (r Request) privileges() map[string]routing.Privilege {
+	if r.Kind == routing.ByName {
+		return nil
+	}
+	byGroup := make(map[string]routing.Privilege, len(r.Groups))
+	for _, group := range r.Groups {
+		byGroup[group] = r.privilege(group)
+	}
+	return byGroup
+}
+
 // isAdmitted is false if the request names a private world of which the player is no member.
 func (r Request) isAdmitted(view *directory.View) bool {
 	return view.Admits(r.Server, r.Player.UUID.String(), r.Player.Name)
