@@ -45,7 +45,7 @@ recipe() {
 	etcd) package=go.etcd.io/etcd/server/v3 ;;
 	kube-apiserver | kube-controller-manager | kube-scheduler | kubelet | kube-proxy | kubectl)
 		package=k8s.io/kubernetes/cmd/$1 ;;
-	coredns) package=./coredns ;;
+	coredns) package=./coredns flags=(-tags grpcnotrace) ;;
 	local-path-provisioner) package=github.com/rancher/local-path-provisioner ;;
 	containerd)
 		module=node package=$containerd/cmd/containerd

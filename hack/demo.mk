@@ -3,6 +3,9 @@
 ##@ Demo
 
 DEMO_IMAGES = $(BIN)/demo-images
+# The tags of hack/image.sh. With other tags, every package that imports gRPC is compiled twice.
+DEMO_TAGS = -tags grpcnotrace
+DEMO_BUILD = hack/compile.sh $(DEMO_TAGS) -ldflags=-s -o $(BIN)/
 
 # Only a kubeconfig from the command line is used. An exported one may belong
 # to a production cluster.
@@ -13,9 +16,7 @@ demo-parts: kubectl
 else
 DEMO_CLUSTER = -kubeconfig $(abspath $(BIN))/cluster/kubeconfig -load "$(BIN)/testcluster $(CLUSTER_FLAGS) load"
 demo: demo-check
-demo-parts: cluster
-# Two builds at once would both compile Kubernetes' client. The cluster starts after the first.
-demo-go: kube-addons
+demo-parts: demo-cluster
 endif
 DEMO = $(BIN)/demo -kubectl $(KUBE)/kubectl -plugin $(BIN)/kubectl-spawnery -images $(DEMO_IMAGES) $(DEMO_CLUSTER)
 
@@ -25,7 +26,7 @@ kubectl:
 
 .PHONY: demo-program
 demo-program:
-	@go build -o $(BIN)/demo ./test/demo
+	@$(DEMO_BUILD) ./test/demo
 
 .PHONY: test-images
 test-images: image ## Build the images of the game servers that run on test clusters.
@@ -34,14 +35,19 @@ test-images: image ## Build the images of the game servers that run on test clus
 
 .PHONY: demo
 demo: ## Run the demo on a local cluster (KUBECONFIG=... LOAD=...: on an existing cluster).
-	@echo 'Preparing the cluster and the images. On two cores, this takes about seven minutes the first time, and half a minute later.'
-	@$(MAKE) --no-print-directory --jobs=4 demo-parts
-	@$(DEMO)
+	@echo 'Preparing the cluster and the images. On two cores, the first run takes about eight minutes, and later runs about one.'
+	@hack/progress.sh 'preparing the cluster and the images' $(MAKE) --no-print-directory --jobs=4 demo-parts
+	@$(DEMO) -build-plugin 'nice -n 19 $(DEMO_BUILD) ./cmd/kubectl-spawnery'
 
 .PHONY: demo-check
 demo-check:
 	@hack/demo-check.sh
-	@$(MAKE) --no-print-directory cluster-check
+	@echo 'Checking that this machine can run a cluster.'
+	@hack/progress.sh 'checking this machine' $(MAKE) --no-print-directory demo-tools cluster-check
+
+.PHONY: demo-tools
+demo-tools:
+	@hack/demo-compile.sh 'the cluster tools' ./hack/programs ./test/cluster
 
 .PHONY: demo-check-system
 demo-check-system:
@@ -50,13 +56,32 @@ demo-check-system:
 .PHONY: demo-parts
 demo-parts: demo-go demo-others
 
+# The operator and the cluster's add-ons share these libraries. Two builds at once would both compile them.
+.PHONY: demo-libraries
+demo-libraries:
+	@hack/demo-compile.sh 'the Kubernetes libraries' $(DEMO_TAGS) google.golang.org/grpc sigs.k8s.io/controller-runtime/pkg/manager
+
+.PHONY: demo-cluster
+demo-cluster: demo-libraries kube-programs
+	@$(MAKE) --no-print-directory --assume-old=cluster-check --assume-old=kube-programs cluster
+
+# One build keeps all cores busy. The targets that depend on it only link, side by side.
+.PHONY: demo-packages
+demo-packages: demo-libraries
+	@hack/demo-compile.sh 'the operator and the demo' $(DEMO_TAGS) . ./cmd/agent ./cmd/proxy ./test/double ./test/demo
+
 .PHONY: demo-go
-demo-go: mkimage
-	@echo 'compiling the operator, the kubectl plugin and the demo'
-	@hack/compile.sh -o $(BIN)/ ./cmd/kubectl-spawnery
-	@hack/compile.sh -o $(BIN)/ ./test/demo
-	@hack/compile.sh -ldflags '-s -w' -o $(BIN)/ ./test/double
+demo-go: demo-operator demo-test-programs
+
+.PHONY: demo-operator
+demo-operator: demo-packages mkimage
+	@echo "building the operator's image"
 	@BIN=$(BIN) hack/image.sh $(DEMO_IMAGES)/operator.tar spawnery.test/operator:dev >/dev/null
+
+.PHONY: demo-test-programs
+demo-test-programs: demo-packages mkimage
+	@$(DEMO_BUILD) ./test/double ./test/demo
+	@mkdir -p $(DEMO_IMAGES)
 	@$(BIN)/mkimage -o $(DEMO_IMAGES)/double.tar -t spawnery.test/double:dev -entrypoint /double \
 		-workdir /data -user 1000:1000 $(BIN)/double=/double >/dev/null
 
@@ -75,7 +100,7 @@ endif
 .PHONY: ui-screenshots
 ui-screenshots: ## After make demo: use the web console on its cluster, save each page in bin/screenshots, and update the guide's pictures.
 	@hack/browser.sh fonts-inter
-	@hack/compile.sh -o $(BIN)/ ./cmd/kubectl-spawnery
+	@$(DEMO_BUILD) ./cmd/kubectl-spawnery
 	@mkdir -p $(BIN)/screenshots
 	@go test -vet=off -count=1 -tags browser ./test/browser -run TestDemoTour -demo $(abspath $(BIN)) -screenshots $(abspath $(BIN))/screenshots
 	@for picture in docs/guides/web-console/*.png; do cp "$(BIN)/screenshots/$${picture##*/}" "$$picture"; done

@@ -14,9 +14,11 @@ import (
 	"os/signal"
 	"path/filepath"
 	"slices"
+	"sync"
 	"syscall"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/utils/clock"
 
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
@@ -30,6 +32,8 @@ type options struct {
 	kubectl string
 	// plugin is the path of the kubectl plugin.
 	plugin string
+	// buildPluginCommand builds the plugin after the first player has joined. It is optional.
+	buildPluginCommand string
 	// loadCommand is the command that loads an image archive into the cluster. The archive's
 	// path is appended. If it is empty, the nodes must already have the images.
 	loadCommand string
@@ -50,6 +54,7 @@ func main() {
 	flag.StringVar(&o.kubeconfig, "kubeconfig", "bin/cluster/kubeconfig", "path of the cluster's kubeconfig")
 	flag.StringVar(&o.kubectl, "kubectl", "bin/kube/kubectl", "path of the kubectl binary")
 	flag.StringVar(&o.plugin, "plugin", "bin/kubectl-spawnery", "path of the kubectl plugin")
+	flag.StringVar(&o.buildPluginCommand, "build-plugin", "", "the command that builds the kubectl plugin while the demo runs")
 	flag.StringVar(&o.imageDir, "images", "bin/demo-images", "directory of the image archives")
 	flag.StringVar(&o.loadCommand, "load", "", "the command that loads an image archive; the archive's path is appended")
 	flag.BoolVar(&o.existingCluster, "given", false, "the kubeconfig is not that of the local cluster")
@@ -101,6 +106,8 @@ type demo struct {
 	players *framework.Players
 	// timeout is how long the demo waits for an effect before the step fails.
 	timeout time.Duration
+	// pluginBuilt waits for the plugin's build and returns its error. It is nil if no build was started.
+	pluginBuilt func() error
 }
 
 var errStepFailed = errors.New("stopped because a step failed")
@@ -108,9 +115,18 @@ var errStepFailed = errors.New("stopped because a step failed")
 // runSteps runs the steps in order and stops at the first failure.
 func (d *demo) runSteps(ctx context.Context, steps []step) error {
 	defer d.printSummary()
+	var build sync.WaitGroup
+	defer build.Wait()
+	buildCtx, cancel := context.WithCancel(ctx)
+	defer cancel()
 	for i, s := range steps {
+		if i == len(firstSteps) && d.buildPluginCommand != "" {
+			d.pluginBuilt = sync.OnceValue(func() error { return d.buildPlugin(buildCtx) })
+			// The step that needs the plugin reports the error.
+			build.Go(func() { _ = d.pluginBuilt() })
+		}
 		d.beginStep(i+1, len(steps), s.title)
-		summary, err := s.run(ctx, d)
+		summary, err := d.runStep(ctx, s)
 		if err == nil {
 			// A step also fails if any player was disconnected during it.
 			err = d.players.Disconnected()
@@ -123,6 +139,16 @@ func (d *demo) runSteps(ctx context.Context, steps []step) error {
 		d.stepPassed(summary)
 	}
 	return nil
+}
+
+// runStep runs a step, and reports that it is still running whenever it is silent.
+func (d *demo) runStep(ctx context.Context, s step) (string, error) {
+	var reporter sync.WaitGroup
+	defer reporter.Wait()
+	done := make(chan struct{})
+	defer close(done)
+	reporter.Go(func() { wait.Until(d.reportSilence, time.Second, done) })
+	return s.run(ctx, d)
 }
 
 // printDebugHints prints commands that help to find the cause of a failure.

@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"syscall"
 
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
@@ -45,6 +46,18 @@ func (d *demo) paste(ctx context.Context, command string) error {
 	return nil
 }
 
+// buildPlugin runs the command that builds the plugin.
+func (d *demo) buildPlugin(ctx context.Context) error {
+	build := exec.CommandContext(ctx, "sh", "-c", d.buildPluginCommand)
+	// Cancelling ends the whole process group, so that no compiler outlives the demo.
+	build.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	build.Cancel = func() error { return syscall.Kill(-build.Process.Pid, syscall.SIGTERM) }
+	if out, err := build.CombinedOutput(); err != nil {
+		return fmt.Errorf("building the kubectl plugin: %w\n%s", err, out)
+	}
+	return nil
+}
+
 func usePlugin(ctx context.Context, d *demo) (string, error) {
 	d.line("The world starts again, and new players go to the lobbies again.")
 	if err := d.runKubectl(ctx, "", framework.FallbackGroupsArgs(edge, hub)...); err != nil {
@@ -52,6 +65,12 @@ func usePlugin(ctx context.Context, d *demo) (string, error) {
 	}
 	if err := d.scaleWorld(ctx, 1); err != nil {
 		return "", err
+	}
+	if d.pluginBuilt != nil {
+		d.line("Waiting for the plugin's build, which started after the first player joined.")
+		if err := d.pluginBuilt(); err != nil {
+			return "", err
+		}
 	}
 	for _, command := range d.pluginCommands() {
 		if err := d.paste(ctx, command); err != nil {

@@ -7,10 +7,14 @@ import (
 	"io"
 	"regexp"
 	"strings"
+	"sync"
 	"time"
 
 	"k8s.io/utils/clock"
 )
+
+// maxSilence is how long a step may print nothing before the demo reports that it is still running.
+const maxSilence = 15 * time.Second
 
 // printer prints the demo's output. It never overwrites a line, so the output is also readable in a
 // file.
@@ -22,6 +26,10 @@ type printer struct {
 	stepStart time.Time
 	title     string
 	results   []stepResult
+
+	// mu guards out and lastOutput, because reportSilence runs concurrently with a step.
+	mu         sync.Mutex
+	lastOutput time.Time
 }
 
 // stepResult is one row of the final summary.
@@ -34,8 +42,25 @@ func newPrinter(out io.Writer, clock clock.PassiveClock) *printer {
 	return &printer{out: out, clock: clock, start: clock.Now()}
 }
 
+func (p *printer) printf(format string, args ...any) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.lastOutput = p.clock.Now()
+	_, _ = fmt.Fprintf(p.out, format, args...)
+}
+
+// reportSilence prints a line if nothing was printed for maxSilence.
+func (p *printer) reportSilence() {
+	p.mu.Lock()
+	silence := p.clock.Since(p.lastOutput)
+	p.mu.Unlock()
+	if silence >= maxSilence {
+		p.progress("still waiting")
+	}
+}
+
 func (p *printer) line(text string) {
-	_, _ = fmt.Fprintln(p.out, strings.TrimRight("     "+text, " "))
+	p.printf("%s\n", strings.TrimRight("     "+text, " "))
 }
 
 // block prints indented text, such as a program's output.
@@ -66,7 +91,7 @@ func quote(word string) string {
 
 func (p *printer) beginStep(number, total int, title string) {
 	p.stepStart, p.title = p.clock.Now(), title
-	_, _ = fmt.Fprintf(p.out, "\n== %d/%d %s\n", number, total, title)
+	p.printf("\n== %d/%d %s\n", number, total, title)
 }
 
 // progress prints a state change with the time since the step began.
@@ -77,19 +102,19 @@ func (p *printer) progress(state string) {
 func (p *printer) stepPassed(summary string) {
 	duration := p.clock.Since(p.stepStart)
 	p.results = append(p.results, stepResult{p.title, summary, duration})
-	_, _ = fmt.Fprintf(p.out, "   ✓ %s (%.1f s)\n", summary, duration.Seconds())
+	p.printf("   ✓ %s (%.1f s)\n", summary, duration.Seconds())
 }
 
 func (p *printer) stepFailed(err error) {
 	p.results = append(p.results, stepResult{p.title, "FAILED", p.clock.Since(p.stepStart)})
-	_, _ = fmt.Fprintf(p.out, "   ✗ %v\n", err)
+	p.printf("   ✗ %v\n", err)
 }
 
 // printSummary prints the result and duration of each step.
 func (p *printer) printSummary() {
-	_, _ = fmt.Fprintln(p.out, "\n== Summary")
+	p.printf("\n== Summary\n")
 	for i, r := range p.results {
-		_, _ = fmt.Fprintf(p.out, "  %2d  %-38s %6.1f s  %s\n", i+1, r.title, r.duration.Seconds(), r.summary)
+		p.printf("  %2d  %-38s %6.1f s  %s\n", i+1, r.title, r.duration.Seconds(), r.summary)
 	}
-	_, _ = fmt.Fprintf(p.out, "      %-38s %6.1f s\n", "Total", p.clock.Since(p.start).Seconds())
+	p.printf("      %-38s %6.1f s\n", "Total", p.clock.Since(p.start).Seconds())
 }
