@@ -8,13 +8,17 @@ set -euo pipefail
 activity=$1
 shift
 
+# A read that times out may have consumed the start of a line.
+start=''
 "$@" | while true; do
 	if IFS= read -r -t 15 line; then
-		printf '%s\n' "$line"
+		printf '%s\n' "$start$line"
+		start=''
 	elif (($? > 128)); then
-		printf '%sstill %s, %d s\n' "${line:+$line$'\n'}" "$activity" "$SECONDS"
+		start+=$line
+		echo "still $activity, $SECONDS s"
 	else
-		printf '%s' "$line"
+		printf '%s' "$start$line"
 		break
 	fi
 done
