@@ -297,11 +297,16 @@ func serverConditions() []Entry {
 		isTrue(v1alpha1.ReasonSidecarsRunning, None, "All containers of spec.sidecars are running. A server without sidecars does not have this condition."),
 		isFalse(v1alpha1.ReasonSidecarNotRunning, Error, "A sidecar has exited or cannot start. The message names it. A running game keeps its players."),
 	)...)
-	rows = append(rows, entries(kind, v1alpha1.ConditionCountsAgree,
+	return append(rows, serverPlayers(kind)...)
+}
+
+// serverPlayers has the conditions that concern the players on a server.
+func serverPlayers(kind string) []Entry {
+	rows := entries(kind, v1alpha1.ConditionCountsAgree,
 		isTrue(v1alpha1.ReasonCountsMatch, None, "The game and the proxies report the same player count."),
 		isFalse(v1alpha1.ReasonRosterDisagrees, Warning, "The game and the proxies have reported different player counts for 30 seconds. The higher count is "+
 			"used. The message gives both counts and what to check."),
-	)...)
+	)
 	rows = append(rows, entries(kind, v1alpha1.ConditionLagging,
 		isTrue(v1alpha1.ReasonSustainedLag, Warning, "The game has repeatedly logged that it cannot keep up. Other servers do not have this condition."),
 	)...)
