@@ -55,7 +55,7 @@ or apply anything. It omits the passwords that it recognizes by name or form.`,
 	flags.SortFlags = false
 	flags.StringVar(&o.onlineMode, "online-mode", "", "true if players have the UUIDs of their accounts, otherwise false")
 	flags.StringSliceVar(&o.input.Only, "only", nil, "services or workloads to convert; the default is all that use itzg's image")
-	flags.StringVar(&o.input.EnvFile, "env-file", "", "file with variables for the Compose file; the default is its .env")
+	flags.StringVar(&o.input.EnvFile, "env-file", "", "file with variables for the Compose file; the default is the .env file in the same directory")
 	flags.StringVar(&o.translation.Network, "network", "", "existing Network to join; the default is a new one")
 	flags.StringVar(&o.expose, "expose", "", "LoadBalancer, NodePort or ClusterIP; the default is the old type")
 	flags.StringVar(&o.translation.Version, "version", "", "fixed Minecraft version to set")

@@ -20,7 +20,7 @@ func checkAddresses(_ *Facts, namespace *Namespace, found *findings) {
 	checkExternals(namespace, found)
 	exposed := slices.DeleteFunc(slices.Clone(namespace.ServerGroups), func(group v1alpha1.ServerGroup) bool { return !authentication.IsExposed(&group) })
 	if len(namespace.ProxyGroups)+len(exposed) == 0 {
-		found.warn(named("Namespace", "", namespace.Name), "It has no ProxyGroup, so players cannot connect.", "Create a ProxyGroup.")
+		found.warn(named("Namespace", "", namespace.Name), "The Network has no ProxyGroup, so players cannot connect.", "Create a ProxyGroup.")
 		return
 	}
 	if found.skip(namespace.Services.Gap) {
@@ -30,7 +30,7 @@ func checkAddresses(_ *Facts, namespace *Namespace, found *findings) {
 		group := &namespace.ProxyGroups[i]
 		remedy := seeConditions("proxygroup", group)
 		if checkService(namespace, naming.ProxyServiceName(group.Name), remedy, found) && group.Status.Address == "" {
-			found.warn(describe("ProxyGroup", group), "It has no address. It gets one when a proxy is ready.", remedy)
+			found.warn(describe("ProxyGroup", group), "The group has no address until a proxy is ready.", remedy)
 		}
 	}
 	for i := range exposed {
@@ -39,7 +39,7 @@ func checkAddresses(_ *Facts, namespace *Namespace, found *findings) {
 }
 
 func seeConditions(resource string, group metav1.Object) string {
-	return fmt.Sprintf("The group's conditions show the cause: kubectl describe %s %s -n %s", resource, group.GetName(), group.GetNamespace())
+	return fmt.Sprintf("To see the cause in the group's conditions, run: kubectl describe %s %s -n %s", resource, group.GetName(), group.GetNamespace())
 }
 
 // checkService reports whether players can reach a Service.
@@ -47,11 +47,11 @@ func checkService(namespace *Namespace, name, remedy string, found *findings) bo
 	services, object := namespace.Services.Items, named("Service", namespace.Name, name)
 	switch at := slices.IndexFunc(services, func(service corev1.Service) bool { return service.Name == name }); {
 	case at < 0:
-		found.fail(object, "The manager has not created it, so players cannot connect.", remedy)
+		found.fail(object, "The manager has not created the Service, so players cannot connect.", remedy)
 	case services[at].Spec.Selector[naming.LabelGameLogin] == string(naming.NoLogin):
-		found.fail(object, "The manager keeps it closed, so players cannot connect.", remedy)
+		found.fail(object, "The manager has disconnected the Service from the game's pod, so players cannot connect.", remedy)
 	case services[at].Spec.Type == corev1.ServiceTypeLoadBalancer && len(services[at].Status.LoadBalancer.Ingress) == 0:
-		found.fail(object, "Its load balancer has no address, so players cannot connect.",
+		found.fail(object, "The Service's load balancer has no address, so players cannot connect.",
 			"A cloud provider needs a few minutes to assign an address. If the cluster has no load balancers, install one or use expose.type NodePort.")
 	default:
 		return true

@@ -130,12 +130,12 @@ func checkQuotas(_ *Facts, namespace *Namespace, found *findings) {
 		switch {
 		case found.skip(trial.gap), trial.refusal == "", blocked[trial.group]:
 		case quotaRefusesAll(trial.refusal):
-			found.fail(trial.group, "A quota refuses all of its pods: "+trial.refusal,
-				"Set those values in the group's resources, and in a ServerGroup's agentResources. Or add a LimitRange with defaults.")
+			found.fail(trial.group, "A quota refuses all pods of the group: "+trial.refusal,
+				"Set the requests and limits that the quota requires in the group's resources, and in a ServerGroup's agentResources. Or add a LimitRange with defaults.")
 		case quotaIsFull(trial.refusal):
 			found.warn(trial.group, "It cannot add a pod: "+trial.refusal, raise)
 		default:
-			found.skip(installation.Gap("another rule refuses the pods of " + trial.group + " first"))
+			found.skip(installation.Gap("an admission rule refuses the pods of " + trial.group + " before the API server checks the quotas"))
 		}
 	}
 }
@@ -149,7 +149,7 @@ func checkAdmission(_ *Facts, namespace *Namespace, found *findings) {
 				"Change the group, or the label "+naming.LabelPodSecurity+" of namespace "+namespace.Name+".")
 		default:
 			// Such a rule may treat the manager differently from the caller.
-			found.warn(trial.group, "An admission rule refuses its pod when you create it: "+trial.refusal, "Change the group or the rule that the message names.")
+			found.warn(trial.group, "An admission rule refuses the group's pod in a dry run with your credentials: "+trial.refusal, "Change the group or the rule that the message names.")
 		}
 	}
 }

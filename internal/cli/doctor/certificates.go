@@ -17,18 +17,18 @@ const overdue = 29 * 24 * time.Hour
 
 // checkCertificates reads the public CA. The serving certificate is in a Secret, and is not checked.
 func checkCertificates(facts *Facts, namespace *Namespace, found *findings) {
-	const remedy = "A running manager repairs this. If it does not, read its log and the Network's NamespacePrepared condition."
+	const remedy = "A running manager repairs this. If the problem remains, read the manager's log and the Network's NamespacePrepared condition."
 	object := named("ConfigMap", namespace.Name, naming.ChannelConfigMap)
 	if found.skip(namespace.Channel.Gap) {
 		return
 	}
 	if namespace.Channel.Object == nil {
-		found.fail(object, "It is missing, so no pod can start. The manager creates it for an accepted Network.", remedy)
+		found.fail(object, "The ConfigMap is missing, so no pod can start. The manager creates this ConfigMap for an accepted Network.", remedy)
 		return
 	}
 	bundle, err := cert.ParseCertsPEM([]byte(namespace.Channel.Object.Data[naming.ChannelCAKey]))
 	if err != nil {
-		found.fail(object, "Its ca.crt key does not contain a certificate, so pods cannot verify the manager.", remedy)
+		found.fail(object, "The ConfigMap's ca.crt key does not contain a certificate, so pods cannot verify the manager.", remedy)
 		return
 	}
 	// During a rotation, the bundle also holds the previous CA.

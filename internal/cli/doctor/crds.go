@@ -54,11 +54,11 @@ func checkCRDs(facts *Facts, found *findings) {
 		case installed == nil:
 			found.fail(object, "It is missing.", applyAgain)
 		case installed.DeletionTimestamp != nil:
-			found.fail(object, "It is being deleted, and waits for the finalizers of its objects.",
+			found.fail(object, "The CRD is being deleted, and waits for the finalizers of its objects.",
 				`Finish the removal, and install the operator again. See "If the operator was removed first" in the manual.`)
 		case !apihelpers.IsCRDConditionTrue(installed, apiextensionsv1.Established):
-			found.fail(object, "It is not established, so the API server does not serve it.",
-				"Its conditions show the cause: kubectl describe crd "+installed.Name)
+			found.fail(object, "The CRD is not established, so the API server does not serve it.",
+				"To see the cause in the CRD's conditions, run: kubectl describe crd "+installed.Name)
 		default:
 			checkSchema(facts, crd, found)
 		}
@@ -78,7 +78,7 @@ func checkSchema(facts *Facts, crd CRD, found *findings) {
 		return
 	}
 	found.fail(describe("CustomResourceDefinition", crd.Known),
-		fmt.Sprintf("It is older than the manager (%s). It lacks %s.", facts.Selected[current].Version(), some(missing)),
+		fmt.Sprintf("The CRD is older than the manager (%s) and lacks %s.", facts.Selected[current].Version(), some(missing)),
 		"Apply the CRDs of the manager's version. The API server drops or rejects fields and values that the CRDs lack.")
 }
 

@@ -24,9 +24,9 @@ func TestProblemsOfTheAPIServer(t *testing.T) {
 		kubernetes string
 		crds       []CRD
 	}{
-		"needs Kubernetes":    {kubernetes: "v1.32.9-eks-1"},
-		"is not established":  {crds: crds(metav1.ObjectMeta{})},
-		"It is being deleted": {crds: crds(metav1.ObjectMeta{DeletionTimestamp: &metav1.Time{}})},
+		"needs Kubernetes":         {kubernetes: "v1.32.9-eks-1"},
+		"is not established":       {crds: crds(metav1.ObjectMeta{})},
+		"The CRD is being deleted": {crds: crds(metav1.ObjectMeta{DeletionTimestamp: &metav1.Time{}})},
 	} {
 		diagnosis := Diagnose(&Facts{Installation: &installation.Installation{Kubernetes: row.kubernetes, Gap: "of the test"}, CRDs: row.crds})
 		if text := diagnosis.Text(terminal.Colours{}); diagnosis.count(Failed) != 1 || !strings.Contains(text, want) {

@@ -27,7 +27,7 @@ func checkGames(_ *Facts, namespace *Namespace, found *findings) {
 			found.warn(object, "The manager reports that "+hold, seeAuthentication)
 		}
 		if takesOtherUUIDs(group, namespace.Networks) {
-			found.warn(object, "It runs an existing world with forwarding: None. If that world comes from a server in online mode, "+
+			found.warn(object, "The group runs an existing world with forwarding: None. If that world comes from a server in online mode, "+
 				"its players get different UUIDs, and seem to lose their inventories.", "Set server.authentication: Game. "+seeAuthentication)
 		}
 		checkSoftware(group, podspec.GameOf(overview.NetworkOf(group, namespace.Networks), group), found)

@@ -77,8 +77,8 @@ func checkReplicas(manager *Manager, found *findings) bool {
 	cause, remedy := podProblem(manager)
 	switch ready := manager.Status.ReadyReplicas; {
 	case wanted == 0:
-		found.fail(object, "It is scaled to zero, so groups do not scale and servers are not replaced.",
-			fmt.Sprintf("Start it: kubectl scale deployment %s -n %s --replicas=1", manager.Name, manager.Namespace))
+		found.fail(object, "The manager is scaled to zero, so groups do not scale and servers are not replaced.",
+			fmt.Sprintf("To start the manager, run: kubectl scale deployment %s -n %s --replicas=1", manager.Name, manager.Namespace))
 		return false
 	case ready == 0:
 		found.fail(object, "No pod is ready."+cause, remedy)
@@ -89,7 +89,7 @@ func checkReplicas(manager *Manager, found *findings) bool {
 		found.skip(manager.Pods.Gap)
 	}
 	if wanted > 1 && !manager.ElectsLeader {
-		found.fail(object, "It has several replicas without leader election, so they conflict with each other.", "Add the --leader-elect argument.")
+		found.fail(object, "The manager has several replicas without leader election, so the replicas conflict with each other.", "Add the --leader-elect argument.")
 	}
 	return true
 }
@@ -108,7 +108,7 @@ func podProblem(manager *Manager) (string, string) {
 			}
 		}
 	}
-	return "", "The events of its pods show the cause: kubectl describe pods -n " + manager.Namespace
+	return "", "To see the cause in the events of the manager's pods, run: kubectl describe pods -n " + manager.Namespace
 }
 
 func problemOf(pod *corev1.Pod) (string, string) {
@@ -132,9 +132,9 @@ func problemOf(pod *corev1.Pod) (string, string) {
 // describeExit returns the end of a sentence, and a remedy.
 func describeExit(exit podstatus.Exit) (string, string) {
 	if exit.OutOfMemory() {
-		return "ran out of memory.", `Raise the memory limit of its Deployment. See "Size the manager" in the manual.`
+		return "ran out of memory.", `Raise the memory limit of the manager's Deployment. See "Size the manager" in the manual.`
 	}
-	return fmt.Sprintf("exited with code %d.", exit.ExitCode), fmt.Sprintf("Read its log: kubectl logs %s -n %s --previous", exit.Pod.Name, exit.Pod.Namespace)
+	return fmt.Sprintf("exited with code %d.", exit.ExitCode), fmt.Sprintf("Read the manager's log: kubectl logs %s -n %s --previous", exit.Pod.Name, exit.Pod.Namespace)
 }
 
 // recentRestart is how long a restart of the manager is reported.
@@ -151,7 +151,7 @@ func checkRestarts(facts *Facts, manager *Manager, found *findings) {
 		}
 		if age := facts.Now.Sub(exit.FinishedAt.Time); age < recentRestart {
 			cause, remedy := describeExit(exit)
-			found.warn(describe("Pod", pod), fmt.Sprintf("It is ready, but has restarted %s. The last time, %s ago, it %s",
+			found.warn(describe("Pod", pod), fmt.Sprintf("The manager is ready, but has restarted %s. The last time, %s ago, it %s",
 				english.Plural(int(container.RestartCount), "time", ""), duration.HumanDuration(max(0, age)), cause), remedy)
 		}
 	}
@@ -172,9 +172,9 @@ func checkChannelService(manager *Manager, found *findings) {
 	switch service := manager.Service.Object; {
 	case !manager.UsesService, found.skip(manager.Service.Gap):
 	case service == nil:
-		found.fail(object, "It is missing, so agents and proxies cannot reach the manager.", applyAgain)
+		found.fail(object, "The Service is missing, so agents and proxies cannot reach the manager.", applyAgain)
 	case !labels.SelectorFromSet(service.Spec.Selector).Matches(labels.Set(manager.Spec.Template.Labels)):
-		found.fail(object, "It does not select the manager's pods, so agents and proxies cannot reach them.", "Correct its selector.")
+		found.fail(object, "The Service does not select the manager's pods, so agents and proxies cannot reach them.", "Correct its selector.")
 	}
 }
 
@@ -189,10 +189,10 @@ func checkWatchers(facts *Facts, namespace *Namespace, found *findings) {
 	}
 	switch object := named("Namespace", "", namespace.Name); {
 	case len(watchers) > 1:
-		found.fail(object, "Several managers watch it and scale the same groups: "+some(watchers)+".",
-			"Remove all but one, or give them separate lists in --watch-namespaces.")
+		found.fail(object, "Several managers watch this namespace and scale the same groups: "+some(watchers)+".",
+			"Remove all managers except one, or give each manager different namespaces in --watch-namespaces.")
 	case len(watchers) == 0 && !found.skip(facts.Gap):
-		found.fail(object, "No manager watches it.", "Bind a manager's role there, and add the namespace to its --watch-namespaces.")
+		found.fail(object, "No manager watches it.", "Bind a manager's role in this namespace, and add the namespace to that manager's --watch-namespaces.")
 	}
 	for i := range namespace.Networks {
 		network := &namespace.Networks[i]

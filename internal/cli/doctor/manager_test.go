@@ -25,8 +25,8 @@ func TestARestartOfAReadyManagerIsReportedForAnHour(t *testing.T) {
 	for age, want := range map[time.Duration]findings{
 		time.Hour: nil,
 		5 * time.Minute: {{
-			Result: Warning, Object: "Pod system/manager-a", Remedy: "Read its log: kubectl logs manager-a -n system --previous",
-			Message: "It is ready, but has restarted 4 times. The last time, 5m ago, it exited with code 1.",
+			Result: Warning, Object: "Pod system/manager-a", Remedy: "Read the manager's log: kubectl logs manager-a -n system --previous",
+			Message: "The manager is ready, but has restarted 4 times. The last time, 5m ago, it exited with code 1.",
 		}},
 	} {
 		var got findings

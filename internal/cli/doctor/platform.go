@@ -46,7 +46,7 @@ func checkMesh(namespace *Namespace, found *findings) {
 		for _, container := range slices.Concat(spec.InitContainers, spec.Containers) {
 			if slices.Contains(meshSidecars, container.Name) {
 				found.warn(named("Namespace", "", namespace.Name),
-					"Its pods have the sidecar "+container.Name+". Proxies and backups connect to pod addresses, which a service mesh may refuse.",
+					"Pods in this namespace have the sidecar "+container.Name+". Proxies and backups connect to pod addresses, which a service mesh may refuse.",
 					"Disable sidecar injection for this namespace, and restart its groups."+platformsPage)
 			}
 		}
@@ -65,7 +65,7 @@ func checkSELinux(facts *Facts, namespace *Namespace, found *findings) {
 	for i := range namespace.ServerGroups {
 		group := &namespace.ServerGroups[i]
 		if group.Spec.Backup.Repository.SecretRef.Name != "" && !namespace.hasSELinuxLevel() && !found.skip(facts.Nodes.Gap) && slices.ContainsFunc(facts.Nodes.Items, enforces) {
-			found.warn(describe("ServerGroup", group), "On the cluster's Bottlerocket nodes, SELinux prevents a backup from reading its world.",
+			found.warn(describe("ServerGroup", group), "On the cluster's Bottlerocket nodes, SELinux prevents a backup from reading the group's world.",
 				"Set defaults.seLinuxLevel in the Network."+platformsPage)
 		}
 	}
@@ -77,7 +77,7 @@ const openShiftLeaseSeconds = 72
 
 func checkOpenShift(facts *Facts, namespace *Namespace, found *findings) {
 	if namespace.hasSELinuxLevel() {
-		found.warn(named("Namespace", "", namespace.Name), "Its Network sets an SELinux level, although OpenShift assigns one.", "Remove defaults.seLinuxLevel."+platformsPage)
+		found.warn(named("Namespace", "", namespace.Name), "The Network sets an SELinux level, although OpenShift assigns one.", "Remove defaults.seLinuxLevel."+platformsPage)
 	}
 	for _, manager := range facts.Selected {
 		if lease := manager.Lease.Object; lease != nil && ptr.Deref(lease.Spec.LeaseDurationSeconds, 0) < openShiftLeaseSeconds {
@@ -107,10 +107,10 @@ func checkAWSLoadBalancer(group *v1alpha1.ProxyGroup, service *corev1.Service, p
 		applies, fine   bool
 		message, remedy string
 	}{
-		{attributes != "", isNLB, "Its Service does not belong to the AWS Load Balancer Controller, so its annotations may be ignored.", "Create a group with loadBalancerClass."},
-		{isNLB, setting("scheme") != "", "Its load balancer has no scheme, and is private by default.", "Set the load balancer's scheme annotation."},
-		{isNLB, strings.Contains(attributes, "connection_termination.enabled=false"), "Its load balancer disconnects the players of a proxy that is replaced.", "Turn connection termination off."},
-		{ipTargets, keepsAddresses, "Its IP targets hide the players' addresses.", "Preserve client addresses."},
+		{attributes != "", isNLB, "The group's Service does not belong to the AWS Load Balancer Controller, so the Service's annotations may be ignored.", "Create a group with loadBalancerClass."},
+		{isNLB, setting("scheme") != "", "The group's load balancer has no scheme annotation, and is private by default.", "Set the load balancer's scheme annotation."},
+		{isNLB, strings.Contains(attributes, "connection_termination.enabled=false"), "The group's load balancer disconnects the players of a proxy that is replaced.", "Turn connection termination off."},
+		{ipTargets, keepsAddresses, "The load balancer uses IP targets, which hide the players' addresses.", "Preserve client addresses."},
 		{ipTargets, waits, "A rollout can transfer players before the load balancer has added the new proxy.", "Set update.minReadySeconds."},
 	} {
 		if row.applies && !row.fine {

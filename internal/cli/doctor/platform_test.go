@@ -80,7 +80,7 @@ func TestAnExposedWorldNeedsNoProxy(t *testing.T) {
 	const exposed = "servergroups: [{metadata: {name: world}, spec: {expose: {type: NodePort}}}]\n"
 	const service = exposed + "services: {items: [{metadata: {name: world-game}, spec: {selector: {spawnery.cloud/game-login: "
 	for text, want := range map[string][]string{
-		service + "online}}}]}": nil, service + "closed}}}]}": {"keeps it closed"}, exposed: {"has not created it"}, "servergroups: [{}]": {"no ProxyGroup"},
+		service + "online}}}]}": nil, service + "closed}}}]}": {"has disconnected the Service"}, exposed: {"has not created the Service"}, "servergroups: [{}]": {"no ProxyGroup"},
 	} {
 		var namespace Namespace
 		if err := yaml.UnmarshalStrict([]byte(text), &namespace); err != nil {

@@ -19,9 +19,9 @@ func checkPodSecurity(facts *Facts, namespace *Namespace, found *findings) {
 	}
 	remedy, level := "Spawnery's pods meet the restricted level. If the namespace's other pods do too, run: ", "restricted"
 	if slices.ContainsFunc(namespace.ProxyGroups, func(group v1alpha1.ProxyGroup) bool { return group.Spec.Expose.Type == v1alpha1.ExposeHostPort }) {
-		remedy, level = "Only the privileged level allows the proxies' host ports, and that level has no restrictions. If you trust these users with the nodes, run: ", "privileged"
+		remedy, level = "Only the privileged level allows the proxies' host ports, and that level has no restrictions. If you trust everyone who can create pods in this namespace with full access to the nodes, run: ", "privileged"
 	}
 	found.warn(describe("Namespace", object),
-		"It has no Pod Security level. Unless a cluster-wide policy prevents it, users who may create pods, as spawnery-admin does, can take over a node.",
+		"The namespace has no Pod Security level. Unless a cluster-wide policy prevents it, any user who is allowed to create pods can take over a node. That includes users with the spawnery-admin role.",
 		remedy+"kubectl label namespace "+namespace.Name+" "+naming.LabelPodSecurity+"="+level)
 }

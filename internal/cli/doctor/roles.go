@@ -109,17 +109,17 @@ func checkRoles(facts *Facts, found *findings) {
 		switch {
 		case len(missing) == 0:
 		case facts.knowsNeedsOf(manager):
-			found.fail(account, "It is not allowed to "+some(missing)+".", "Apply the roles and bindings of the manager's version again.")
+			found.fail(account, "The manager is not allowed to "+some(missing)+".", "Apply the roles and bindings of the manager's version again.")
 		default:
-			found.warn(account, fmt.Sprintf("It is not allowed to %s. Version %s needs this access, but the manager may be older.", some(missing), facts.Client),
+			found.warn(account, fmt.Sprintf("The manager is not allowed to %s. Version %s needs this access, but the manager may be older.", some(missing), facts.Client),
 				"Apply the roles and bindings of the manager's version again.")
 		}
 		const remove = "Remove the rule or the binding that grants this."
 		if len(onClaims) > 0 {
-			found.fail(account, "It may "+some(onClaims)+". Only a user should be able to destroy a world.", remove)
+			found.fail(account, "The manager is allowed to "+some(onClaims)+". Only a user should be able to destroy a world.", remove)
 		}
 		if len(onSecrets) > 0 {
-			found.warn(account, "It may "+some(onSecrets)+". It needs to read only its own certificate.", remove)
+			found.warn(account, "The manager is allowed to "+some(onSecrets)+". The manager needs to read only its own certificate.", remove)
 		}
 	}
 }

@@ -46,7 +46,7 @@ func checkStorage(facts *Facts, namespace *Namespace, found *findings) {
 			continue
 		}
 		if problem := facts.classProblem(group.Spec.Storage.StorageClassName); problem != "" {
-			found.warn(describe("ServerGroup", group), "Its claims would get no volume, because "+problem+".", facts.classRemedy(group.Spec.Storage.StorageClassName))
+			found.warn(describe("ServerGroup", group), "The group's claims would get no volume, because "+problem+".", facts.classRemedy(group.Spec.Storage.StorageClassName))
 		}
 	}
 }
@@ -58,9 +58,9 @@ func checkRestoredClaims(namespace *Namespace, found *findings) {
 	for _, claim := range inventory.InState(claims.Orphaned) {
 		if claim.Restored && slices.ContainsFunc(namespace.ServerGroups, func(group v1alpha1.ServerGroup) bool { return group.Name == claim.Group }) {
 			found.warn(named("PersistentVolumeClaim", claim.Namespace, claim.Name),
-				"It holds a restored world, which ServerGroup "+claim.Group+" does not use.",
+				"The claim contains a restored world, which ServerGroup "+claim.Group+" does not use.",
 				"To start that world, add the claim to storage.existingClaims in the group's manifest. "+
-					"If you no longer need it, see how to delete it: kubectl spawnery orphans --commands -n "+claim.Namespace)
+					"If you no longer need the world, print the commands that delete the claim: kubectl spawnery orphans --commands -n "+claim.Namespace)
 		}
 	}
 }
@@ -101,8 +101,8 @@ func checkPendingClaim(facts *Facts, claim *corev1.PersistentVolumeClaim, found 
 	if problem := facts.classProblem(claim.Spec.StorageClassName); problem != "" {
 		found.fail(object, "It cannot get a volume, because "+problem+".", facts.classRemedy(claim.Spec.StorageClassName))
 	} else if facts.Now.Sub(claim.CreationTimestamp.Time) > provisioningTime {
-		found.warn(object, "It has had no volume for more than five minutes.",
-			fmt.Sprintf("Its events show the cause: kubectl describe pvc %s -n %s", claim.Name, claim.Namespace))
+		found.warn(object, "The claim has had no volume for more than five minutes.",
+			fmt.Sprintf("To see the cause in the claim's events, run: kubectl describe pvc %s -n %s", claim.Name, claim.Namespace))
 	}
 }
 

@@ -12,7 +12,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/installation"
 )
 
-const replacePods = "Replace those pods at a quiet time, with kubectl spawnery restart. If a ProxyGroup sets spec.image, update that instead."
+const replacePods = "Replace those pods at a quiet time, with kubectl spawnery restart. If a ProxyGroup sets spec.image, update that image instead."
 
 // oldestKubernetes is the bundle's minKubeVersion.
 const oldestKubernetes = "1.33"

@@ -45,7 +45,7 @@ The namespace is minecraft, unless you set -n.
 With --authentication game, it writes one server that authenticates players itself, and no proxy. That works with any
 type and version, and is the default where the proxy cannot forward a player's identity.
 
-The manifest has no Namespace, so that deleting it with kubectl keeps the world.`,
+The manifest has no Namespace, so that deleting the manifest's objects does not delete the world.`,
 		Example: `  kubectl spawnery init --accept-eula -f network.yaml
   kubectl spawnery init --accept-eula --type fabric --version 1.21.11 --load-balancer
   kubectl spawnery init --accept-eula --type forge --version 1.20.1 --memory 8Gi`,

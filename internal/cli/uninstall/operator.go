@@ -136,7 +136,7 @@ func (s *survey) otherUsers(ctx context.Context, c client.Reader) string {
 	}
 	for _, o := range all {
 		if !slices.Contains(s.watched, o.Namespace) {
-			return describe(o) + " is outside the watched namespaces and needs them"
+			return describe(o) + " is outside the watched namespaces and needs these shared objects"
 		}
 	}
 	return ""

@@ -62,7 +62,7 @@ func checkManager(s *survey) error {
 	needed := len(ofKind(s.networks, "Server")) > 0 || s.manager == nil && len(s.networks) > 0
 	if problem := managerProblem(s.Installation, s.manager); needed && problem != "" {
 		return fmt.Errorf("no manager runs (%s), and only a manager drains servers; nothing was deleted. "+
-			`To find out how to start it, run kubectl spawnery doctor. To skip the drain, see "If the operator was removed first" in the manual`, problem)
+			`To find out how to start the manager, run kubectl spawnery doctor. To skip the drain, see "If the operator was removed first" in the manual`, problem)
 	}
 	return nil
 }
@@ -86,7 +86,7 @@ func checkNetworks(s *survey) error {
 // addOperator deletes nothing of the operator while its manager stays.
 func (p *plan) addOperator(s *survey) {
 	if s.manager != nil && !p.mayDelete(s, deploymentOf(s.manager)) {
-		p.stays = append(p.stays, "the rest of the operator, while its manager exists")
+		p.stays = append(p.stays, "the rest of the operator, until the manager's Deployment is deleted")
 		p.next = append(p.next, "kubectl spawnery uninstall -n "+s.namespace+" (again, to remove what remains)")
 		return
 	}

@@ -84,8 +84,8 @@ func chooseManager(found *installation.Installation, namespace string) (*install
 	case len(matches) == 1:
 		return matches[0], nil
 	case len(choices) > 0:
-		return nil, fmt.Errorf("this command removes a manager and the networks of all namespaces that it watches; "+
-			"name the manager's namespace with %s", strings.Join(choices, " or "))
+		return nil, fmt.Errorf("this command removes a manager and the networks of all namespaces that the manager "+
+			"watches; name the manager's namespace with %s", strings.Join(choices, " or "))
 	case found.Gap != "":
 		return nil, fmt.Errorf("no manager was found, and %s; name the manager's namespace with -n", found.Gap)
 	}
@@ -158,4 +158,4 @@ func deploymentOf(manager *installation.Manager) object {
 }
 
 var errUnknownNamespaces = errors.New("the manager takes --watch-namespaces from a ConfigMap or a Secret, so its networks are unknown; " +
-	"write the list into its Deployment first")
+	"list the namespaces directly in the manager's Deployment first")

@@ -78,7 +78,7 @@ func (k *comparison) checkSettings() {
 		k.warn("Velocity disconnects the players of a proxy that crashes.", "Set failover-on-unexpected-server-disconnect = true in [advanced].")
 	}
 	if c.forcedHosts == nil {
-		k.fail("Without the [forced-hosts] table, Velocity uses its examples, and does not start if their servers are missing.", "Add that table. It may be empty.")
+		k.fail("Without the [forced-hosts] table, Velocity uses its built-in example hosts. Velocity does not start if [servers] lacks the servers of those examples.", "Add that table. It may be empty.")
 	}
 }
 
@@ -88,9 +88,9 @@ func (k *comparison) checkEntries() {
 		case !found:
 			k.fail(fmt.Sprintf("[servers] lacks the entry %s, so players cannot move to the group %s.", entry.Name, entry.Group), k.copyTables)
 		case a.port < 0:
-			k.warn(fmt.Sprintf("The port of the server %s is not a number, so it was not compared.", entry.Name), "Pass the file as Velocity reads it.")
+			k.warn(fmt.Sprintf("The port of the server %s is not a number, so the port was not checked.", entry.Name), "Replace any placeholders in the file with their values, and check the file again.")
 		case !k.reaches(a, entry.Port):
-			k.fail(fmt.Sprintf("The server %s has the address %s, but its entry has the port %d.", entry.Name, a.text, entry.Port), k.copyTables)
+			k.fail(fmt.Sprintf("The server %s has the address %s, but its entry in spec.upstream.entries has the port %d.", entry.Name, a.text, entry.Port), k.copyTables)
 		}
 	}
 }
@@ -105,9 +105,9 @@ func (k *comparison) checkAddresses() {
 		case ours && !known && !slices.Contains(unknown, a.host):
 			unknown = append(unknown, a.host)
 			k.warn(fmt.Sprintf("The server %s has the host %s, which is not a name or address of the Service.", name, a.host),
-				"Check that the host routes to the Service, as a node address or your own DNS name might. In the cluster, use "+k.serviceHost()+".")
+				"Check that the host routes to the Service. The host can be a node's address or your own DNS name. If Velocity runs in the cluster, use "+k.serviceHost()+".")
 		case known && !ours && a.port >= 0 && !k.isEntry(name):
-			k.fail(fmt.Sprintf("The server %s has the address %s, but no entry has that port.", name, a.text), "Add it to spec.upstream.entries, or remove the server.")
+			k.fail(fmt.Sprintf("The server %s has the address %s, but no entry in spec.upstream.entries has that port.", name, a.text), "Add an entry with that port to spec.upstream.entries, or remove the server from velocity.toml.")
 		}
 	}
 }
@@ -143,7 +143,7 @@ func (k *comparison) checkList(list string, names []string) {
 	distinct := slices.Compact(slices.Clone(names))
 	for _, name := range distinct[:min(2, len(distinct))] {
 		if _, ours := k.leadsTo(name); !ours {
-			k.warn(fmt.Sprintf("The server list of %s has %s near its start, so players can end up there when a proxy is replaced.", list, name),
+			k.warn(fmt.Sprintf("The server list of %s has %s among its first two servers, so Velocity can send players to that server when a proxy is replaced.", list, name),
 				"Start the list with two servers that point to the proxies.")
 			return
 		}

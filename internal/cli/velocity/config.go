@@ -60,9 +60,9 @@ func ReadConfig(r io.Reader) (*Config, error) {
 	case err != nil:
 		return nil, err
 	case len(content) > maxConfigBytes:
-		return nil, errors.New("it is larger than 1 MiB; pass Velocity's velocity.toml")
+		return nil, errors.New("the file is larger than 1 MiB; pass Velocity's velocity.toml")
 	case bytes.IndexByte(content, 0) >= 0:
-		return nil, errors.New("it is not UTF-8 text; pass Velocity's velocity.toml")
+		return nil, errors.New("the file is not UTF-8 text; pass Velocity's velocity.toml")
 	}
 	// A struct would also take keys in the wrong case, which Velocity ignores.
 	var root map[string]any
@@ -80,7 +80,7 @@ func decodeConfig(root map[string]any) (*Config, error) {
 	var d decoder
 	servers, advanced := value[map[string]any](&d, root, "servers", nil), value[map[string]any](&d, root, "advanced", nil)
 	if servers == nil {
-		return nil, errors.New("it has no [servers] table; pass Velocity's velocity.toml")
+		return nil, errors.New("the file has no [servers] table; pass Velocity's velocity.toml")
 	}
 	c := &Config{
 		forwardingMode: value(&d, root, "player-info-forwarding-mode", "none"),

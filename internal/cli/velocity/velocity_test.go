@@ -117,7 +117,7 @@ func TestCompare(t *testing.T) {
 		"another namespace":    {".minecraft.", ".staging.", "severe=false The server lobby has the host inner-proxy.staging.svc"},
 		"a placeholder":        {":25602", ":${PORT}", "severe=false The port of the server survival is not a number"},
 		"a missing entry":      {"lobby", "hub", "severe=true [servers] lacks the entry lobby"},
-		"a wrong port":         {":25601", ":25565", "severe=true The server lobby has the address inner-proxy.minecraft.svc:25565, but its entry has the port 25601"},
+		"a wrong port":         {":25601", ":25565", "severe=true The server lobby has the address inner-proxy.minecraft.svc:25565, but its entry in spec.upstream.entries has the port 25601"},
 		"a removed entry":      {survival, survival + "\npvp = \"inner-proxy:25603\"", "severe=true The server pvp has the address inner-proxy:25603, but no entry"},
 		"no forwarding":        {"player-info", "Player-Info", "severe=true Velocity does not use modern forwarding"},
 		"offline mode":         {settings, settings + "online-mode = false\n", "severe=true Velocity has online-mode = false"},

@@ -150,7 +150,7 @@ func (r *composeReader) addServer(service types.ServiceConfig) error {
 		return fmt.Errorf("docker compose would interpret the name %q as a flag; rename the service", service.Name)
 	}
 	if len(service.VolumesFrom) > 0 {
-		return fmt.Errorf("volumes_from hides where the world is; list the volumes of %s in this service", service.VolumesFrom[0])
+		return fmt.Errorf("convert cannot locate the world through volumes_from; list the volumes of %s in this service", service.VolumesFrom[0])
 	}
 	server := &Server{Workload: r.workload(service), Pod: corev1.PodSpec{Containers: []corev1.Container{r.container(service)}}}
 	if service.StopGracePeriod != nil {
@@ -184,7 +184,7 @@ func (r *composeReader) noteLeftOut(service types.ServiceConfig, converted ...st
 	for _, key := range slices.Sorted(maps.Keys(labelsOf(service))) {
 		if !slices.Contains(convertedLabels, key) {
 			left = append(left, "the label "+key)
-			r.After.Addf("Programs that read the Docker labels of %s, such as a reverse proxy or a dashboard, no longer find it. Enter the new address in their own settings.", service.Name)
+			r.After.Addf("Programs that read the Docker labels of %s, such as a reverse proxy or a dashboard, no longer find the server. Enter the server's new address in the settings of those programs.", service.Name)
 		}
 	}
 	for _, volume := range service.Volumes {

@@ -14,7 +14,7 @@ import (
 
 // leaveBehind says what a service that stays in Docker loses, and what the servers lose with it.
 func (r *composeReader) leaveBehind(other types.ServiceConfig) {
-	r.Notef("The service %s stays in Docker. It and the game can no longer reach each other by their service names.", other.Name)
+	r.Notef("The service %s stays in Docker. That service and the game can no longer reach each other by their service names.", other.Name)
 	for _, server := range r.Servers {
 		game := r.project.Services[server.Name]
 		r.addDependency(game, other)
@@ -29,7 +29,7 @@ func (r *composeReader) leaveBehind(other types.ServiceConfig) {
 		case MentionsBackup(other.Name, other.Image):
 			r.Losef(EndsBackups, "the service %s would continue to back up the old files of %s; set spec.backup", other.Name, game.Name)
 		default:
-			r.Notef("%s: it keeps the old files of %s, and its changes no longer reach the game. Use kubectl spawnery files, or make it a sidecar.", other.Name, game.Name)
+			r.Notef("%s: this service still uses the old files of %s, which the new server does not read. To change the new files, make the service a sidecar, or use kubectl spawnery files.", other.Name, game.Name)
 		}
 	}
 }
@@ -41,7 +41,7 @@ func (r *composeReader) addDependency(game, other types.ServiceConfig) {
 	names := variablesNaming(game, other)
 	dependency, depends := game.DependsOn[other.Name]
 	if dependency.Condition == types.ServiceConditionCompletedSuccessfully {
-		r.Notef("%s no longer runs before each start of %s. If it must, add it to spec.initContainers.", other.Name, game.Name)
+		r.Notef("%s no longer runs before each start of %s. If the game needs that step, add the step's container to spec.initContainers.", other.Name, game.Name)
 		return
 	}
 	if len(names) == 0 && !depends && !databaseImage.MatchString(other.Image) {

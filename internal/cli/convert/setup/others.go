@@ -77,7 +77,7 @@ func (r *objectReader) noteUnknownFields(object *unstructured.Unstructured, type
 func (r *objectReader) noteSharedServices(server *appsv1.StatefulSet) {
 	for _, service := range r.services {
 		if selects(service, server) && slices.ContainsFunc(r.workloads, func(other *appsv1.StatefulSet) bool { return other != server && selects(service, other) }) {
-			r.Notef("The Service %s selects %s and another workload. After the migration it routes to only one server, so create separate Services for the others.", service.Name, server.Name)
+			r.Notef("The Service %s selects %s and another workload. After the migration the Service routes to only one server, so create separate Services for the other servers.", service.Name, server.Name)
 		}
 	}
 }
@@ -90,10 +90,10 @@ func (r *objectReader) checkUseOfOldPods(object *unstructured.Unstructured) {
 	namesServer := strings.Contains(spec, "kubectl") && slices.ContainsFunc(r.Servers, func(s *Server) bool { return strings.Contains(spec, s.Name) })
 	switch isBackup := MentionsBackup(name, ""); {
 	case namesServer && isBackup:
-		r.Losef(EndsBackups, "the CronJob %s calls kubectl for the old workload; make it use the pod GROUP-0 and its container named server, or set spec.backup", name)
+		r.Losef(EndsBackups, "the CronJob %s calls kubectl for the old workload; make the CronJob use the pod GROUP-0 and its container named server, or set spec.backup", name)
 	case namesServer:
-		r.After.Addf("The CronJob %s calls kubectl for the old workload. If it restarts the game, put its schedule into the group's spec.scheduledRestart, and remove the "+
-			"CronJob. Otherwise make it use the pod GROUP-0 and its container named server.", name)
+		r.After.Addf("The CronJob %s calls kubectl for the old workload. If the CronJob restarts the game, put its schedule into the group's spec.scheduledRestart, and remove the "+
+			"CronJob. Otherwise make the CronJob use the pod GROUP-0 and its container named server.", name)
 	case isBackup && strings.Contains(spec, `"podAffinity"`):
 		r.Followers = append(r.Followers, name)
 	}

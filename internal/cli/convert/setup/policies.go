@@ -28,8 +28,8 @@ func (r *objectReader) addPolicy(object *unstructured.Unstructured) {
 		if !r.replaces(workload.Kind, workload.Name) || !p.selects(workload.Spec.Template.Labels) {
 			continue
 		}
-		r.Before.Addf("Extend the %s, or the new server may never become Ready. If it limits outgoing traffic, allow the namespace of Spawnery's manager. "+
-			"If it limits incoming traffic, admit the pods with the label spawnery.cloud/managed-by.", name)
+		r.Before.Addf("Extend the %s, or the new server may never become Ready. If the policy limits outgoing traffic, allow the namespace of Spawnery's manager. "+
+			"If the policy limits incoming traffic, allow the pods with the label spawnery.cloud/managed-by.", name)
 		for _, server := range r.Servers {
 			// A policy for the old proxy protects all servers behind it.
 			if p.limitsIngress() && (server.Name == workload.Name || r.Front != nil && r.Front.Name == workload.Name) {

@@ -185,7 +185,7 @@ func yamlProblem(err error) string {
 	case strings.HasPrefix(problem, "unknown anchor"):
 		return "an alias has no anchor; quote values that begin with *"
 	}
-	return "a key or a value cannot be read; if it is a template, render it first"
+	return "a key or a value cannot be read; if the input is a template, render it first"
 }
 
 // isServer reports whether a service or a workload is to be converted.
@@ -210,7 +210,7 @@ func (in Input) checkServers(found *Setup, names []string) error {
 	case len(names) == 0:
 		return errors.New("the input has no server: it has no service, Deployment or StatefulSet; itzg's chart does not render a workload until minecraftServer.eula is set")
 	}
-	return fmt.Errorf("the input has no server with the image itzg/minecraft-server; if a server's image is based on it, select that server with --only: %s", list)
+	return fmt.Errorf("the input has no server with the image itzg/minecraft-server; if a server's image is based on that image, select that server with --only: %s", list)
 }
 
 func checkCount(workloads int) error {

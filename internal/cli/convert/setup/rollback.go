@@ -54,9 +54,9 @@ func (r *objectReader) beforeMove(objects []*unstructured.Unstructured) ([]*unst
 			}
 		}
 		if err != nil {
-			return nil, fmt.Errorf("reading the %s annotation of %s: %w; set it again with the step that convert has printed, or remove it", RollbackAnnotation, refOf(workload), err)
+			return nil, fmt.Errorf("reading the %s annotation of %s: %w; remove the annotation, or set it again with the step that convert has printed", RollbackAnnotation, refOf(workload), err)
 		}
-		r.Notef("The migration of %s has begun. Start again at step 1, or go back.", refOf(workload))
+		r.Notef("The migration of %s has begun. Start again at step 1, or follow the steps to go back to the old server.", refOf(workload))
 	}
 	return objects, nil
 }

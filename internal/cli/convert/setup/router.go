@@ -106,7 +106,7 @@ func (r router) sleepSeconds(own string) int32 {
 }
 
 // noProxyProtocol ends the tasks for a game that expects a header before each connection.
-const noProxyProtocol = "The agent and the proxy do not use the PROXY protocol, so turn it off, or the server never becomes Ready."
+const noProxyProtocol = "The agent and the proxy do not use the PROXY protocol, so turn that protocol off in the game. Otherwise the server never becomes Ready."
 
 func (r router) noteProxyProtocol(found *Setup) {
 	if itzg.IsTrue(r.settings["USE_PROXY_PROTOCOL"]) {
@@ -116,11 +116,11 @@ func (r router) noteProxyProtocol(found *Setup) {
 
 func (r router) report(found *Setup) {
 	for _, host := range slices.Sorted(maps.Keys(r.routes)) {
-		found.Notef("mc-router's route for %s is left out, because %s is not a converted server. Add an ExternalServer for it.", cmp.Or(host, "other hosts"), r.routes[host])
+		found.Notef("mc-router's route for %s is left out, because %s is not a converted server. Add an ExternalServer for that server.", cmp.Or(host, "other hosts"), r.routes[host])
 	}
 	for _, filter := range []string{"CLIENTS_TO_ALLOW", "CLIENTS_TO_DENY"} {
 		if r.settings[filter] != "" {
-			found.Losef(Opens, "mc-router filters clients with %s, and the new proxy would admit them; filter them in your firewall", filter)
+			found.Losef(Opens, "mc-router filters clients with %s, and the new proxy would admit the blocked clients; block those clients in your firewall", filter)
 		}
 	}
 	r.noteProxyProtocol(found)

@@ -22,14 +22,14 @@ func (w writer) moveInCluster() List {
 	w.addInputChecks(&l)
 	w.addChecks(&l)
 	w.addNewObjects(&l)
-	l.add("Record what the next steps change. If you lose these steps, convert the objects of the namespace again.", each(w.workloads(), w.record)...)
+	l.add("Record the settings that the next steps change. If you lose this list of steps, run convert again on the objects of the namespace.", each(w.workloads(), w.record)...)
 	w.addLeaveGit(&l)
 	w.addHideReleases(&l)
-	l.add("Make the StatefulSet keep its claims. Without this, stopping it can delete the world.", each(w.Servers, w.keepClaims)...)
+	l.add("Make the StatefulSet keep its claims. Without this, stopping the StatefulSet can delete the world.", each(w.Servers, w.keepClaims)...)
 	l.add("The world is not on a claim, and may be lost when its pod stops. Ask the players to leave, run save-off and save-all flush "+
 		"in the game's console, and archive the world.", each(w.copiedWorlds(), w.packRunningWorld)...)
 	l.add("Stop the old server, and prevent it from starting again. The downtime starts here.", each(w.workloads(), w.stop)...)
-	l.add("Point the Services at the new pods. Their addresses do not change, although kubectl spawnery status shows an internal one.", each(w.Services, func(service *corev1.Service) []string {
+	l.add("Point the Services at the new pods. The Services' addresses do not change, although kubectl spawnery status shows an internal address.", each(w.Services, func(service *corev1.Service) []string {
 		return []string{w.point(service.Name, service.Spec)}
 	})...)
 	l.add("Reset the Services that only your earlier attempt used.", each(w.abandonedServices(), w.restoreService)...)
@@ -134,14 +134,14 @@ func (w writer) neededRefs() []setup.Ref {
 
 func (w writer) backInCluster() List {
 	var l List
-	w.addPackBack(&l, "Stop the game, and archive the world. The old server may start with an empty world, so give it the claim, or unpack this archive into its volume. "+
+	w.addPackBack(&l, "Stop the game, and archive the world. The old server may start with an empty world, so mount the claim in the old server, or unpack this archive into that server's volume. "+
 		"If there is nothing to archive, use the archive from the migration.")
 	if w.usesGit() {
 		l.ask("In Git, remove " + manifestFile + ". Push, and wait until that is applied.")
 	}
 	w.addStopNew(&l)
 	l.ask("These keys of server.properties keep Spawnery's values, unless the old server's variables set them: " + strings.Join(reservedNames(gameconfig.ReservedProperties()), ", ") +
-		". If you had set one in the file, take its value from the migration's archive.")
+		". If you had set one of these keys in the file, copy the old value from the migration's archive.")
 	w.addStartOld(&l, append(each(append(w.serviceRefs(), w.abandonedServices()...), w.restoreService), each(w.workloads(), func(old setup.Workload) []string {
 		return []string{w.setFence(old, nil), w.kubectl("scale", old.Ref().String(), "--replicas="+strconv.Itoa(int(old.Replicas)))}
 	})...)...)

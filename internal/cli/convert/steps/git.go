@@ -70,7 +70,7 @@ func (w writer) leaving(old setup.Workload) []setup.Ref {
 
 // addLeaveGit makes the tools let go of the old server, which keeps running.
 func (w writer) addLeaveGit(l *List) {
-	l.add("Protect the old server, and everything that the new one needs, against pruning. If one of these objects already has this annotation in Git, add this value there.",
+	l.add("Protect the old server, and everything that the new server needs, against pruning. If one of these objects already has this annotation in Git, add this value there.",
 		each(w.gitWorkloads(), func(old setup.Workload) []string {
 			protection := protectionOf(old.Installer.Tool)
 			return []string{w.annotate(w.neededRefs(), protection), w.annotate([]setup.Ref{old.Ref()}, protection)}
@@ -92,8 +92,8 @@ func (w writer) addLeaveGit(l *List) {
 		case in.FromChart:
 			l.ask("In Git, turn off spec.syncPolicy.automated.prune in the Argo CD Application of " + old.Name + ", so that the chart's other objects stay. " +
 				"Push, and wait until the Application has that setting. Do not delete the Application.")
-			l.ask("In Git, remove the chart from that Application. If it is a source, replace it with a folder of your repository. If it is a dependency of your own chart, " +
-				"remove the dependency. Nothing may define " + strings.Join(namesOf(refs), ", ") + " any more. " + argoWait(old))
+			l.ask("In Git, remove the chart from that Application. If the chart is a source, replace it with a folder of your repository. If it is a dependency of your own chart, " +
+				"remove the dependency. Git must not define " + strings.Join(namesOf(refs), ", ") + " any more. " + argoWait(old))
 		default:
 			l.ask(removal(refs) + " " + argoWait(old))
 		}
@@ -112,7 +112,7 @@ func (w writer) addEnterGit(l *List) {
 	if !w.usesGit() {
 		return
 	}
-	text := "In Git, add " + manifestFile + " to one folder that your tool applies. List it in the kustomization.yaml, or put it below templates/ in a chart. " +
+	text := "In Git, add " + manifestFile + " to one folder that your tool applies. List the file in the kustomization.yaml, or put it below templates/ in a chart. " +
 		"The file contains the values that your tool has substituted, so review it first. Keep everything else in Git: the Namespace, the claims, " +
 		"the Secrets and ConfigMaps, and whatever creates them or backs them up."
 	if secrets := each(w.Worlds, func(world translate.World) []string {
@@ -136,7 +136,7 @@ func (w writer) addFinishGit(l *List) {
 		case in.Tool == setup.FluxHelmRelease:
 			// reconcileDelete in fluxcd/helm-controller 0f61a86.
 			l.ask("In Git, remove the HelmRelease " + in.Source.Name + " and the health checks that name it, and nothing else. " +
-				"Flux does not uninstall it while it is suspended." + rest + ".")
+				"Flux does not uninstall a suspended HelmRelease." + rest + ".")
 		case in.Tool == setup.ArgoCD && in.FromChart:
 			l.ask(strings.TrimSpace(rest) + ", and only then turn pruning on again.")
 		}

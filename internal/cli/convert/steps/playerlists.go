@@ -9,11 +9,11 @@ import "github.com/spawnery/spawnery-operator/internal/cli/convert/translate"
 func (w writer) addPlayerLists(l *List) {
 	for _, world := range w.Worlds {
 		if world.HidesAddresses {
-			l.ask("The game " + world.Group.Name + " now sees only the proxy's address. Its IP bans no longer work, and /ban-ip would ban everyone. " +
+			l.ask("The game " + world.Group.Name + " now sees only the proxy's address. The game's IP bans no longer work, and /ban-ip would ban everyone. " +
 				"Use kubectl spawnery ban from now on. To keep the old bans, for the whole Network, run: " + w.importList(world, "banned-ips.json"))
 		}
 		if world.Group.Sleeps() {
-			l.ask("Strangers can wake " + world.Group.Name + ", even if its whitelist refuses them. The allowlist prevents that, but you must then add new players to both lists. " +
+			l.ask("Strangers can wake " + world.Group.Name + ", even if the game's whitelist refuses them. The Network's allowlist prevents that, but you must then add new players to both lists. " +
 				"If the whitelist is on, and should apply to the whole Network, run: " +
 				w.importList(world, "whitelist.json") + " && " + w.importList(world, "ops.json") + " && " + w.kubectl("spawnery", "allowlist", "on"))
 		}

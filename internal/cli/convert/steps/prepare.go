@@ -23,14 +23,14 @@ func (w writer) addChecks(l *List, prepare ...string) {
 		each(w.Worlds, w.checkOnlineMode)...)
 	l.add("Lock the image in "+manifestFile+" to the Java version of the running server. Otherwise the cluster would pull the newest Java, which can break mods. "+
 		"If this fails, run convert again with --image and a tag such as java21.", each(w.Worlds, w.pinJava)...)
-	l.add("Look for variables that envFrom must not set. If this prints a name, add the object to the input and run convert again.",
+	l.add("Look for variables that envFrom must not set. If this prints a name, add the ConfigMap or Secret with that variable to the input and run convert again.",
 		each(w.Worlds, w.checkUnreadSources)...)
 	l.add("Check that the copy would not overwrite a world. If this prints a claim, the claim contains the world from an earlier migration. Delete the claim only if the old server has that world.",
 		each(w.copiedWorlds(), w.checkNotReturned)...)
 	for _, task := range w.Before {
 		l.ask(w.byHand(task))
 	}
-	text := "Check that the cluster accepts the manifest. It must be in " + manifestFile + ", with any edits that you have made."
+	text := "Check that the cluster accepts the manifest. The manifest must be in " + manifestFile + ", with any edits that you have made."
 	if w.Options.Network == "" {
 		text += " If this prints the name of another Network, run convert again with --network."
 		prepare = append(prepare, mustNotPrint(w.kubectl("get", "networks."+v1alpha1.GroupName, "-o", "name"), "-v", "/"+w.Worlds[0].Group.Spec.NetworkRef.Name+"$"))
@@ -83,7 +83,7 @@ func (w writer) checkUnreadSources(world translate.World) []string {
 
 func (w writer) addNewObjects(l *List) {
 	l.add("Put the passwords into Secrets.", each(w.Worlds, w.createSecrets)...)
-	l.add("Create the new claims. If an earlier attempt has left a copy that no server has used, this discards it.",
+	l.add("Create the new claims. If an earlier attempt has left a copy of the world that no server has used, this step deletes that copy.",
 		append(each(w.copiedWorlds(), w.discardCopy), each(w.Worlds, w.createClaims)...)...)
 }
 

@@ -95,14 +95,14 @@ func (w writer) addStart(l *List) {
 	for _, task := range w.After {
 		l.ask(w.byHand(task))
 	}
-	l.add("Join the new server as your players do, and check your buildings and your inventory. If something is missing, go back. This command shows the addresses.", w.showAddresses()...)
+	l.add("Join the new server as your players do, and check your buildings and your inventory. If something is missing, follow the steps to go back to the old server. This command shows the addresses.", w.showAddresses()...)
 }
 
 func (w writer) addUpstream(l *List) {
 	for _, proxy := range w.Proxies {
 		if secret := proxy.Spec.Upstream.SecretRef.Name; secret != "" {
-			l.add(w.byHand("Connect "+w.Upstream+", and restart it. Configure it with the servers that this command prints in Velocity's format, and with the modern forwarding mode, which Gate calls velocity. "+
-				"Its new forwarding secret is the key "+translate.UpstreamKey+" of the Secret "+secret+". Servers that have not moved need that mode and secret too."),
+			l.add(w.byHand("Connect "+w.Upstream+", and restart it. Configure that proxy with the servers that this command prints in Velocity's format, and with the modern forwarding mode, which Gate calls velocity. "+
+				"The proxy's new forwarding secret is the key "+translate.UpstreamKey+" of the Secret "+secret+". Servers that have not moved need that mode and secret too."),
 				w.kubectl("spawnery", "velocity", proxy.Name))
 		}
 	}

@@ -74,7 +74,7 @@ func (g *group) checkPolicies() {
 		case g.options.Network != "":
 			g.Losef(setup.Opens, "the group's own policy would admit clients that the %s blocks; set networkPolicy: Disabled in the Network", policy)
 		case len(g.proxies) > 0 || g.losesLabels:
-			g.Losef(setup.Opens, "the %s may not select the pods that players now connect to; unless it selects all pods, add a copy that selects the label %s=%s", policy, naming.LabelNetwork, g.network)
+			g.Losef(setup.Opens, "the %s might not select the pods that players now connect to; unless the policy selects all pods, add a copy of the policy that selects the label %s=%s", policy, naming.LabelNetwork, g.network)
 		default:
 			g.Notef("The Network has networkPolicy: Disabled, so that only your own policies admit clients.")
 		}

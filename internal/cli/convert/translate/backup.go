@@ -52,7 +52,7 @@ func (g *group) addBackup(old corev1.Container) {
 			}
 		}
 		g.left = append(g.left, left...)
-		g.notef("%s becomes spec.backup, with the same repository. Its old snapshots stay there, and only restic itself can restore or remove them.", old.Name)
+		g.notef("%s becomes spec.backup, with the same repository. The old snapshots stay in the repository, and only restic itself can restore or remove them.", old.Name)
 		return
 	}
 	if !g.addContainer(&g.spec.Sidecars, g.asSidecar(old, variables)) {
@@ -63,8 +63,8 @@ func (g *group) addBackup(old corev1.Container) {
 	if g.Compose != "" {
 		size := claimFor(max(2*g.old.ArchiveBytes, archivesOf(variables)*g.worldBytes()))
 		g.newClaims = append(g.newClaims, NewClaim{g.name + archivesSuffix, size})
-		g.notef("new archives go to the claim %s, and the old ones stay where they are. The claim's size is %s, and it needs about %d times the size of an archive. "+
-			"Backups fail when it is full, so check that size in the step that creates it.", g.name+archivesSuffix, &size, archivesOf(variables))
+		g.notef("new archives go to the claim %s, and the old ones stay where they are. The claim's size is %s, and the backups need about %d times the size of an archive. "+
+			"Backups fail when the claim is full, so check the size in the step that creates the claim.", g.name+archivesSuffix, &size, archivesOf(variables))
 	}
 }
 

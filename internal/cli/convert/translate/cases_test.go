@@ -256,7 +256,7 @@ func TestRefusals(t *testing.T) {
 		"a missing env_file":                        {input: service("env_file: game.env"), want: []string{"service mc needs its env_file", "game.env"}},
 		"a broken env_file":                         {input: service("env_file: e"), files: map[string]string{"e": "A=1\nB='hunter2\n"}, want: []string{"/e: line"}},
 		"a broken reference":                        {input: service(`environment: {RCON_PASSWORD: "${hunter2"}`), want: []string{"RCON_PASSWORD", "$$"}},
-		"a password in a command":                   {input: service("command: [--password, hunter2]"), want: []string{"move it to a variable"}},
+		"a password in a command":                   {input: service("command: [--password, hunter2]"), want: []string{"move the password to a variable"}},
 		"volumes_from":                              {input: service("volumes_from: [other]"), want: []string{"volumes_from"}},
 		"no image":                                  {input: "services: {mc: {build: .}}", only: []string{"mc"}, want: []string{"--image"}},
 		"subPathExpr":                               {input: strings.Replace(onClaim("", ""), "subPath: a", "subPathExpr: $(POD)", 1), want: []string{"--sub-path"}},

@@ -88,13 +88,13 @@ func (g *group) checkWayIn(own entrance) error {
 	switch address := g.old.BoundTo[g.gamePort()]; {
 	case reach(own.service) > 0 || g.options.Expose != "":
 	case address != "":
-		return fmt.Errorf("its port is open only on %s, but a Service is open to everyone who can reach it; %s", address, chooseExposure)
+		return fmt.Errorf("the server's port is open only on %s, but a Service accepts every client that can reach the Service's address; %s", address, chooseExposure)
 	case g.listensOnNode():
-		return fmt.Errorf("players connect to a port of its node, but a group does not support hostPort or hostNetwork; %s", chooseExposure)
+		return fmt.Errorf("players connect to a port of the server's node, but a group does not support hostPort or hostNetwork; %s", chooseExposure)
 	case g.Front != nil || g.wasProxied:
-		return fmt.Errorf("no player could reach it, because its old route is removed, and the input gives it no host name; to give it its own address, %s", chooseExposure)
+		return fmt.Errorf("no player could reach the server, because the migration removes the old route, and the input has no host name for the server; to give the server its own address, %s", chooseExposure)
 	case g.Compose != "" || own.service == nil:
-		g.notef("the input has no public port for the game, so only the cluster reaches the new Service. Point your tunnel or route at it, or use --expose.")
+		g.notef("the input has no public port for the game, so only the cluster reaches the new Service. Point your tunnel or route at that Service, or use --expose.")
 	}
 	return nil
 }
@@ -130,8 +130,8 @@ func (t *translation) newType(old entrance) v1alpha1.ServiceType {
 	}
 	kind := cmp.Or(t.options.Expose, typeOf(old.service))
 	if kind != v1alpha1.ServiceClusterIP {
-		t.Notef("Players get a new address, from a Service of type %s. Point your DNS names and port forwards at it. "+
-			"A firewall in front of the old address does not protect it.", kind)
+		t.Notef("Players get a new address, from a Service of type %s. Point your DNS names and port forwards at the new address. "+
+			"A firewall in front of the old address does not protect the new address.", kind)
 	}
 	return kind
 }

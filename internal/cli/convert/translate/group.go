@@ -110,21 +110,21 @@ func (g *group) translate() error {
 func (g *group) checkWorkload() error {
 	switch game := g.old.Game(); {
 	case g.old.Replicas > 1:
-		return fmt.Errorf("it has %d replicas, but convert migrates only one world per workload; convert it with one replica, "+
-			"and add the claims of the others to storage.existingClaims", g.old.Replicas)
+		return fmt.Errorf("the workload has %d replicas, but convert migrates only one world per workload; set one replica in the input, "+
+			"and add the claims of the other replicas to storage.existingClaims", g.old.Replicas)
 	case g.spec.Image == "":
-		return errors.New("it has no image that a cluster can pull; push one, and specify it with --image")
+		return errors.New("the server has no image that a cluster can pull; push an image to a registry, and specify it with --image")
 	case slices.ContainsFunc(slices.Concat(game.Command, game.Args), func(word string) bool { return strings.Contains(word, "lazymc") }):
 		return errors.New("lazymc starts the game inside its container; remove that command from the input, and add spec.sleep to the result")
 	case g.old.Replicas == 0:
-		g.notef("it is scaled to 0. The new group starts the world.")
+		g.notef("the old workload is scaled to 0, but the new group starts the server.")
 	}
 	return g.checkCommand(*g.old.Game())
 }
 
 func (g *group) checkCommand(container corev1.Container) error {
 	if g.HoldsPassword(strings.Join(slices.Concat(container.Command, container.Args), " ")) {
-		return fmt.Errorf("the command of %s contains a password, which convert does not print; move it to a variable", container.Name)
+		return fmt.Errorf("the command of %s contains a password, which convert does not print; move the password to a variable", container.Name)
 	}
 	return nil
 }
@@ -134,7 +134,7 @@ func (g *group) addSettings() {
 	if itzg.IsTrue(g.settings.text("EULA")) {
 		g.spec.Server.AcceptEULA = new(true)
 	} else {
-		g.notef("the input does not accept the EULA. Unless the world's eula.txt does, read https://aka.ms/MinecraftEULA and set server.acceptEula.")
+		g.notef("the input does not accept the EULA. Unless the world's eula.txt already accepts the EULA, read https://aka.ms/MinecraftEULA and set server.acceptEula.")
 	}
 	if port := g.gamePort(); port != setup.GamePort {
 		g.spec.Server.Port = port
@@ -180,12 +180,12 @@ func (g *group) addSleep() {
 		return
 	}
 	if shared := g.sharedService(); shared != "" {
-		g.notef("the world no longer pauses without players. A proxy must wake it, and the Service %s cannot route to both a proxy and the "+
+		g.notef("the world no longer pauses without players. Only a proxy can wake a sleeping world, and the Service %s cannot route to both a proxy and the "+
 			"pod's other ports. To keep the pause, give the game a Service of its own, and convert again.", shared)
 		return
 	}
 	g.spec.Sleep.AfterSeconds = seconds
-	g.notef("the world stops after %d seconds without players, and a player who joins through the proxy starts it. Its sidecars and additional ports stop with it. "+
+	g.notef("the world stops after %d seconds without players, and a player who joins through the proxy starts it. While the world is stopped, its sidecars and additional ports are unavailable. "+
 		"The first player waits until the server has started, and may have to join again. To keep the world running, remove spec.sleep.", seconds)
 }
 

@@ -100,7 +100,7 @@ func (g *group) warnOfUpgrade() {
 	if pin := g.env().Unpinned(); pin == itzg.VersionVariable {
 		g.warnf("the input does not set a fixed VERSION, so a start may upgrade the world, and that cannot be undone. Set the world's version with --version.")
 	} else if pin != "" {
-		g.warnf("the input does not set a fixed %s, so a start may upgrade the world, and that cannot be undone. A step below sets it.", pin)
+		g.warnf("the input does not set a fixed %s, so a start may upgrade the world, and that cannot be undone. A step below sets that variable.", pin)
 		g.Before.Addf("%s: add %s to the manifest's spec.env, or the first start may upgrade the world irreversibly. Use %s.",
 			g.old.Name, pin, cmp.Or(installedPins[pin], "the release that runs now"))
 	}
@@ -122,7 +122,7 @@ func (g *group) javaImage() string {
 
 func (g *group) checkVersion() error {
 	if version := g.version(); betaVersion.MatchString(version) || releaseNumber.MatchString(version) && itzg.IsBefore(version, "1.7") {
-		return fmt.Errorf("it runs Minecraft %s, and Spawnery needs 1.7 or later; keep this server where it is, and choose the others with --only", version)
+		return fmt.Errorf("the server runs Minecraft %s, and Spawnery needs 1.7 or later; keep this server where it is, and choose the others with --only", version)
 	}
 	return nil
 }
@@ -146,8 +146,8 @@ func (g *group) chooseSoftware() error {
 		server.Authentication = ""
 		g.notef("players come through Spawnery's proxy, with a new forwarding secret. An old proxy can no longer reach this server directly.")
 	default:
-		g.notef("Spawnery's proxy cannot authenticate players for this software or version, so the server authenticates them itself, and /server cannot reach it. " +
-			"Turn off forwarding in its mods or in spigot.yml.")
+		g.notef("Spawnery's proxy cannot authenticate players for this software or version, so the server authenticates them itself. Players cannot switch to this " +
+			"server with /server. Turn off forwarding in the server's mods or in spigot.yml.")
 	}
 	g.wasProxied = true
 	g.askToRemoveForwarding()
@@ -171,7 +171,7 @@ func (g *group) askToRemoveForwarding() {
 		places = append(places, "the mount /config")
 	}
 	if len(places) > 0 {
-		g.Before.Addf("%s: remove settings.bungeecord, proxies.velocity and online-mode from %s. They would undo the new settings, and the game would refuse every player.",
+		g.Before.Addf("%s: remove settings.bungeecord, proxies.velocity and online-mode from %s. These keys would override the new settings, and the game would refuse every player.",
 			g.old.Name, strings.Join(places, " and "))
 	}
 }
@@ -191,7 +191,7 @@ func proxiesKnow(version string) bool {
 
 // findOnlineMode reports whether the game stands behind a proxy that logs its players in.
 func (g *group) findOnlineMode() (bool, error) {
-	const choice = "if its players have the UUIDs of their accounts, as behind a Velocity in online mode, add --online-mode=true; " +
+	const choice = "if the server's players have the UUIDs of their accounts, as behind a Velocity in online mode, add --online-mode=true; " +
 		"if anyone can join under any name, add --online-mode=false"
 	mode, flag := g.property("ONLINE_MODE", "online-mode"), g.options.OnlineMode
 	proxied := g.isBehindProxy(mode)
@@ -220,7 +220,7 @@ func (g *group) checkOnlineFlag(mode string) error {
 	isVanilla := g.flavor() == v1alpha1.FlavorVanilla
 	switch {
 	case !g.online && itzg.IsTrue(mode) && !g.isBehindProxy(mode):
-		return errors.New("it runs in online mode, so --online-mode=false would give its players different UUIDs; convert it on its own, with --only")
+		return errors.New("the server runs in online mode, so --online-mode=false would give its players different UUIDs; convert this server separately, with --only")
 	case g.online && isVanilla && itzg.IsFalse(mode):
 		return errors.New("vanilla has no forwarding, so its players have offline UUIDs even behind a proxy; use --online-mode=false")
 	}

@@ -109,20 +109,20 @@ func (g *group) offer(port *v1alpha1.ServerPort, old entrance, gameService *core
 		*service = v1alpha1.ServerService{Type: unless(kind, v1alpha1.ServiceClusterIP), Ports: []v1alpha1.ServicePort{offered}}
 		g.noteService()
 	case !isPublic && service.Type != "":
-		g.notef("port %d has no Service, because %s-server is public and its old Service was not.", port.Port, g.name)
+		g.notef("port %d has no Service, because %s-server is public and the port's old Service was not public.", port.Port, g.name)
 	default:
 		service.Ports = append(service.Ports, offered)
 	}
 	if isPublic {
 		port.From = v1alpha1.FromAnywhere
-		g.notef("port %d is published, so everyone who reaches the new Service can use it. If a firewall or your router has kept it closed, "+
-			"as is usual for RCON, remove it from the input.", old.port.Port)
+		g.notef("port %d is published, so everyone who reaches the new Service can use it. If a firewall or your router has blocked this port "+
+			"so far, as is usual for RCON, remove the port from the input.", old.port.Port)
 	}
 }
 
 func (g *group) noteService() {
 	g.notef("additional ports are in the Service %s-server, which has its own address.", g.name)
 	if g.spec.Sleep.AfterSeconds > 0 {
-		g.notef("traffic to these ports does not wake the world. That includes Bedrock players.")
+		g.notef("traffic to these ports does not wake the world. For example, a Bedrock player cannot wake the world.")
 	}
 }

@@ -30,7 +30,7 @@ func (g *group) checkOldProxy() {
 	if !g.wasProxied || g.Upstream != "" && g.Front == nil && !g.gameAuthenticates() {
 		return
 	}
-	g.notef(`the old proxy no longer routes to this server. Its plugins, their bans and allowlists, and its VPN check no longer apply to these players. ` +
+	g.notef(`the old proxy no longer routes to this server. That proxy's plugins, bans, allowlists and VPN check no longer apply to this server's players. ` +
 		`See "Keep Velocity: Bedrock, old clients and proxy plugins" in the manual.`)
 	if !g.online {
 		g.Losef(setup.Opens, "in offline mode anyone can join %s under any name, and no login plugin of the old proxy applies; install a login plugin in the game", g.old.Name)
@@ -63,7 +63,7 @@ func (t *translation) replaceFront(routed []*group) error {
 		return fmt.Errorf("%s needs a new proxy, and the input %s; %s", routed[0].old.Name, shown, chooseExposure)
 	}
 	if t.HasProxy && t.Front != nil {
-		t.Before.Addf("Copy the settings of %s into the manifest's ProxyGroup: the servers that it tries into routing.fallbackGroups, its forced hosts into routing.forcedHosts, "+
+		t.Before.Addf("Copy the settings of %s into the manifest's ProxyGroup: the old proxy's fallback servers into routing.fallbackGroups, its forced hosts into routing.forcedHosts, "+
 			"and its MOTD into config.motd. If your load balancer sends the PROXY protocol, list its addresses in config.proxyProtocol.trustedCIDRs, or nobody can join.", front.Name)
 	}
 	t.noteFurtherPorts(front, old)

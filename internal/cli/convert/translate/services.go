@@ -96,7 +96,7 @@ func (g *group) dropLabelsOfOldServices() {
 		remedy := "select " + naming.LabelGroup + "=" + g.name
 		g.notef("the Service %s no longer routes to the game, so the pod loses the labels %s. Policies and monitors must now %s.", service.Name, strings.Join(keys, ", "), remedy)
 		for _, job := range g.Followers {
-			g.Losef(setup.EndsBackups, "the CronJob %s may look for a label that the new pod lacks; make its podAffinity %s", job, remedy)
+			g.Losef(setup.EndsBackups, "the CronJob %s may look for a label that the new pod lacks; make the CronJob's podAffinity %s", job, remedy)
 		}
 	}
 }
@@ -120,7 +120,7 @@ func (g *group) keepService(old corev1.Service, ports []corev1.ServicePort, sele
 		for _, key := range RouterScaling {
 			service.Annotations[key] = "false"
 		}
-		g.notef("mc-router keeps its route, and no longer starts or stops the server. Only spec.sleep does that.")
+		g.notef("mc-router keeps its route, and no longer starts or stops the server. To stop the server while it has no players, use spec.sleep.")
 	}
 	g.services = append(g.services, service)
 	address := []string{"its address"}

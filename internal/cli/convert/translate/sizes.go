@@ -46,7 +46,7 @@ func (g *group) sizeNewClaim() error {
 	bytes := g.worldBytes()
 	size := cmp.Or(g.options.Size, new(claimFor(2*bytes)))
 	if size.Value() < bytes {
-		return fmt.Errorf("its files take %dMi, which is more than --size; omit that flag, or increase it", bytes>>20)
+		return fmt.Errorf("the server's files take %dMi, which is more than --size; omit that flag, or increase it", bytes>>20)
 	}
 	if g.options.Size == nil && (bytes == 0 || slices.ContainsFunc(g.old.Folders, func(f setup.Folder) bool { return f.Bytes == 0 })) {
 		g.notef("the new claim has %s, because convert cannot measure all of the files. Check their size before the migration, and set --size if they need more.", size)
@@ -89,7 +89,7 @@ func (g *group) fitVariables() {
 	if len(g.overflow) > 0 {
 		name := g.name + variablesSuffix
 		g.spec.EnvFrom = append(g.spec.EnvFrom, v1alpha1.EnvFromSource{ConfigMapRef: v1alpha1.OptionalReference{Name: name}})
-		g.notef("these variables do not fit into spec.env, and are in the ConfigMap %s: %s. Restart the group after you edit it.",
+		g.notef("these variables do not fit into spec.env, and are in the ConfigMap %s: %s. Restart the group after you edit the ConfigMap.",
 			name, strings.Join(setup.FieldsOf(g.overflow), ", "))
 	}
 }

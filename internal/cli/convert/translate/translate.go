@@ -117,8 +117,8 @@ func (t *translation) checkClaims() error {
 		}
 		owners[g.world.claim] = g
 		if writer := (claims.Mount{Claim: g.world.claim, SubPath: g.world.subPath, Existing: true}).FindUser(t.Neighbours); writer != nil {
-			return fmt.Errorf("%s can write to the world of %s, and a Server does not start while another pod can "+
-				"do so; make its mount readOnly, move its container into the game's pod, or scale it to 0", writer.Name, g.old.Name)
+			return fmt.Errorf("%s can write to the world of %s, and a Server does not start while another pod has "+
+				"write access; make the other workload's mount readOnly, move its container into the game's pod, or scale that workload to 0", writer.Name, g.old.Name)
 		}
 	}
 	return nil

@@ -28,9 +28,9 @@ func (t *translation) addBehindUpstream(routed []*group) {
 		NetworkRef: v1alpha1.NetworkReference{Name: t.network}, Upstream: upstream, Routing: v1alpha1.Routing{FallbackGroups: []string{first.name}},
 		Expose: v1alpha1.Expose{Type: v1alpha1.ExposeClusterIP, ClusterIP: v1alpha1.ExposeByClusterIP{Address: t.addressOf(name)}},
 	}})
-	t.Notef(`%s keeps its address and its plugins, and sends its players to the ProxyGroup %s. Old clients, Bedrock and voice chat have limits there, `+
+	t.Notef(`%s keeps its address and its plugins, and sends its players to the ProxyGroup %s. Old clients, Bedrock and voice chat have limited support in this setup, `+
 		`and Gate has not been tested. See "Keep Velocity: Bedrock, old clients and proxy plugins" in the manual.`, t.Upstream, name)
-	t.Before.Addf("In the manifest's ProxyGroup, give each of upstream.entries the name that %s has for that server, in lower case. Copy the servers that it tries into "+
-		"routing.fallbackGroups, and its forced hosts into routing.forcedHosts, both as groups. Restrict upstream.trustedCIDRs to the IP range of your pods. "+
+	t.Before.Addf("In the manifest's ProxyGroup, give each of upstream.entries the name that %s has for that server, in lower case. Copy the old proxy's fallback servers into "+
+		"routing.fallbackGroups, and its forced hosts into routing.forcedHosts. Use group names in both fields. Restrict upstream.trustedCIDRs to the IP range of your pods. "+
 		"If the old proxy uses ping passthrough, put the game's message and icon into config.motd and config.favicon.", t.Upstream)
 }

@@ -101,7 +101,7 @@ func reserved(keys []gameconfig.ReservedKey, name string) string {
 func (g *group) whyLeftOut(name string) string {
 	switch {
 	case name == "ENABLE_RCON" && itzg.IsFalse(g.settings.text(name)):
-		return "the console and backups need RCON, and no Service exposes its port"
+		return "the console and backups need RCON, and no Service exposes the RCON port"
 	case strings.HasPrefix(name, "AUTOPAUSE_"), strings.HasPrefix(name, "AUTOSTOP_"):
 		return "spec.sleep has only one timeout"
 	case strings.HasPrefix(name, "FABRIC_PROXY_SECRET"):

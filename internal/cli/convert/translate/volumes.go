@@ -53,7 +53,7 @@ func (g *group) findWorld() error {
 	}
 	if claim := g.volume(g.world.mount.Name).PersistentVolumeClaim; claim != nil {
 		if g.world.mount.SubPathExpr != "" && g.options.SubPath == "" {
-			return errors.New("subPathExpr hides the world's directory on its claim; specify that directory with --sub-path")
+			return errors.New("convert cannot determine the world's directory on the claim from subPathExpr; specify that directory with --sub-path")
 		}
 		g.world.mount.SubPath = strings.Trim(path.Clean("/"+cmp.Or(g.options.SubPath, g.world.mount.SubPath)), "/")
 		g.world.claim, g.world.subPath, g.world.isCopied = g.need(setup.Claim, claim.ClaimName, nil), g.world.mount.SubPath, false
@@ -62,7 +62,7 @@ func (g *group) findWorld() error {
 		g.spec.Storage.StorageClassName = &g.options.StorageClass
 	}
 	if g.world.isCopied && g.Compose == "" {
-		g.warnf("the world is not on a claim, so stopping the old pod may delete it. Do not skip the step that archives it.")
+		g.warnf("the world is not on a claim, so stopping the old pod may delete the world. Do not skip the step that archives the world.")
 	}
 	g.spec.Storage.ExistingClaims = []v1alpha1.ExistingClaim{{Ordinal: new(int32(0)), Name: g.world.claim, SubPath: g.world.subPath}}
 	return nil
@@ -78,7 +78,7 @@ func (g *group) claimSize() resource.Quantity {
 		return *size
 	}
 	if g.options.Size == nil {
-		g.notef("storage.size is 1Gi, because the input lacks the claim %s. Specify its size with --size. A larger size expands the claim.", g.world.claim)
+		g.notef("storage.size is 1Gi, because the input lacks the claim %s. Specify the claim's size with --size. A larger size expands the claim.", g.world.claim)
 	}
 	return resource.MustParse("1Gi")
 }
@@ -102,7 +102,7 @@ func (g *group) addMounts() error {
 		converted, err := g.mountsFor(mount)
 		switch {
 		case err != nil && isBelow(mount.MountPath, setup.DataDir) && !g.world.isCopied:
-			return fmt.Errorf("%w, and the world's directory would lack %s; copy its files onto the claim, and remove the mount from the input", err, mount.MountPath)
+			return fmt.Errorf("%w, and the world's directory would lack %s; copy the mount's files onto the claim, and remove the mount from the input", err, mount.MountPath)
 		case err != nil:
 			g.notef("the mount %s is left out: %s.", mount.MountPath, err)
 		}
@@ -199,7 +199,7 @@ func (g *group) worldMount(mount v1alpha1.VolumeMount) ([]v1alpha1.VolumeMount, 
 		// itzg's chart 5.1.2 mounts the whole claim in mc-backup, even if the world has a subPath.
 		subPath = root
 	case root != "/" && subPath != root && !isBelow(subPath, root):
-		return nil, errors.New("a group mounts only the world's directory of its claim")
+		return nil, errors.New("a group mounts only the world's directory, and no other part of that claim")
 	}
 	mount.Name, mount.SubPath = v1alpha1.DataVolume, strings.TrimPrefix(strings.TrimPrefix(subPath, root), "/")
 	return []v1alpha1.VolumeMount{mount}, nil
