@@ -113,7 +113,7 @@ func (c *Command) unfinished(ctx context.Context, task Task) error {
 func (c *Command) FollowAccepted(ctx context.Context, task Task) error {
 	err := c.Follow(ctx, task)
 	if errors.Is(err, ErrNoManager) {
-		return fmt.Errorf("%w, and %s starts when it does; to check the manager: %s", err, task.Name, cluster.Hint(c.Cmd, "doctor"))
+		return fmt.Errorf("%w, and %s starts when the manager responds; to check the manager: %s", err, task.Name, cluster.Hint(c.Cmd, "doctor"))
 	}
 	return err
 }

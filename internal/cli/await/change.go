@@ -56,7 +56,7 @@ func (c *Command) Confirm(ctx context.Context, change Change) error {
 	if failure != nil {
 		return fmt.Errorf("%s is stored, but its effect is unknown: %w; %s", change.Name, failure, advice)
 	}
-	return fmt.Errorf("%w; %s is stored, but has no effect until it does; %s", err, change.Name, advice)
+	return fmt.Errorf("%w; %s is stored, but has no effect until the manager responds; %s", err, change.Name, advice)
 }
 
 // check reports whether the wait for a change is over.

@@ -52,7 +52,7 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 		ValidArgsFunction: connection.CompleteNames(0, cluster.ServerGroup, cluster.Worlds),
 		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd, connection, args) },
 	}
-	cmd.Flags().Var(&o.ordinal, "ordinal", "back up only this ordinal of GROUP, which may be stopped")
+	cmd.Flags().Var(&o.ordinal, "ordinal", "back up only this ordinal of GROUP, even if its world is stopped")
 	cmd.Flags().StringVar(&o.title, "title", "", "back up only the private world of GROUP that has this title")
 	cmd.Flags().StringVar(&o.claim, "claim", "", "back up the world on this claim, such as an orphaned claim, instead of GROUP or SERVER")
 	o.repository.addTo(cmd)
@@ -179,7 +179,7 @@ func (o *backupOptions) groupOfClaim(ctx context.Context) (string, error) {
 	}
 	group := naming.GroupOfClaim(&claim)
 	if group == "" {
-		return "", fmt.Errorf("claim %s does not belong to a group; to assign it to one, label it %s=%s and %s=GROUP",
+		return "", fmt.Errorf("claim %s does not belong to a group; to assign the claim to a group, add the labels %s=%s and %s=GROUP",
 			o.claim, naming.LabelManagedBy, naming.ManagedBy, v1alpha1.LabelWorldOf)
 	}
 	return group, nil

@@ -34,7 +34,7 @@ func NewDrillCommand(connection *cluster.Connection) *cobra.Command {
 		ValidArgsFunction: connection.CompleteNames(0, cluster.ServerGroup, cluster.Worlds),
 		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), connection, args) },
 	}
-	cmd.Flags().Var(&o.ordinal, "ordinal", "test only this ordinal of GROUP, which may be stopped")
+	cmd.Flags().Var(&o.ordinal, "ordinal", "test only this ordinal of GROUP, even if its world is stopped")
 	o.AddFlags(cmd)
 	return cmd
 }

@@ -41,7 +41,7 @@ func NewListCommand(connection *cluster.Connection) *cobra.Command {
 			"is shown as Removed once backup.keep has removed its snapshot, and as Lost once a scheduled\n" +
 			"check or a drill has failed to find the snapshot. The command itself does not read the repository.\n" +
 			"Scheduled Backups stay in the list for as long as backup.keep, keepDaily, keepWeekly or\n" +
-			"keepMonthly keeps their snapshots. It needs only the spawnery-viewer role.",
+			"keepMonthly keeps their snapshots. The command needs only the spawnery-viewer role.",
 		Example:           "  kubectl spawnery backups\n  kubectl spawnery backups survival-0\n  kubectl spawnery backups -A -o json",
 		Args:              cluster.OptionalArgument,
 		ValidArgsFunction: connection.CompleteNames(0, cluster.ServerGroup, cluster.Worlds),

@@ -73,7 +73,7 @@ func (n nextStep) claimOnly() string {
 	text := fmt.Sprintf("No server uses the claim yet. To start %s on it, put this into the manifest of ServerGroup %s:\n\n%s\n",
 		server, n.name, render(entries))
 	if n.group == nil {
-		return text + "Add the entries of the group's other worlds before you apply it. An ordinal without an entry gets an empty world.\n"
+		return text + "Add the entries of the group's other worlds before you apply the manifest. An ordinal without an entry gets an empty world.\n"
 	}
 	patch := fmt.Sprintf("patch servergroup %s --type merge -p %s", n.name,
 		quoteJSON(map[string]any{"spec": map[string]any{"storage": map[string]any{"existingClaims": entries}}}))
@@ -89,7 +89,7 @@ func (n nextStep) outcome() string {
 		return fmt.Sprintf("%s starts when replicas is at least %d.\n", server, *n.ordinal+1)
 	}
 	if n.title != "" && !hasClaim(claims.WorldStatus(n.group, *n.ordinal)) || claims.WorldStatus(n.group, *n.ordinal).State == v1alpha1.WorldUnassigned {
-		return server + " uses the new claim the next time a player visits it.\n"
+		return server + " uses the new claim the next time a player visits the world.\n"
 	}
 	old := claims.MountOf(n.group, *n.ordinal).Claim
 	return fmt.Sprintf("%s %s. Its claim %s is kept, so you can undo the change.\n", server, n.effect(), old)

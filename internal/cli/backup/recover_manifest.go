@@ -83,13 +83,13 @@ func readManifest(file io.Reader, name string) (*unstructured.Unstructured, erro
 	if err != nil {
 		return nil, err
 	} else if len(content) > maxManifestBytes {
-		return nil, fmt.Errorf("it is larger than %d MiB; put the ServerGroup into a file of its own", maxManifestBytes>>20)
+		return nil, fmt.Errorf("the file is larger than %d MiB; put the ServerGroup into a file of its own", maxManifestBytes>>20)
 	}
 	documents := yaml.NewYAMLReader(bufio.NewReader(bytes.NewReader(content)))
 	for number := 1; ; number++ {
 		document, err := documents.Read()
 		if errors.Is(err, io.EOF) {
-			return nil, fmt.Errorf("it has no ServerGroup named %s; check the name and the file", name)
+			return nil, fmt.Errorf("the file has no ServerGroup named %s; check the name and the file", name)
 		}
 		var object map[string]any
 		if err := cmp.Or(err, yaml.Unmarshal(document, &object)); err != nil {

@@ -99,7 +99,7 @@ func (p *recovery) addUncovered(world *claims.World, stored []v1alpha1.StoredWor
 		p.notes = append(p.notes, fmt.Sprintf("%s has no snapshot: %s.", world.Name, cmp.Or(world.Problem.Message, "it will start as a new world")))
 		return
 	}
-	p.problems = append(p.problems, fmt.Errorf("%s has only a snapshot without a title; if that is its world, run: kubectl spawnery restore %s --snapshot %s --title %s -n %s",
+	p.problems = append(p.problems, fmt.Errorf("%s has only a snapshot without a title; if the snapshot belongs to this world, run: kubectl spawnery restore %s --snapshot %s --title %s -n %s",
 		world.Name, world.Next.Group, stored[untitled].SnapshotID, world.Assignment.Spec.Title, world.Next.Namespace))
 }
 
@@ -133,14 +133,14 @@ func (p *recovery) add(in recoveryInput, world *claims.World, stored v1alpha1.St
 	case claim == nil:
 		step.restore = buildRecovery(world, stored)
 	case claims.IsRestoring(claim), claim.DeletionTimestamp != nil:
-		p.problems = append(p.problems, fmt.Errorf("the claim of %s is incomplete or being deleted; remove it: kubectl delete pvc %s -n %s", step.name, claim.Name, claim.Namespace))
+		p.problems = append(p.problems, fmt.Errorf("the claim of %s is incomplete or being deleted; to remove the claim, run: kubectl delete pvc %s -n %s", step.name, claim.Name, claim.Namespace))
 		return
 	case naming.GroupOfClaim(claim) != in.group.Name:
-		p.problems = append(p.problems, fmt.Errorf("claim %s does not belong to %s; remove it from the cluster's and the manifest's storage.existingClaims",
+		p.problems = append(p.problems, fmt.Errorf("claim %s does not belong to %s; remove the claim from the cluster's and the manifest's storage.existingClaims",
 			claim.Name, in.group.Name))
 		return
 	case claim.CreationTimestamp.Before(&in.group.CreationTimestamp):
-		p.notes = append(p.notes, fmt.Sprintf("%s keeps claim %s, which is older than the group. To restore the newest snapshot, use kubectl spawnery restore.", step.name, claim.Name))
+		p.notes = append(p.notes, fmt.Sprintf("%s still uses claim %s, which is older than the group. To restore the newest snapshot, use kubectl spawnery restore.", step.name, claim.Name))
 	}
 	p.addWithMembers(step, world, stored)
 	p.addEarlier(in, step.name, world)

@@ -272,7 +272,7 @@ func (o *restoreOptions) repositoryOf(backup *v1alpha1.Backup, group *v1alpha1.S
 		return &o.repository
 	}
 	secret, claim, _ := strings.Cut(backup.Status.Repository, "/")
-	o.Say("Backup %s is not in the group's repository. Reading it with Secret %s; to use another, set --secret.", backup.Name, secret)
+	o.Say("Backup %s is not in the group's repository. Reading the backup with Secret %s; to use another Secret, set --secret.", backup.Name, secret)
 	return &repositoryFlags{secret: secret, claim: claim}
 }
 
@@ -283,7 +283,7 @@ func (o *restoreOptions) readBackup(ctx context.Context, name string) (*v1alpha1
 	case err != nil:
 		return nil, fmt.Errorf("reading Backup %s: %w", name, explainRefusal(err))
 	case backup.Status.Phase != v1alpha1.RunSucceeded:
-		return nil, fmt.Errorf("the phase of Backup %s is %s, so it has no snapshot; choose one that has succeeded: %s",
+		return nil, fmt.Errorf("the phase of Backup %s is %s, so it has no snapshot; choose a Backup that has succeeded: %s",
 			name, cmp.Or(backup.Status.Phase, v1alpha1.RunPending), cluster.Hint(o.Cmd, "backups"))
 	case hasReason(backup, v1alpha1.ReasonSnapshotRemoved):
 		return nil, fmt.Errorf("a later backup has removed the snapshot of Backup %s because of backup.keep, so it cannot be restored; "+
@@ -299,7 +299,7 @@ func (o *restoreOptions) report(ctx context.Context, restore *v1alpha1.Restore) 
 	o.Say("Restored snapshot %s%s to claim %s: %s.", shortID(status.SnapshotID), madeAt(status.SnapshotTime), status.ClaimName, describeFiles(status.Files, status.SizeBytes))
 	group, err := readGroup(ctx, o.Client, restore.Spec.GroupRef.Name)
 	if err != nil {
-		return fmt.Errorf("the restore is complete; to use it, add the claim to storage.existingClaims. The entry cannot be shown: %w", err)
+		return fmt.Errorf("the restore is complete; to use the restored world, add the claim to storage.existingClaims. The entry cannot be shown: %w", err)
 	}
 	next := nextStep{
 		name: restore.Spec.GroupRef.Name, group: group, ordinal: o.targetOf(ctx, restore, group), claim: status.ClaimName,

@@ -57,7 +57,7 @@ func NewPinCommand(connection *cluster.Connection) *cobra.Command {
 		Short: "Temporarily keep a group at an exact size",
 		Long: "Keeps an Ephemeral group at a fixed size with a ScaleBoost of mode Exact. Empty servers above\n" +
 			"that size are deleted, and occupied ones are retired. A pin to 0 closes the group to\n" +
-			"new players. The newest pin applies, and boosts have no effect until it ends.",
+			"new players. The newest pin applies, and boosts have no effect until that pin ends.",
 		Example: "  kubectl spawnery pin hub 3 --for 2d\n  kubectl spawnery pin duels 0 --for 30m",
 	})
 }

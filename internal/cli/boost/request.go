@@ -90,7 +90,7 @@ func (r *request) describe(boost *v1alpha1.ScaleBoost) string {
 		text += "Empty servers above that size are deleted, and occupied ones are retired.\n"
 	}
 	if r.replicas == 0 {
-		text += "No new player can join the group. If it is the only fallback group, none can join the network.\n"
+		text += "No new player can join the group. If the group is the only fallback group, no player can join the network.\n"
 	}
 	if len(r.active) > 0 {
 		text += "The group's other boosts and pins have no effect until this pin ends.\n"

@@ -108,7 +108,7 @@ func (o *unboostOptions) end(ctx context.Context, c *cluster.Client, selected []
 		result.remaining = slices.DeleteFunc(result.remaining, func(other v1alpha1.ScaleBoost) bool { return other.Name == boost.Name })
 	}
 	if len(result.Kept) > 0 {
-		return fmt.Errorf("kept %s, which a GitOps tool tracks and would create again; remove it at its source, or use --force",
+		return fmt.Errorf("kept %s, which a GitOps tool tracks and would create again; remove the boost from that tool's manifests, or use --force",
 			strings.Join(result.Kept, ", "))
 	}
 	return nil

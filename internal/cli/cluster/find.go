@@ -87,16 +87,16 @@ func withArticle(kind Kind) string {
 // adviceFor says what to do about a name that no object of the expected kinds has.
 func (c *Client) adviceFor(ctx context.Context, name string) string {
 	if world, ok := c.worldNamed(ctx, name); ok && world.Exists() {
-		return "that is a world of the ServerGroup " + world.Group.Name
+		return "that name belongs to a world of the ServerGroup " + world.Group.Name
 	} else if ok {
 		return world.BeyondReplicas()
 	}
 	for _, kind := range []Kind{ServerGroup, ProxyGroup, Server, ExternalServer} {
 		if _, err := c.get(ctx, kind, name); err == nil {
-			return fmt.Sprintf("that is %s, and kubectl spawnery status lists each group with its servers", withArticle(kind))
+			return fmt.Sprintf("that name belongs to %s; to list each group with its servers, run: kubectl spawnery status", withArticle(kind))
 		}
 	}
-	return "kubectl spawnery status lists the names, and -n selects another namespace"
+	return "select another namespace with -n, or list the names with: kubectl spawnery status"
 }
 
 // parseArgument returns the name in an argument, and the kinds that it may belong to.

@@ -40,7 +40,7 @@ func WorldTitled(group *v1alpha1.ServerGroup, title string) (World, error) {
 			return world, nil
 		}
 	}
-	return World{}, fmt.Errorf("%s has no world with the title %q; kubectl get worldassignments lists the titles", group.Name, title)
+	return World{}, fmt.Errorf("%s has no world with the title %q; to list the titles, run: kubectl get worldassignments", group.Name, title)
 }
 
 // IsUnassigned reports whether the world is private and has no valid WorldAssignment.
@@ -88,11 +88,11 @@ func (e *NoServerError) Error() string {
 	case e.World.IsStopped():
 		return fmt.Sprintf("%s is stopped, so it has no server; to start it: kubectl spawnery start %[1]s", name)
 	case e.World.IsUnassigned():
-		return fmt.Sprintf("%s has no valid WorldAssignment, so it has no server; kubectl spawnery why %s shows the invalid ones", name, e.World.Group.Name)
+		return fmt.Sprintf("%s has no valid WorldAssignment, so it has no server; to list the invalid assignments, run: kubectl spawnery why %s", name, e.World.Group.Name)
 	case e.World.Status().State == v1alpha1.WorldAsleep:
 		return fmt.Sprintf("%s is asleep, so it has no server; to wake it: kubectl spawnery wake %[1]s", name)
 	default:
-		return fmt.Sprintf("%s has no server yet; kubectl spawnery why %[1]s shows the reason", name)
+		return fmt.Sprintf("%s has no server yet; to see the reason, run: kubectl spawnery why %[1]s", name)
 	}
 }
 

@@ -167,7 +167,7 @@ func findGames(ctx context.Context, c *cluster.Client, target client.Object) (re
 		found.skipWorlds(group, pods)
 	}
 	if len(found.Servers) == 0 {
-		return report{}, fmt.Errorf("%s has no running game; kubectl spawnery why %[1]s shows the reason", target.GetName())
+		return report{}, fmt.Errorf("%s has no running game; to see the reason, run: kubectl spawnery why %[1]s", target.GetName())
 	}
 	return found, nil
 }

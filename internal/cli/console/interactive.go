@@ -65,7 +65,7 @@ func (c *console) interact(ctx context.Context, screen device, source logs.Sourc
 		// If the terminal is gone, the next read fails and ends the console.
 		_, _ = io.WriteString(editor, text+"\n")
 	}
-	show("This is the console of " + c.server + ". Ctrl-D closes it, and the server keeps running.")
+	show("This is the console of " + c.server + ". Ctrl-D closes the console, and the server keeps running.")
 	var following sync.WaitGroup
 	following.Go(func() {
 		followLog(ctx, source, show, func(note string) { show(screen.colours.Yellow(note)) })

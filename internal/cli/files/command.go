@@ -152,7 +152,7 @@ func (in *invocation) change(ctx context.Context, request files.Request, work fu
 	case world.IsStopped():
 		in.say("To start the world: %s", in.hint("start", world.Name()))
 	case in.target.Server() != "":
-		in.say("The game reads most files only at startup. To restart it: %s", in.hint("restart", world.Name()))
+		in.say("The game reads most files only at startup. To restart the game: %s", in.hint("restart", world.Name()))
 	}
 	return err
 }
@@ -164,7 +164,7 @@ func (in *invocation) whileStopped(ctx context.Context, request files.Request, w
 	}
 	if err := in.target.CheckDeletion(); err != nil {
 		// Not even --force-stop could make this change.
-		return fmt.Errorf("%w\nTo stop it and lose the world: %s", err, in.hint("stop", in.target.World.Name(), "--force-stop"))
+		return fmt.Errorf("%w\nTo stop the server and lose the world: %s", err, in.hint("stop", in.target.World.Name(), "--force-stop"))
 	}
 	return in.restart.Around(ctx, in.connector.Client, *in.target.World, lifecycle.Work{Cause: cause, Run: func(stop func() error) error {
 		session, err := in.connector.OpenAfter(ctx, in.target.Name, stop)
@@ -200,4 +200,4 @@ func receivePaths(stream files.Stream, count int) ([]string, error) {
 	return reply.Paths, nil
 }
 
-var errBadReply = errors.New("the pod's response does not match the request; use the plugin of the operator's version")
+var errBadReply = errors.New("the pod's response does not match the request; use the plugin version that matches the operator")

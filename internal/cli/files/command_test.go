@@ -50,7 +50,7 @@ func TestBadInputNamesTheRemedyAndChangesNothing(t *testing.T) {
 	for line, want := range map[string]string{
 		"cat survival":              "PATH is missing",
 		"ls survival a b":           `unexpected argument "b"`,
-		"ls creative":               "status lists the names",
+		"ls creative":               "list the names with",
 		"ls pvc/maps":               "kubectl get pvc",
 		"cat survival missing":      "missing: no such file or directory; files ls",
 		"cat survival world":        "is a folder",

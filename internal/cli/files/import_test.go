@@ -176,7 +176,7 @@ func TestImportWarnsOfAGuessedEncoding(t *testing.T) {
 	h.must(first, second, archive.Close(), os.WriteFile("unicode", withUnicode.Bytes(), 0o600))
 
 	h.fails("import survival plain --encoding russian", "such as cp850")
-	h.succeeds("import survival plain", "If w/ò_.zip looks wrong, import it with --encoding")
+	h.succeeds("import survival plain", "If w/ò_.zip looks wrong, import the zip with --encoding")
 	h.succeeds("import survival unicode", "Imported")
 	tree{region: "", "表.zip": ""}.Expect(t, h.claim+"/world")
 }

@@ -113,7 +113,7 @@ func TestImportRefusesBeforeAnythingChanges(t *testing.T) {
 	good := zipOf(t, tree{"level.dat": "intact"})
 	packed := gzipOf(t, tarOf(t, tree{"level.dat": "intact"}))
 	for want, local := range map[string]tree{
-		"it has no world; specify":         {"in": zipOf(t, tree{"pack.mcmeta": "x"})},
+		"the source has no world; specify": {"in": zipOf(t, tree{"pack.mcmeta": "x"})},
 		"but contains the archive map.zip": {"in": zipOf(t, tree{"map.zip": "x"})},
 		`with --world: ["a" "b/c"]`:        {"in": zipOf(t, tree{"a/level.dat": "x", "b/c/level.dat": "x"})},
 		"points outside the archive":       {"in": zipOf(t, tree{"level.dat": "x", `..\evil`: "x"})},

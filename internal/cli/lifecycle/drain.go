@@ -52,7 +52,7 @@ func (o *operation) startDrain(ctx context.Context, server *v1alpha1.Server, why
 	if err := o.deleteServer(ctx, server); err != nil {
 		return err
 	}
-	o.Say("Draining %s. Its players are %s, and then it stops.", server.Name, authentication.DrainEffect(server.Status.Authentication))
+	o.Say("Draining %s. Its players are %s, and then the server stops.", server.Name, authentication.DrainEffect(server.Status.Authentication))
 	return nil
 }
 

@@ -129,7 +129,7 @@ func (o *operation) explainWait(group *v1alpha1.ServerGroup) {
 	case group.IsEphemeral() && ptr.Deref(group.Status.OnlinePlayers, 0) > 0:
 		o.Say("An old server stays until its players leave. To move them now: %s", cluster.Hint(o.Cmd, "drain", "SERVER"))
 	case !group.IsEphemeral() && until != "":
-		o.Say("Each world waits until it is %s, because of spec.deferUpdate. To restart one now: %s",
+		o.Say("Each world waits until it is %s, because of spec.deferUpdate. To restart a world now: %s",
 			strings.ToLower(string(until)), cluster.Hint(o.Cmd, "restart", "SERVER"))
 	}
 }
@@ -143,7 +143,7 @@ var rolloutReasons = []string{v1alpha1.ReasonRollingOut, v1alpha1.ReasonNoNodeTo
 func rolloutProgress(before, current groupState, version string) progress {
 	name, key := current.object.GetName(), v1alpha1.AnnotationRestartedAt
 	if current.object.GetAnnotations()[key] == before.object.GetAnnotations()[key] {
-		return progress{undone, fmt.Sprintf("the %s annotation of %s was reverted; if a GitOps tool sets it, change it at the source", key, name)}
+		return progress{undone, fmt.Sprintf("the %s annotation of %s was reverted; if a GitOps tool sets the annotation, change it in that tool's manifests", key, name)}
 	}
 	old, ready := current.count(before)
 	if old == 0 && ready >= current.minimum {

@@ -157,6 +157,6 @@ func (r *retirementChange) withdraw(ctx context.Context) error {
 	case !withdrawn:
 		return fmt.Errorf("timed out just as the request was handled; to see the result: %s", cluster.Hint(r.Cmd, "status"))
 	}
-	return fmt.Errorf("%w, so the request was withdrawn and %s is unchanged. The manager is not running, or is too old for this command; to check it: %s",
+	return fmt.Errorf("%w, so the request was withdrawn and %s is unchanged. The manager is not running, or is too old for this command; to check the manager: %s",
 		await.ErrNoManager, r.server.Name, cluster.Hint(r.Cmd, "doctor"))
 }

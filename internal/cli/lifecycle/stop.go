@@ -131,9 +131,9 @@ func (o *operation) followStop(ctx context.Context, world cluster.World, changed
 		if _, err := worlds.Start(ctx, o.Client, world); err != nil {
 			return fmt.Errorf("%w, and the request could not be withdrawn: %w", worlds.ErrOldManager, err)
 		}
-		return fmt.Errorf("%w, so the request was withdrawn and %s keeps running; to check it: kubectl spawnery doctor", worlds.ErrOldManager, world.Name())
+		return fmt.Errorf("%w, so the request was withdrawn and %s keeps running; to check the manager: kubectl spawnery doctor", worlds.ErrOldManager, world.Name())
 	}
-	return fmt.Errorf("%w, so %s keeps running; to check it: kubectl spawnery doctor", worlds.ErrOldManager, world.Name())
+	return fmt.Errorf("%w, so %s keeps running; to check the manager: kubectl spawnery doctor", worlds.ErrOldManager, world.Name())
 }
 
 func (v worldsView) stopProgress(ordinal int32) progress {
@@ -191,11 +191,11 @@ func (v worldsView) startProgress(ordinal int32, wake string) progress {
 }
 
 func reverted(world cluster.World) progress {
-	return progress{undone, fmt.Sprintf("the change of spec.stoppedOrdinals for %s was reverted by another command or a tool; if a GitOps tool sets that field, change it at the source", world.Name())}
+	return progress{undone, fmt.Sprintf("the change of spec.stoppedOrdinals for %s was reverted by another command or a tool; if a GitOps tool sets that field, change it in that tool's manifests", world.Name())}
 }
 
 func (o *operation) warnOfGitOps(group *v1alpha1.ServerGroup) {
 	if gitops.Tracks(group) {
-		o.Cmd.PrintErrf("Warning: a GitOps tool or Helm tracks %s, and may undo this. Change spec.stoppedOrdinals at its source too.\n", group.Name)
+		o.Cmd.PrintErrf("Warning: a GitOps tool or Helm tracks %s, and may undo this. Change spec.stoppedOrdinals in that tool's manifests too.\n", group.Name)
 	}
 }

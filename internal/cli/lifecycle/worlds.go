@@ -111,7 +111,7 @@ func (v worldsView) bootProgress(world cluster.World) progress {
 	case server != nil && isReady(server) && server.Spec.RetireReason == v1alpha1.RetireNone && !world.IsAtRest():
 		return progress{done, name + " is ready."}
 	case v.cannotStart(world):
-		return progress{undone, fmt.Sprintf("%s cannot start; kubectl spawnery why %[1]s shows the reason and how to fix it", name)}
+		return progress{undone, fmt.Sprintf("%s cannot start; to see the reason and the fix, run: kubectl spawnery why %[1]s", name)}
 	case status.Delay == v1alpha1.WakeAfterBackup:
 		return progress{running, name + " is waiting for its backup to finish"}
 	case status.Delay == v1alpha1.WakeAfterBackOff:

@@ -152,4 +152,6 @@ func DefaultContainer(owner client.Object) string {
 }
 
 // NoServer returns the note for following a world that does not run.
-func NoServer(world string) string { return world + " has no server. Its log is shown when it starts." }
+func NoServer(world string) string {
+	return world + " has no server. The log is shown when a server starts."
+}

@@ -82,7 +82,7 @@ func (r *Reader) Run(ctx context.Context) error {
 		r.follow(ctx, pods, followed)
 		return nil
 	case len(streams) == 0:
-		return fmt.Errorf("found no %s; kubectl spawnery status shows which pods run", r.describe())
+		return fmt.Errorf("found no %s; to list the running pods, run: kubectl spawnery status", r.describe())
 	}
 	return err
 }
@@ -97,7 +97,7 @@ func (r *Reader) describe() string {
 // check refuses too many pods, and a container that none of them has.
 func (r *Reader) check(pods []corev1.Pod) error {
 	if len(pods) > r.MaxPods {
-		return fmt.Errorf("there are %d pods, and --max-log-requests allows %d; raise it or name one server", len(pods), r.MaxPods)
+		return fmt.Errorf("there are %d pods, and --max-log-requests allows %d; raise that limit or specify one server", len(pods), r.MaxPods)
 	}
 	if names := Containers(pods); len(pods) > 0 && !slices.Contains(names, r.Options.Container) {
 		return fmt.Errorf("no pod has a container %q; -c takes %s", r.Options.Container, strings.Join(names, ", "))

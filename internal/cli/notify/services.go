@@ -120,7 +120,7 @@ func (e endpoint) call(ctx context.Context, m message) (reply, error) {
 	}
 	response, err := web.Do(request)
 	if err != nil {
-		return reply{}, fmt.Errorf("%s: %s; check the URL, and that no firewall or NetworkPolicy blocks it", e.variable, describeFailure(err))
+		return reply{}, fmt.Errorf("%s: %s; check the URL, and that no firewall or NetworkPolicy blocks the request", e.variable, describeFailure(err))
 	}
 	defer response.Body.Close()
 	answer, remedy := reply{response.StatusCode, response.Header}, "check the URL"

@@ -95,7 +95,7 @@ func (b *Backups) Describe(now time.Time) string {
 		last = "last good one " + describeAge(b.LastSuccessfulTime.Time, now)
 	}
 	if b.NextScheduleTime != nil {
-		next = "next at " + model.FormatTime(b.NextScheduleTime.Time) + when(b.skipsWorlds, " for the worlds that have run since their last one")
+		next = "next at " + model.FormatTime(b.NextScheduleTime.Time) + when(b.skipsWorlds, " for the worlds that have run since their last backup")
 	}
 	return phrases(last, next)
 }

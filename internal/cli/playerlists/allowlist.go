@@ -20,8 +20,8 @@ func NewAllowlistCommand(connection *cluster.Connection) *cobra.Command {
 		Use:   "allowlist on|off|add PLAYER|remove PLAYER [--for DURATION] [--reason TEXT]",
 		Short: "Turn the allowlist on or off, or add or remove a player",
 		Long: "Creates or deletes a JoinRule of type AllowlistOnly or Allow. While the allowlist is on,\n" +
-			"other players are disconnected after a warning. It cannot be on and empty, so its last player\n" +
-			"cannot be removed. It is not switched on if that would close a group's spec.expose. A rule from\n" +
+			"other players are disconnected after a warning. An enabled allowlist cannot be empty, so its last player\n" +
+			"cannot be removed. The allowlist is not switched on if that would close a group's spec.expose. A rule from\n" +
 			"a manifest is not deleted; the command reports it and fails.",
 		Example: "  kubectl spawnery allowlist add Ada\n  kubectl spawnery allowlist on --reason 'The beta is closed.'",
 		Args: func(cmd *cobra.Command, args []string) error {

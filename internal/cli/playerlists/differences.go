@@ -112,7 +112,7 @@ func (c *comparison) comparePlayer(e *entry) {
 		c.note(e, "the rule has only the UUID %s, because the name %q %s", e.id, strings.TrimSpace(e.Name), flaw)
 		for _, rule := range c.byName[joinrules.Subject{Kind: e.kind, Entry: strings.ToLower(e.name)}] {
 			if listsUUID(rule, e.id) {
-				c.note(e, "JoinRule %s still applies to any player with that name; delete it, and import again", rule.Name)
+				c.note(e, "JoinRule %s still applies to any player with that name; delete that rule, and import again", rule.Name)
 			}
 		}
 		e.name = ""
@@ -137,7 +137,7 @@ func (c *comparison) flawOfName(e *entry) string {
 func (c *comparison) compareWithBans(e *entry) {
 	for _, ban := range c.byName[joinrules.Subject{Kind: v1alpha1.JoinRuleBan, Entry: strings.ToLower(e.name)}] {
 		if e.kind == v1alpha1.JoinRuleAllow && !listsUUID(ban, e.id) {
-			c.note(e, "%s cannot join, because JoinRule %s bans that name; if an import created it, delete it, and import all files together", e.name, ban.Name)
+			c.note(e, "%s cannot join, because JoinRule %s bans that name; if an import created that rule, delete the rule, and import all files together", e.name, ban.Name)
 		}
 	}
 }
@@ -151,7 +151,7 @@ func (c *comparison) compareMode(e *entry) {
 	foreign := c.onlineMode != nil && e.id.Version() == map[bool]uuid.Version{true: offlineVersion, false: onlineVersion}[*c.onlineMode]
 	switch {
 	case foreign && e.name == "":
-		c.note(e, "the rule does not match any player, because %s, and the UUID is from the other mode", c.describeMode())
+		c.note(e, "the rule does not match any player, because %s, and the UUID is from the other authentication mode", c.describeMode())
 	case foreign:
 		c.otherMode++
 	case e.name != "":
@@ -174,7 +174,7 @@ func (c *comparison) compareTerms(e *entry) {
 		c.note(e, "the game ignores an entry without a name, but the rule admits the UUID %s", e.id)
 	}
 	if string(e.BypassesPlayerLimit) == "true" {
-		c.note(e, "this operator may join a full server; in a network, that needs the spawnery.join.full.<group> permission")
+		c.note(e, "this server operator is allowed to join a full server; in a network, that needs the spawnery.join.full.<group> permission")
 	}
 	if truncate(e.Reason) != strings.TrimSpace(e.Reason) {
 		c.note(e, "the reason is truncated to %d characters", joinrules.MaxReasonLength)
@@ -188,7 +188,7 @@ func (c *comparison) totals() []string {
 		notes = append(notes, "skipped "+english.Plural(c.expired, "expired ban", ""))
 	}
 	if c.otherMode > 0 {
-		notes = append(notes, fmt.Sprintf("%s, and %s a UUID from the other mode; the rule for each such entry applies to anyone who logs in with that name",
+		notes = append(notes, fmt.Sprintf("%s, and %s a UUID from the other authentication mode; the rule for each such entry applies to anyone who logs in with that name",
 			c.describeMode(), english.Plural(c.otherMode, "entry has", "entries have")))
 	}
 	if c.namesBesideUUIDs > 0 {

@@ -86,7 +86,7 @@ func TestBanSparesTheWhitelistedPlayerWhoHasItsName(t *testing.T) {
 	if notes := importFiles(t, bansFirst, whitelist...); !strings.Contains(notes, "Eve cannot join, because JoinRule "+ban+" bans that name") {
 		t.Errorf("notes = %q, want one that names the ban", notes)
 	}
-	if notes := importFiles(t, bansFirst, slices.Concat(bans, whitelist)...); !strings.Contains(notes, "JoinRule "+ban+" still applies to any player with that name; delete it") {
+	if notes := importFiles(t, bansFirst, slices.Concat(bans, whitelist)...); !strings.Contains(notes, "JoinRule "+ban+" still applies to any player with that name; delete that rule") {
 		t.Errorf("notes = %q, want the remedy", notes)
 	}
 	bansFirst.Rules = bansFirst.Rules[1:]
@@ -101,8 +101,8 @@ func TestUUIDOfTheOtherModeIsNamed(t *testing.T) {
 		online        bool
 		content, want string
 	}{
-		"an offline server":  {true, listOf("Ada", offlineID), "is in online mode, and 1 entry has a UUID from the other mode"},
-		"an offline network": {false, listOf("Ada", evesID), "is in offline mode, and 1 entry has a UUID from the other mode"},
+		"an offline server":  {true, listOf("Ada", offlineID), "is in online mode, and 1 entry has a UUID from the other authentication mode"},
+		"an offline network": {false, listOf("Ada", evesID), "is in offline mode, and 1 entry has a UUID from the other authentication mode"},
 		"no name":            {false, listOf("", evesID), "whitelist.json:1: the rule does not match any player"},
 		"both offline":       {false, listOf("Ada", offlineID), ""},
 		"both online":        {true, listOf("Ada", evesID), ""},
@@ -110,7 +110,7 @@ func TestUUIDOfTheOtherModeIsNamed(t *testing.T) {
 	} {
 		n := newNetwork()
 		n.onlineMode = &tt.online
-		if notes := importFiles(t, n, "whitelist.json", tt.content); !strings.Contains(notes, tt.want) || strings.Contains(notes, "other mode") != (tt.want != "") {
+		if notes := importFiles(t, n, "whitelist.json", tt.content); !strings.Contains(notes, tt.want) || strings.Contains(notes, "other authentication mode") != (tt.want != "") {
 			t.Errorf("%s: notes = %q, want %q", name, notes, tt.want)
 		}
 	}

@@ -224,9 +224,9 @@ func create(cmd *cobra.Command, c *cluster.Client, rules []v1alpha1.JoinRule) er
 			remedy := "run the command again to create the rest"
 			switch {
 			case apierrors.IsAlreadyExists(err):
-				remedy = "it was edited after an earlier import, so delete it or remove its entry from the file, and " + remedy
+				remedy = "the rule was edited after an earlier import, so delete the rule or remove its entry from the file, and " + remedy
 			case apierrors.IsInvalid(err), apierrors.IsBadRequest(err):
-				remedy = "if kubectl spawnery version shows an older operator, upgrade it, and " + remedy
+				remedy = "if kubectl spawnery version shows an older operator, upgrade the operator, and " + remedy
 			}
 			return fmt.Errorf("created %d of %d rules, but failed to create %s: %w; %s", i, len(rules), rule.Name, cluster.NameRole(err, "spawnery-admin"), remedy)
 		}

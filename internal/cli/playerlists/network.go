@@ -67,7 +67,7 @@ func selectNetwork(list *v1alpha1.NetworkList, namespace, name string) (*v1alpha
 	}
 	switch {
 	case len(names) == 0:
-		return nil, fmt.Errorf("namespace %s has no Network; create it first, or select another namespace with -n", namespace)
+		return nil, fmt.Errorf("namespace %s has no Network; create a Network first, or select another namespace with -n", namespace)
 	case name == "" && len(names) == 1:
 		return &list.Items[0], nil
 	case !slices.Contains(names, name):

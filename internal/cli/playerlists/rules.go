@@ -34,7 +34,7 @@ func NewBanCommand(connection *cluster.Connection) *cobra.Command {
 		Use:   "ban PLAYER [--for DURATION] [--reason TEXT]",
 		Short: "Ban a player from the network",
 		Long: "Creates a JoinRule that disconnects a player and refuses their logins. PLAYER is a name or a\n" +
-			"UUID. The ban replaces an earlier one from a command, unless that one lasts longer.",
+			"UUID. The ban replaces an earlier ban from a command, unless the earlier ban lasts longer.",
 		Example: "  kubectl spawnery ban Mallory --for 7d --reason 'Griefing the spawn'",
 		Args:    cluster.Arguments("PLAYER"),
 	})

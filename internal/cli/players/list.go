@@ -129,7 +129,7 @@ func (l *list) check(name string) error {
 	case name != "" && len(lines) > 0:
 		return fmt.Errorf("player %q was not found, but may be on a proxy that did not answer\n%s", name, strings.Join(lines, "\n"))
 	case name != "":
-		return fmt.Errorf("player %q was not found; kubectl spawnery players lists who is online", name)
+		return fmt.Errorf("player %q was not found; to list the online players, run: kubectl spawnery players", name)
 	case len(lines) > 0:
 		return errors.New("the list is incomplete, because not every proxy answered\n" + strings.Join(lines, "\n"))
 	}

@@ -25,7 +25,7 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 The list of a ServerGroup includes the players who wait for a seat in it.
 
 The command asks every running proxy through pods/exec. If a proxy does not answer,
-it prints the players of the others, names that proxy, and exits with code 1.`,
+the command prints the players of the others, names that proxy, and exits with code 1.`,
 		Example: `  # List all players.
   kubectl spawnery players
 

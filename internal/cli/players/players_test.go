@@ -102,7 +102,7 @@ func TestSendReportsOutcome(t *testing.T) {
 		"moved despite a dead proxy": {"Ada", "hub-b", "edge-dead", "Ada is on hub-b.\n"},
 		"a sleeping group":           {"ben", "duels", "edge-a", "ben stays on hub-a until a server of duels is ready.\n"},
 		"refused":                    {"Ada", "full", "edge-a", "sending Ada to full: The server is full."},
-		"offline":                    {"Zed", "hub-b", "edge-a", `player "Zed" was not found; kubectl`},
+		"offline":                    {"Zed", "hub-b", "edge-a", `player "Zed" was not found; to list`},
 		"perhaps on a dead proxy":    {"Zed", "hub-b", "edge-dead", `player "Zed" was not found, but may be on a proxy that did not answer`},
 		"no name":                    {"", "hub-b", "edge-a", "PLAYER is empty"},
 	} {

@@ -118,7 +118,7 @@ func (run Runner) ask(ctx context.Context, process Process, timeout time.Duratio
 func ExplainExit(err error, stderr string) error {
 	switch complaint := strings.TrimSpace(stderr); {
 	case isOlderProgram(complaint):
-		err = errors.New("the pod runs an older Spawnery image without this command; replace it with kubectl spawnery restart GROUP, and update spec.image first if a ProxyGroup sets it")
+		err = errors.New("the pod runs an older Spawnery image without this command; replace the pod with kubectl spawnery restart GROUP, and update spec.image first if a ProxyGroup sets it")
 	case complaint != "":
 		first, _, _ := strings.Cut(complaint, "\n")
 		err = errors.New(first)

@@ -99,11 +99,11 @@ func isEmpty(view overview.Overview) bool { return len(view.Networks)+len(view.P
 func (o *options) nothingFound() string {
 	switch {
 	case o.group != "" && o.allNamespaces:
-		return fmt.Sprintf("the cluster has no group named %q; kubectl spawnery status -A lists the groups", o.group)
+		return fmt.Sprintf("the cluster has no group named %q; to list the groups, run: kubectl spawnery status -A", o.group)
 	case o.group != "":
-		return fmt.Sprintf("namespace %s has no group named %q; kubectl spawnery status lists the groups, and -A searches all namespaces", o.namespace, o.group)
+		return fmt.Sprintf("namespace %s has no group named %q; add -A to search all namespaces, or list the groups with: kubectl spawnery status", o.namespace, o.group)
 	case o.allNamespaces:
-		return "the cluster has no Network; kubectl spawnery init writes the manifests for one"
+		return "the cluster has no Network; to generate the manifests for a Network, run: kubectl spawnery init"
 	}
-	return fmt.Sprintf("namespace %s has no Network; kubectl spawnery status -A shows the networks of all namespaces, and -n selects one", o.namespace)
+	return fmt.Sprintf("namespace %s has no Network; select another namespace with -n, or list all networks with: kubectl spawnery status -A", o.namespace)
 }

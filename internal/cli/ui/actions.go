@@ -102,7 +102,7 @@ func gameCommand(verb string) []field {
 	return []field{{Name: "verb", Default: verb, Type: "hidden"}, {Name: "player", Label: "Player", Hint: "The name in the game."}}
 }
 
-const movedUnlessPermitted = "They are moved to a fallback group, unless they have that permission."
+const movedUnlessPermitted = "They are moved to a fallback group, unless they have the bypass permission."
 
 var actions = map[string]action{
 	"boost": {
@@ -139,11 +139,11 @@ var actions = map[string]action{
 		command: lifecycle.NewRestartCommand, words: "restart", needs: []permission{may("patch", "proxygroups"), mayListPods}, effect: "Their proxies are replaced.",
 	},
 	"wake": {
-		Label: "Wake", Help: "Starts what is asleep, and keeps it awake for a while.",
+		Label: "Wake", Help: "Starts sleeping worlds, and keeps them awake for a while.",
 		command: lifecycle.NewWakeCommand, words: "wake", needs: mayEditGroups, Fields: []field{lasting},
 	},
 	"stop": {
-		Label: "Stop", Help: "Saves the world and stops it. Its claim is kept, and no player can wake it.", Disrupts: true,
+		Label: "Stop", Help: "Saves the world and stops it. Its claim is kept, and no player can wake the world.", Disrupts: true,
 		command: lifecycle.NewStopCommand, words: "stop", needs: mayEditGroups, drains: true,
 	},
 	"start": {Label: "Start", Help: "Lets the stopped world run again.", command: lifecycle.NewStartCommand, words: "start", needs: mayEditGroups},
@@ -156,7 +156,7 @@ var actions = map[string]action{
 		command: backup.NewDrillCommand, words: "drill", needs: mayRestore,
 	},
 	"restore": {
-		Label: "Restore", Help: "A restore never overwrites a world. It has three steps, and this is the first.",
+		Label: "Restore", Help: "A restore never overwrites a world. A restore has three steps, and this is the first.",
 		command: backup.NewRestoreCommand, words: "restore", needs: mayRestore,
 		Steps: []string{
 			"The snapshot is copied to a new claim, and its files are verified. The world keeps running.",
@@ -206,7 +206,7 @@ var actions = map[string]action{
 	"close-network": {
 		Label: "Maintenance", rule: v1alpha1.JoinRuleMaintenance, Help: "Closes the network to players without the bypass permission.", Disrupts: true,
 		command: playerlists.NewMaintenanceCommand, words: "maintenance on", needs: mayAddRules, Fields: append([]field{ofNetwork}, terms...),
-		effect: "They are warned and then disconnected, unless they have that permission.",
+		effect: "They are warned and then disconnected, unless they have the bypass permission.",
 	},
 	"close-group": {
 		Label: "Maintenance", rule: v1alpha1.JoinRuleMaintenance, Help: "Closes the group to players without the bypass permission.", Disrupts: true,
@@ -305,7 +305,7 @@ func (r request) effectIn(s *snapshot) string {
 	case r.drains:
 		return "They are " + authentication.DrainEffect(mode) + "."
 	case r.rule == v1alpha1.JoinRuleMaintenance && mode == v1alpha1.AuthenticationGame:
-		return "Those who came through a proxy are disconnected, unless they have that permission."
+		return "Players who came through a proxy are disconnected, unless they have the bypass permission."
 	case r.effect != "" && r.editsRules() && len(exposedGroups(s.view.Networks...)) > 0:
 		return r.effect + " This applies only to players who came through a proxy."
 	}

@@ -39,7 +39,7 @@ func guard(token string, next http.Handler) http.Handler {
 		case !isOwn(r):
 			http.Error(w, "The console rejects cross-origin requests.", http.StatusForbidden)
 		case subtle.ConstantTimeCompare([]byte(given), []byte(token)) != 1:
-			http.Error(w, "The token is missing or wrong. Open the address that kubectl spawnery ui has printed. It changes with each start.", http.StatusForbidden)
+			http.Error(w, "The token is missing or wrong. Open the address that kubectl spawnery ui has printed. The token changes each time the command starts.", http.StatusForbidden)
 		case !isFolder:
 			http.Redirect(w, r, "/"+token+"/", http.StatusSeeOther)
 		default:

@@ -26,9 +26,9 @@ func (g groupExplainer) explainBounds() {
 	d := g.Decision
 	switch pin := int(ptr.Deref(g.object.Status.PinnedReplicas, 0)); {
 	case g.pinned() && pin > d.Ceiling:
-		g.reason("A pin asks for %s, but maxReplicas is %d, so the floor and the ceiling are %d.", servers(pin), d.Ceiling, d.Ceiling)
+		g.reason("A pin requests %s, but maxReplicas is %d, so the group's size is fixed at %d.", servers(pin), d.Ceiling, d.Ceiling)
 	case g.pinned():
-		g.reason("A pin sets both the floor and the ceiling to %s. Demand, minReplicas and boosts are ignored until the pin ends.", servers(d.Ceiling))
+		g.reason("A pin fixes the group's size at %s. Demand, minReplicas and boosts are ignored until the pin ends.", servers(d.Ceiling))
 	case g.boosted() > 0:
 		g.reason("The floor is %s: minReplicas %d, plus %d from boosts. The ceiling is %s (maxReplicas).",
 			servers(d.Floor), d.Floor-g.boosted(), g.boosted(), servers(d.Ceiling))
@@ -61,7 +61,7 @@ func (g groupExplainer) explainBoosts() {
 		g.reason("The group has %s.", english.Plural(more, "more boost", ""))
 	}
 	if added != g.boosted() || !ptr.Equal(pin, g.object.Status.PinnedReplicas) {
-		g.reason("The boosts have changed since this decision. If the decision does not follow within seconds, check the manager.")
+		g.reason("The boosts have changed since this decision. If the decision is not updated within seconds, check the manager.")
 	}
 }
 
@@ -81,18 +81,18 @@ func (g groupExplainer) explainDemand() {
 	}
 	has := "It has " + freeSeats(d.Provisional) + ", counting starting servers"
 	if g.hasOnlyFutureSeats() {
-		has = "It expects " + freeSeats(d.Provisional) + " from servers that have not started yet"
+		has = "The group expects " + freeSeats(d.Provisional) + " from servers that have not started yet"
 	}
 	switch {
 	case d.PartiesWithoutRoom > 0:
-		g.reason("%s. Of %s, %d %s on no server, so demand asks for %s.", has, english.Plural(d.Parties, "waiting party", "waiting parties"),
+		g.reason("%s. Of %s, %d %s on no server, so the group needs %s.", has, english.Plural(d.Parties, "waiting party", "waiting parties"),
 			d.PartiesWithoutRoom, english.PluralWord(d.PartiesWithoutRoom, "fits", "fit"), serversForParties(d.Wanted))
 	case d.Wanted > 0:
-		g.reason("%s, so demand asks for %s.", has, english.Plural(d.Wanted, "more server", ""))
+		g.reason("%s, so the group needs %s.", has, english.Plural(d.Wanted, "more server", ""))
 	case d.Headroom() < 0:
 		g.reason("%s. The group does not add servers while player counts are missing.", has)
 	default:
-		g.reason("%s, so demand asks for no more servers.", has)
+		g.reason("%s, so the group needs no more servers.", has)
 	}
 	if d.Parties > 0 && d.PartiesWithoutRoom == 0 {
 		g.reason("%s for seats on one server. No further server is needed for that.", english.Plural(d.Parties, "party waits", "parties wait"))
@@ -124,9 +124,9 @@ func (g groupExplainer) suggestUnpin() {
 		return
 	}
 	pin := g.group.Boosts[i]
-	text := "The size stays until you end the pin."
+	text := "The size is fixed until you end the pin."
 	if pin.ExpiresAt != nil {
-		text = "The size stays until the pin ends at " + g.at(pin.ExpiresAt.Time) + ". You can end it now."
+		text = "The size is fixed until the pin ends at " + g.at(pin.ExpiresAt.Time) + ". You can end it now."
 	}
 	g.suggest(text, "spawnery unboost scaleboost/"+pin.Name)
 }
@@ -154,7 +154,7 @@ func (g groupExplainer) suggestShrinking() {
 	d, spec := g.Decision, g.object.Spec.Scaling
 	switch {
 	case d.Alive > d.Ceiling:
-		g.change("Servers above the ceiling are deleted as soon as they are empty.")
+		g.change("Servers that exceed the group's maximum size are deleted as soon as they are empty.")
 	case d.Alive > d.Floor:
 		g.change("A server is deleted when it has been empty for %d s (spec.scaling.scaleDownStabilizationSeconds), "+
 			"if no server is starting and the others have %s.", ptr.Deref(spec.ScaleDownStabilizationSeconds, 0), freeSeats(d.MinFree()))
@@ -173,11 +173,11 @@ func (g groupExplainer) suggestConsolidation() {
 	}
 	switch g.object.Spec.Scaling.Consolidation {
 	case v1alpha1.ConsolidationEnabled, v1alpha1.ConsolidationReversible:
-		g.change("An occupied server is retired when the others have had room for its players for that long (spec.scaling.consolidation).")
+		g.change("An occupied server is retired when the other servers have had room for its players for the same period (spec.scaling.consolidation).")
 	case v1alpha1.ConsolidationDisabled:
 		capacity := model.Capacity(int(g.object.Spec.PlayableSlots), int(g.object.Spec.MaxPlayers))
 		if g.Decision.Headroom() >= capacity {
-			g.change("No server is empty, although a whole server's seats are spare. Set spec.scaling.consolidation to Enabled to retire an occupied one.")
+			g.change("No server is empty, although the group has enough free seats to remove a server. Set spec.scaling.consolidation to Enabled to retire an occupied server.")
 		}
 	}
 }

@@ -30,7 +30,7 @@ func (e *explainer) explainExternal() {
 		}
 	}
 	if object.Spec.Forwarding == v1alpha1.ForwardingNone {
-		e.reason("Anyone who can reach it directly can join under any player name (spec.forwarding).")
+		e.reason("Anyone who can reach the server directly can join under any player name (spec.forwarding).")
 	}
 	e.change("The operator never starts or stops the server. Players can join whenever it responds and its forwarding is configured correctly.")
 	e.suggest("The agent logs each change, and each login that fails.", "logs "+pod)

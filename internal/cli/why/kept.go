@@ -133,7 +133,7 @@ func (e *explainer) describeKept(group *v1alpha1.ServerGroup, kept v1alpha1.Kept
 		rollout += ", and " + english.Plural(int(least), "joinable server", "") + " (spec.update.minAvailable)"
 	}
 	if group.Status.CrashSeries.Crashes > 0 || ptr.Deref(group.Spec.Update.MinReadySeconds, 0) > 0 {
-		rollout += ", and enough old servers until a new one has stayed up"
+		rollout += ", and enough old servers until a new server has run without crashing"
 	}
 	texts := map[v1alpha1.KeepReason]keptText{
 		v1alpha1.KeepChannelDegraded: {because: "most agents are unreachable"},
@@ -198,8 +198,8 @@ func (s serverExplainer) explainKept() {
 	if kept := s.keptAs(s.group, s.object); kept.Reason != "" {
 		text := s.describeKept(s.group, kept)
 		s.reason("A scale-down keeps it, because %s.", text.because)
-		s.suggest(cmp.Or(text.next, "Its group says when it can shrink."), askGroup)
+		s.suggest(cmp.Or(text.next, "Check the group to see when the group can shrink."), askGroup)
 	} else if since := s.object.Status.EmptySince; since != nil && s.in.Phase == v1alpha1.ServerReady {
-		s.suggest("From "+s.at(since.Add(stabilization(s.group)))+", a scale-down may delete it, if its group does not need its seats.", askGroup)
+		s.suggest("From "+s.at(since.Add(stabilization(s.group)))+", a scale-down may delete the server, if the group does not need its seats.", askGroup)
 	}
 }

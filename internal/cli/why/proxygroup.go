@@ -34,13 +34,13 @@ func (e *explainer) explainProxyGroup(object *v1alpha1.ProxyGroup) {
 	e.reason("A player joins the first of these groups that has a seat: %s (spec.routing.fallbackGroups).%s",
 		cmp.Or(strings.Join(routing.Allowed(routing.FallbackGroups), ", "), "none"), describeForcedHosts(routing.ForcedHosts))
 	if routing.RefusesUnknownHosts() {
-		e.reason("It is set to ignore clients whose host name is not in forcedHosts (spec.routing.refuseUnknownHosts).")
+		e.reason("The group is configured to ignore clients whose host name is not in forcedHosts (spec.routing.refuseUnknownHosts).")
 	}
 	if len(routing.AllowedGroups) > 0 {
 		e.reason("Its players can join and see only these groups: %s (spec.routing.allowedGroups).", strings.Join(routing.AllowedGroups, ", "))
 	}
 	if passed := authentication.PassedGroups(object, e.objects.ServerGroups.Items); len(passed) > 0 {
-		e.reason("It passes players through to these groups, and cannot move or transfer them: %s (server.authentication: Game).", strings.Join(passed, ", "))
+		e.reason("The proxies use passthrough connections to these groups, and cannot move or transfer those players: %s (server.authentication: Game).", strings.Join(passed, ", "))
 	}
 	if e.held(group.State, object.Status.Conditions) {
 		return
@@ -56,7 +56,7 @@ func (e *explainer) explainProxyGroup(object *v1alpha1.ProxyGroup) {
 			podspec.ProxyDrainSeconds(object))
 	}
 	if group.RollingOut && podspec.ProxyTransfer(object) == v1alpha1.TransferDisabled {
-		e.change("The rollout waits for players to leave. With spec.update.transfer Enabled, they are transferred to another proxy.")
+		e.change("The rollout waits for players to leave. With spec.update.transfer Enabled, the players are transferred to another proxy.")
 	}
 }
 

@@ -60,7 +60,7 @@ func (e *explainer) explainServer(object *v1alpha1.Server) {
 		return
 	}
 	if server.Problem == overview.ReasonDeletionPending {
-		e.reason("Its status is from before it was deleted.")
+		e.reason("The status was written before the Server was deleted.")
 		e.suggest("The deletion cannot be undone. Check the manager.", "spawnery doctor")
 		return
 	}
@@ -109,7 +109,7 @@ func (s serverExplainer) explainState(server overview.Server) {
 		s.reason("Its group %s does not exist.", s.object.Spec.GroupRef.Name)
 	}
 	if server.Uncounted {
-		s.reason("It has no current player count. It may have players, and none of its seats count as free.")
+		s.reason("The player count is unknown. The server may have players, and none of its seats count as free.")
 	}
 	if s.in.Losses > 0 {
 		s.reason("It has lost readiness %s recently.", english.Plural(s.in.Losses, "time", ""))
@@ -127,21 +127,21 @@ func (s serverExplainer) deadline() string {
 func (s serverExplainer) explainStart() {
 	switch {
 	case s.in.StartedAt.IsZero():
-		s.change("It becomes Ready when its pod runs and the game accepts players. Its startup deadline does not run during this wait.")
+		s.change("The server becomes Ready when its pod runs and the game accepts players. Its startup deadline does not run during this wait.")
 	case s.in.Limits.Startup == 0:
-		s.change("It becomes Ready when the game accepts players. It fails if that takes longer than the manager's --startup-deadline, "+
+		s.change("The server becomes Ready when the game accepts players. It fails if that takes longer than the manager's --startup-deadline, "+
 			"counted from %s. The group's spec.startupDeadlineSeconds overrides that.", s.at(s.in.StartedAt))
 	default:
-		s.change("It becomes Ready when the game accepts players. Otherwise it fails at %s. "+
+		s.change("The server becomes Ready when the game accepts players. Otherwise it fails at %s. "+
 			"Raise the group's spec.startupDeadlineSeconds to wait longer.", s.deadline())
 	}
 	if s.group != nil && apimeta.IsStatusConditionTrue(s.group.Status.Conditions, v1alpha1.ConditionStartBlocked) {
-		s.suggest("Its group reports what keeps its servers from starting.", "spawnery why servergroup/"+s.group.Name)
+		s.suggest("Its group reports why servers cannot start.", "spawnery why servergroup/"+s.group.Name)
 	}
 	if s.in.Phase == v1alpha1.ServerStarting {
 		s.suggestLog()
 	} else if pod := s.object.Status.PodName; s.object.Status.PodUID != "" {
-		s.suggest("The pod's events show what it waits for.", "describe pod/"+pod)
+		s.suggest("The pod's events show what the pod is waiting for.", "describe pod/"+pod)
 	}
 }
 
@@ -157,20 +157,20 @@ func (s serverExplainer) explainReady() {
 		s.reason("It has been Ready since %s.", s.at(s.in.ReadySince))
 	}
 	if !ptr.Deref(status.JoinsOpen, true) {
-		s.reason("A plugin has closed its door, so the proxies do not pick it, and none of its seats count as free.")
+		s.reason("A plugin has closed the server's door, so the proxies do not select it, and none of its seats count as free.")
 	}
 	if status.EmptySince != nil {
 		s.reason("It has been empty since %s.", s.at(status.EmptySince.Time))
 	}
 	s.explainKept()
 	if s.object.Spec.Ordinal == nil {
-		s.suggest("If you retire it, it accepts no new players, and its current players can stay.", "spawnery retire "+s.Name)
+		s.suggest("If you retire the server, it accepts no new players, and its current players can stay.", "spawnery retire "+s.Name)
 	}
 	s.suggestDrain()
 }
 
 func (s serverExplainer) suggestDrain() {
-	s.suggestStop("A drain stops it now. Its players are "+s.drainEffect()+".", "spawnery drain "+s.Name)
+	s.suggestStop("A drain stops the server now. Its players are "+s.drainEffect()+".", "spawnery drain "+s.Name)
 }
 
 func (s serverExplainer) drainEffect() string {
@@ -195,17 +195,17 @@ func (s serverExplainer) explainRetiring() {
 	}
 	switch deadline := s.deadline(); {
 	case s.in.Retire == v1alpha1.RetireSleep:
-		s.change("It stops when its agent has confirmed that no player is on the way. Otherwise it stays awake.")
+		s.change("The server stops when its agent has confirmed that no player is connecting. Otherwise it stays awake.")
 		return
 	case deadline != "":
-		s.change("It stops when its last player leaves. At %s, its players are %s (the group's spec.update.maxStaleSeconds).", deadline, s.drainEffect())
+		s.change("The server stops when its last player leaves. At %s, its players are %s (the group's spec.update.maxStaleSeconds).", deadline, s.drainEffect())
 	case s.in.Retire == v1alpha1.RetireNodeDraining:
-		s.change("It stops when its last player leaves. Its players are moved when servers on other nodes have room for them.")
+		s.change("The server stops when its last player leaves. Its players are moved when servers on other nodes have room for them.")
 	default:
-		s.change("It stops when its last player leaves. There is no deadline.")
+		s.change("The server stops when its last player leaves. There is no deadline.")
 	}
 	if s.in.Retire == v1alpha1.RetirePin {
-		s.change("If the pin ends first, it accepts players again.")
+		s.change("If the pin ends first, the server accepts players again.")
 	}
 	if s.in.Retire == v1alpha1.RetireRequested {
 		s.suggest("You can cancel the retirement.", "spawnery unretire "+s.Name)
@@ -217,9 +217,9 @@ func (s serverExplainer) explainDraining() {
 	if moving := conditionOf(s.object.Status.Conditions, v1alpha1.ConditionDrainProgressing); moving.Status == metav1.ConditionTrue {
 		s.reason("Progress: %s", sentence(moving.Message))
 	}
-	s.change("It stops when its last player has left.")
+	s.change("The server stops when its last player has left.")
 	if deadline := s.deadline(); deadline != "" {
-		s.change("At %s, it stops anyway, and the remaining players are disconnected.", deadline)
+		s.change("At %s, the server stops anyway, and the remaining players are disconnected.", deadline)
 	}
 	if s.group != nil {
 		s.change("Raise the group's spec.drain.timeoutSeconds to wait longer.")
@@ -231,23 +231,23 @@ func (s serverExplainer) explainFailed() {
 		s.reason("It failed at %s.", s.at(s.in.FailedAt))
 	}
 	if s.in.Deletion == model.DeletionRequested {
-		s.change("It is being deleted. Any players are %s first.", s.drainEffect())
+		s.change("The Server is being deleted. Any players are %s first.", s.drainEffect())
 		return
 	}
 	if s.isClaimDeleted() {
-		s.change("It is kept for as long as its claim is being deleted.")
+		s.change("The Server is kept for as long as its claim is being deleted.")
 	} else if deadline := s.deadline(); deadline != "" {
-		s.change("It is kept for diagnosis until %s (the group's spec.failedRetentionSeconds).", deadline)
+		s.change("The Server is kept for diagnosis until %s (the group's spec.failedRetentionSeconds).", deadline)
 	}
 	if s.in.Kind == phase.World {
-		s.change("It can still become Ready, as soon as its game accepts players.")
+		s.change("The server can still become Ready, as soon as its game accepts players.")
 	} else if s.in.Failure == phase.FailureDeadline && s.in.Retire == v1alpha1.RetireNone {
-		s.change("It only missed a deadline, so it can still become Ready if the game accepts players.")
+		s.change("The server only missed a deadline, so it can still become Ready if the game accepts players.")
 	}
 	s.suggestLog()
 	if s.object.Spec.Ordinal == nil {
-		s.change("It does not count towards its group's size. It is deleted earlier if another server of the group fails.")
+		s.change("The server does not count towards its group's size. It is deleted earlier if another server of the group fails.")
 	} else {
-		s.suggestStop("The world is not restarted while this Server is kept. You can delete it now. Its claim is kept.", "delete server/"+s.Name)
+		s.suggestStop("The world is not restarted while this Server is kept. You can delete the Server now. Its claim is kept.", "delete server/"+s.Name)
 	}
 }

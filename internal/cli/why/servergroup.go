@@ -34,7 +34,7 @@ func (e *explainer) explainServerGroup(object *v1alpha1.ServerGroup) {
 	g.explainSchedules()
 	g.explainProgress()
 	if authentication.InEffect(object).GameAuthenticates() {
-		e.reason("The server authenticates players itself, so they cannot be moved to or from it (spec.server.authentication).")
+		e.reason("The server authenticates players itself, so players cannot be moved to or from this server (spec.server.authentication).")
 	}
 	if e.held(g.group.State, object.Status.Conditions) || g.channelDegraded() {
 		return
@@ -156,7 +156,7 @@ func (g groupExplainer) suggestForBlockedStart() {
 	case blocked.Reason == v1alpha1.ReasonGameExited, blocked.Reason == v1alpha1.ReasonServerFailed && g.hasDeadGame():
 		g.change("Its game crashes or exits during startup. If an edit caused this, apply the previous spec again.")
 		if crashed := g.object.Status.RecentCrashes; len(crashed) > 0 && !g.object.IsEphemeral() {
-			g.suggest("If a file caused it, read the crash report with files cat, and remove the file with files rm.", "spawnery files ls "+crashed[0].Server)
+			g.suggest("If a file caused the crash, read the crash report with files cat, and remove the file with files rm.", "spawnery files ls "+crashed[0].Server)
 		}
 	case blocked.Reason == v1alpha1.ReasonServerFailed:
 		g.change("Read the log of the failed server. If its game only needs more time, as a modpack does, raise spec.startupDeadlineSeconds.")
@@ -205,7 +205,7 @@ func (g groupExplainer) suggestRollout() {
 	case update.Strategy == v1alpha1.UpdateWhenEmpty:
 		g.change("The rollout replaces only empty servers. With spec.update.strategy RollingUpdate, it also retires occupied ones.")
 	case ptr.Deref(update.MaxStaleSeconds, 0) == 0:
-		g.change("Players may stay on a retired server without a limit. Set spec.update.maxStaleSeconds to move them.")
+		g.change("Players may stay on a retired server indefinitely. Set spec.update.maxStaleSeconds to move them.")
 		fallthrough
 	default:
 		g.change("The rollout retires up to %s at a time. Raise spec.update.maxUnavailable to retire more.", servers(int(max(1, update.MaxUnavailable))))
@@ -219,7 +219,7 @@ func (g groupExplainer) explainRolloutWait() {
 		if since := g.object.Status.UpdateDeferredSince; since != nil {
 			g.reason("The update has been deferred since %s.", g.at(since.Time))
 		}
-		g.change("Restart a server to update it now. Remove spec.deferUpdate to update all of them now.")
+		g.change("Restart a server to update it now. Remove spec.deferUpdate to update all servers now.")
 	case v1alpha1.ReasonRolloutQueued:
 		g.change("The rollout continues when another group's rollout has finished. Raise spec.maxConcurrentRollouts of Network %s to continue now.", g.object.Spec.NetworkRef.Name)
 	}

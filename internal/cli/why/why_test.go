@@ -111,7 +111,7 @@ func TestServerGroup(t *testing.T) {
 		},
 		"a party fits nowhere": {
 			group: `status: {decision: {provisional: 6, spare: 2, waiting: 4, parties: 1, partiesWithoutRoom: 1, wanted: 1, alive: 3, ceiling: 7, outcome: create 1}}`,
-			want:  []string{"Of 1 waiting party, 1 fits on no server, so demand asks for 1 more server."},
+			want:  []string{"Of 1 waiting party, 1 fits on no server, so the group needs 1 more server."},
 		},
 		"a party waits for a starting server": {
 			group: `status: {decision: {provisional: 56, spare: 2, waiting: 4, parties: 1, alive: 4, ceiling: 7, outcome: no change needed}}`,
@@ -126,7 +126,7 @@ func TestServerGroup(t *testing.T) {
 				conditions: [{type: NodeDraining, status: "True", reason: NodeDraining, message: "hub-a: on leaving nodes (n1)"}]}`,
 			want: []string{
 				"needs 47 free seats: 30 for spareSlots, 12 for players who wait at the proxies, and 5 for players who must move",
-				"demand asks for 1 more server", "leaves out 1 server that is", "on leaving nodes (n1)", "uncordoned", "Lower spec.scaling.minReplicas",
+				"the group needs 1 more server", "leaves out 1 server that is", "on leaving nodes (n1)", "uncordoned", "Lower spec.scaling.minReplicas",
 			},
 			wantNot: []string{grows},
 		},
@@ -142,7 +142,7 @@ func TestServerGroup(t *testing.T) {
 			group: `status: {pinnedReplicas: 9, lastDecision: "provisional 50, spare 30, waiting 0, wanted 0, alive 8, floor 8, ceiling 8: limited"}`,
 			others: `boosts: {items: [{metadata: {name: event, namespace: mc},
 				spec: {groupRef: {name: hub}, mode: Exact, replicas: 9, expiresAt: "2026-10-09T18:30:00Z"}}]}`,
-			want:    []string{"A pin asks for 9 servers, but maxReplicas is 8", "pin ends at 2026-10-09T18:30:00Z (in 30m)", "kubectl spawnery unboost scaleboost/event -n mc"},
+			want:    []string{"A pin requests 9 servers, but maxReplicas is 8", "pin ends at 2026-10-09T18:30:00Z (in 30m)", "kubectl spawnery unboost scaleboost/event -n mc"},
 			wantNot: []string{grows, boost, "have changed", "empty for"},
 		},
 		"the group has given up": {
@@ -206,7 +206,7 @@ func TestKeptServer(t *testing.T) {
 	const (
 		keeps   = "A scale-down keeps it"
 		idle    = `status: {players: 0, emptySince: "2026-10-09T17:00:00Z"}`
-		perhaps = "if its group does not need its seats"
+		perhaps = "if the group does not need its seats"
 	)
 	kept := func(entries string) string {
 		return `status: {decision: {spare: 12, outcome: no change needed, kept: [` + entries + `]}}`
@@ -272,9 +272,9 @@ func TestServer(t *testing.T) {
 		},
 		"it is empty, with a closed door": {
 			server: `status: {players: 0, joinsOpen: false, emptySince: "2026-10-09T17:59:00Z"}`,
-			want:   []string{"closed its door", "From 2026-10-09T18:04:00Z (in 4m), a scale-down may delete it"},
+			want:   []string{"closed the server's door", "From 2026-10-09T18:04:00Z (in 4m), a scale-down may delete the server"},
 		},
-		"its count is unknown": {server: `status: {players: null}`, want: []string{"Ready, players unknown", "It may have players"}},
+		"its count is unknown": {server: `status: {players: null}`, want: []string{"Ready, players unknown", "The server may have players"}},
 		"a rollout has retired it": {
 			group:  `spec: {update: {maxStaleSeconds: 600}}`,
 			server: `spec: {retireReason: Changeover}, status: {phase: Retiring, retiringSince: "2026-10-09T17:55:00Z"}`,

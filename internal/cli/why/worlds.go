@@ -34,7 +34,7 @@ var awakeCauses = map[v1alpha1.AwakeReason]string{
 var delayCauses = map[v1alpha1.WakeDelay]string{
 	v1alpha1.WakeAfterBackup:     "a backup must end first",
 	v1alpha1.WakeAfterBackOff:    "a start has failed, and the group waits before the next attempt",
-	v1alpha1.WakeAfterOtherWorld: "as many worlds run as spec.privateWorlds.maxAwake allows",
+	v1alpha1.WakeAfterOtherWorld: "the number of running worlds has reached spec.privateWorlds.maxAwake",
 	v1alpha1.WakeFailed:          "no server can start until the cause is fixed",
 }
 
@@ -120,7 +120,7 @@ func (g groupExplainer) suggestWorlds() {
 		}
 	}
 	first(func(s v1alpha1.WorldStatus) bool { return s.Delay != "" }, "A world waits to start.", "why")
-	first(func(s v1alpha1.WorldStatus) bool { return s.State == v1alpha1.WorldAsleep }, "A player who joins wakes a sleeping world, and so can you.", "wake")
+	first(func(s v1alpha1.WorldStatus) bool { return s.State == v1alpha1.WorldAsleep }, "A sleeping world wakes when a player joins. You can also wake the world now.", "wake")
 	first(func(s v1alpha1.WorldStatus) bool { return s.State == v1alpha1.WorldStopped }, "A stopped world runs only after you start it.", "start")
 }
 
@@ -141,7 +141,7 @@ func (e *explainer) explainAbsentWorld() {
 	world, found := e.worldNamed(e.Name)
 	if !found {
 		e.Summary = "no server"
-		e.reason("The world has no valid WorldAssignment. Its group's AssignmentsEnforced condition names the invalid ones.")
+		e.reason("The world has no valid WorldAssignment. Its group's AssignmentsEnforced condition names the invalid assignments.")
 		return
 	}
 	g := groupExplainer{e, world.Group, e.serverGroup(world.Group.Name)}
@@ -176,7 +176,7 @@ func (e *explainer) explainWorld(world cluster.World) {
 	if until := world.Status().AwakeUntil; until != nil && until.After(e.now) {
 		e.reason("It does not sleep before %s.", e.at(until.Time))
 	} else if until != nil {
-		e.reason("It was due to sleep at %s. The group's last decision: %s", e.at(until.Time), sentence(world.Group.Status.LastDecision))
+		e.reason("The world was due to sleep at %s. The group's last decision: %s", e.at(until.Time), sentence(world.Group.Status.LastDecision))
 	}
 	if world.Status().State == v1alpha1.WorldAsleep {
 		e.explainWindow(world.Group)
@@ -186,23 +186,23 @@ func (e *explainer) explainWorld(world cluster.World) {
 func (e *explainer) suggestForWorld(world cluster.World) {
 	switch name, status := world.Name(), world.Status(); {
 	case status.Claim == v1alpha1.WorldClaimUnusable:
-		e.suggest("It cannot start on its next claim. Its group gives the cause.", "spawnery why servergroup/"+world.Group.Name)
+		e.suggest("The world cannot start on its next claim. The group reports the cause.", "spawnery why servergroup/"+world.Group.Name)
 	case status.Claim == v1alpha1.WorldClaimLost:
-		e.suggest("Its claim is gone, and its next start creates a new world. You can restore its last backup.", "spawnery recover "+world.Group.Name)
+		e.suggest("The world's claim no longer exists, so the next start creates a new world. You can restore its last backup.", "spawnery recover "+world.Group.Name)
 	case world.IsStopped():
-		e.suggest("Its claim is kept, and no player can wake it. You can start it.", "spawnery start "+name)
+		e.suggest("Its claim is kept, and no player can wake the world. You can start the world.", "spawnery start "+name)
 	case world.IsAtRest():
-		e.suggest("Its claim is kept. A player who joins wakes it, and so can you.", "spawnery wake "+name)
+		e.suggest("Its claim is kept. The world wakes when a player joins. You can also wake the world now.", "spawnery wake "+name)
 	case status.Delay == v1alpha1.WakeAfterBackup:
-		e.suggest("It starts when its backup has ended.", "spawnery backups "+name)
+		e.suggest("The world starts when its backup has ended.", "spawnery backups "+name)
 	case status.Delay != "":
 		// The group's problems and the retry say what helps.
 	case status.Reason == v1alpha1.AwakeRequested:
-		e.suggest("You can end the request that keeps it awake.", "spawnery wake "+name+" --end")
+		e.suggest("You can end the request that keeps the world awake.", "spawnery wake "+name+" --end")
 	case status.Reason == v1alpha1.AwakeProxiesOutdated, status.Reason == v1alpha1.AwakeInvalidSchedule:
-		e.suggest("Its group reports what must change before it can sleep.", "spawnery why servergroup/"+world.Group.Name)
+		e.suggest("Its group reports what must change before the world can sleep.", "spawnery why servergroup/"+world.Group.Name)
 	case status.Reason != "":
-		e.suggest(fmt.Sprintf("It sleeps after %d s without players. You can keep it awake.", world.Group.SleepSeconds()), "spawnery wake "+name)
+		e.suggest(fmt.Sprintf("The world sleeps after %d s without players. You can keep it awake.", world.Group.SleepSeconds()), "spawnery wake "+name)
 	}
 }
 

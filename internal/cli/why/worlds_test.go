@@ -80,7 +80,7 @@ func TestServerOfSleepingGroup(t *testing.T) {
 		},
 		"falling asleep": {
 			server: "metadata: {name: hub-0}, spec: {ordinal: 0, retireReason: Sleep}, status: {phase: Retiring}", group: sleepy(`worlds: [{ordinal: 0, state: Stopping}]`),
-			want: []string{"going to sleep", "no player is on the way"}, wantNot: []string{"spawnery drain"},
+			want: []string{"going to sleep", "no player is connecting"}, wantNot: []string{"spawnery drain"},
 		},
 		"an old proxy": {
 			server: world, group: sleepy(`worlds: [{ordinal: 0, state: Awake, reason: ProxiesOutdated}]`),

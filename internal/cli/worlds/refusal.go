@@ -36,7 +36,7 @@ func CheckStop(ctx context.Context, c client.Reader, server *v1alpha1.Server, wh
 	case obstacle == "":
 		return err
 	case prospect.Claim == model.ClaimTerminating:
-		return fmt.Errorf("%s was not stopped, because %s. %s\nTo stop it and lose the world, add --force-stop",
+		return fmt.Errorf("%s was not stopped, because %s. %s\nTo stop the server and lose the world, add --force-stop",
 			server.Name, obstacle, claims.Rescue(server.Namespace, server.Name))
 	default:
 		return fmt.Errorf("%s was not stopped, because it could not start again: %s\nTo continue anyway, add --force-stop", server.Name, obstacle)

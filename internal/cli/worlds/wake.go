@@ -38,15 +38,15 @@ func (r Request) Check(s Selection) error {
 	case one && !s.Worlds()[0].Exists():
 		return checkExists(s.Worlds()[0])
 	case one && s.Worlds()[0].IsStopped():
-		return fmt.Errorf("%s is stopped, and nothing wakes a stopped world; to start it: kubectl spawnery start %[1]s", s.Name())
+		return fmt.Errorf("%s is stopped, and a stopped world cannot be woken; to start it: kubectl spawnery start %[1]s", s.Name())
 	case one && s.Worlds()[0].IsUnassigned():
 		return &cluster.NoServerError{World: s.Worlds()[0]}
 	case !s.Group.Sleeps():
-		return fmt.Errorf("%s has no spec.sleep, so its worlds run all the time; if you have set it, check the CRDs with kubectl spawnery doctor", name)
+		return fmt.Errorf("%s has no spec.sleep, so its worlds run all the time; if you have set that field, check the CRDs with kubectl spawnery doctor", name)
 	case len(s.Wakeable()) == 0:
 		return fmt.Errorf("%s has no world to wake; start a stopped one, or raise spec.replicas", name)
 	case HasOldManager(s.Group):
-		return fmt.Errorf("%w, so the worlds of %s run all the time; to check it: kubectl spawnery doctor", ErrOldManager, name)
+		return fmt.Errorf("%w, so the worlds of %s run all the time; to check the manager: kubectl spawnery doctor", ErrOldManager, name)
 	}
 	return nil
 }

@@ -43,7 +43,7 @@ func (t *Target) Check(access Access) error {
 	case t.writer != nil && (access == ReadStill || t.writer.Labels[naming.LabelManagedBy] != naming.ManagedBy):
 		return errors.New(t.mount.InUseBy(t.writer).Message)
 	case access == ReadStill && server != nil && !podstatus.Ready(server):
-		return fmt.Errorf("%s is not ready, so it cannot pause autosave; wait for it, or stop it: kubectl spawnery stop %[1]s", server.Name)
+		return fmt.Errorf("%s is not ready, so it cannot pause autosave; wait until the server is ready, or stop it: kubectl spawnery stop %[1]s", server.Name)
 	}
 	return nil
 }
@@ -55,8 +55,8 @@ func (t *Target) checkClaim() error {
 	case t.isBeingDeleted():
 		return t.CheckDeletion()
 	case t.inputs.Server != nil && slices.Contains(t.claim.Spec.AccessModes, corev1.ReadWriteOncePod):
-		return fmt.Errorf("claim %s has the ReadWriteOncePod access mode, so no second pod can mount it while %s runs; "+
-			"stop it first: kubectl spawnery stop %[2]s", t.claim.Name, t.Server())
+		return fmt.Errorf("claim %s has the ReadWriteOncePod access mode, so no second pod can mount the claim while %s runs; "+
+			"stop the server first: kubectl spawnery stop %[2]s", t.claim.Name, t.Server())
 	}
 	return nil
 }

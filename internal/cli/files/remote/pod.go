@@ -103,7 +103,7 @@ func (c Connector) findImage(ctx context.Context) (string, error) {
 	})
 	if wait.Interrupted(err) && ctx.Err() == nil {
 		return "", fmt.Errorf("the ConfigMap %s does not specify an image, so the operator is older than this plugin or does not watch the namespace; "+
-			"to check it: kubectl spawnery doctor", naming.ChannelConfigMap)
+			"to check the operator: kubectl spawnery doctor", naming.ChannelConfigMap)
 	}
 	return config.Data[naming.ChannelImageKey], err
 }
@@ -166,9 +166,9 @@ func (c Connector) whyNotAdmitted(ctx context.Context, t *Target, pod *corev1.Po
 	case t.mount.FindServer(pods) != nil:
 		return "", errServerStarted
 	case t.mount.CheckBackups(pods).Found():
-		return "a Backup is copying this world; to see it: kubectl spawnery backups", nil
+		return "a Backup is copying this world; to see the Backup: kubectl spawnery backups", nil
 	}
-	return "the manager has not confirmed that the world stays stopped; to check it: kubectl spawnery doctor", nil
+	return "the manager has not confirmed that the world stays stopped; to check the manager: kubectl spawnery doctor", nil
 }
 
 // describe returns the most specific message in a pod's status.

@@ -70,7 +70,7 @@ func (t *Target) Path(given string) (string, error) {
 	}
 	name = path.Join(".", name)
 	if name == ".." || strings.HasPrefix(name, "../") {
-		return "", fmt.Errorf("%s is outside the directory of %s; specify a path inside it, such as plugins", given, t.Name)
+		return "", fmt.Errorf("%s is outside the directory of %s; specify a path inside that directory, such as plugins", given, t.Name)
 	}
 	return name, nil
 }
@@ -104,10 +104,10 @@ func (t *Target) findWorld(ctx context.Context, c *cluster.Client) error {
 		return err
 	}
 	if mounted := podspec.WorldClaim(pod); mounted != "" && mounted != t.mount.Claim && !podstatus.Finished(pod) {
-		return fmt.Errorf("%s is about to change its claim; specify pvc/%s for the old one, or pvc/%s for the new one", world.Name(), mounted, t.mount.Claim)
+		return fmt.Errorf("%s is about to change its claim; specify pvc/%s for the old claim, or pvc/%s for the new claim", world.Name(), mounted, t.mount.Claim)
 	}
 	if t.claim, err = live.Claim(ctx, c, c.Namespace, t.mount.Claim); err == nil && t.claim == nil {
-		return fmt.Errorf("%s has no files, because its claim %s does not exist yet; kubectl spawnery why %[1]s says when it starts", world.Name(), t.mount.Claim)
+		return fmt.Errorf("%s has no files, because its claim %s does not exist yet; to see when the world starts, run: kubectl spawnery why %[1]s", world.Name(), t.mount.Claim)
 	}
 	return err
 }

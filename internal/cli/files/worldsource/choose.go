@@ -29,7 +29,7 @@ func choose(names []string, choice string) (datadir.World, error) {
 	case len(worlds) == 0:
 		return datadir.World{}, noWorld(names)
 	case choice == "" && len(worlds) > 1:
-		return datadir.World{}, fmt.Errorf("it has %d worlds; choose one with --world: %s", len(worlds), listed)
+		return datadir.World{}, fmt.Errorf("the source has %d worlds; choose one with --world: %s", len(worlds), listed)
 	case choice == "":
 		choice = worlds[0]
 	}
@@ -37,19 +37,19 @@ func choose(names []string, choice string) (datadir.World, error) {
 	has := func(name string) bool { return slices.Contains(names, path.Join(world.Folder, name)) }
 	switch {
 	case !world.Exists():
-		return world, fmt.Errorf("it has no world %q; set --world to one of %s", choice, listed)
+		return world, fmt.Errorf("the source has no world %q; set --world to one of %s", choice, listed)
 	case len(world.Regions) == 0 && (has("db/CURRENT") || has("chunks.dat")):
 		// The second file is that of the old Pocket Edition (mcedit/pymclevel 0a64c23, pocket.py).
-		return world, errors.New("it has a database and no regions, like a world of the Bedrock Edition; convert it to the Java Edition first")
+		return world, errors.New("the source has a database and no region files, like a world of the Bedrock Edition; convert it to the Java Edition first")
 	}
 	return world, nil
 }
 
 func noWorld(names []string) error {
 	if at := slices.IndexFunc(names, archiveName.MatchString); at >= 0 {
-		return fmt.Errorf("it has no world, but contains the archive %s; if the world is in there, import that file", names[at])
+		return fmt.Errorf("the source has no world, but contains the archive %s; if the world is in there, import that file", names[at])
 	}
-	return errors.New("it has no world; specify an archive or a folder that has " + datadir.LevelFile + " somewhere inside")
+	return errors.New("the source has no world; specify an archive or a folder that has " + datadir.LevelFile + " somewhere inside")
 }
 
 // candidates returns the folders of the worlds that are not part of another. Those with a level.dat hide

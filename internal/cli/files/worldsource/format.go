@@ -20,7 +20,7 @@ const (
 var otherFormats = map[string]string{"7z\xbc\xaf": "7z", "Rar!": "RAR", "\xfd7zXZ": "xz", "BZh": "bzip2", "\x28\xb5\x2f\xfd": "Zstandard"}
 
 func unsupported(feature string) error {
-	return fmt.Errorf("it uses %s, which import does not support; unpack it, and import the folder", feature)
+	return fmt.Errorf("the archive uses %s, which import does not support; unpack it, and import the folder", feature)
 }
 
 // readArchive goes by the content, because downloads often have the wrong extension.

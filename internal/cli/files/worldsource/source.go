@@ -72,7 +72,7 @@ func Open(local string, options Options) (*World, error) {
 		return nil, fmt.Errorf("%s cannot be imported: %w", local, err)
 	}
 	if at := slices.IndexFunc(w.members, w.mayBeGarbled); at >= 0 {
-		options.Warn(fmt.Sprintf("Warning: the zip does not specify the encoding of its file names. If %s looks wrong, import it with "+
+		options.Warn(fmt.Sprintf("Warning: the zip does not specify the encoding of its file names. If %s looks wrong, import the zip with "+
 			"--encoding, such as cp866 for Russian or Shift_JIS for Japanese.", w.members[at].Name))
 	}
 	return w, nil
@@ -163,7 +163,7 @@ func (w *World) count(m member) error {
 	case m.Name != path.Join(w.folder, datadir.LevelFile):
 		return nil
 	case m.Size == 0:
-		return fmt.Errorf("%s is empty, so the world is damaged; use another copy of it", m.Name)
+		return fmt.Errorf("%s is empty, so the world is damaged; use another copy of the world", m.Name)
 	case m.open == nil:
 		w.Version = m.version
 		return nil

@@ -30,7 +30,7 @@ func (w *World) readZip(local, charset string) error {
 	}
 	archive, err := zip.OpenReader(local)
 	if errors.Is(err, zip.ErrFormat) {
-		return errors.New("it is not a complete zip or tar file; download it again, or unpack it and import the folder")
+		return errors.New("the file is not a complete zip or tar file; download it again, or unpack it and import the folder")
 	} else if err != nil {
 		return err
 	}
