@@ -159,7 +159,7 @@ func (d *Driver) cancelStart(ctx context.Context, run *Run, cause error) (Decisi
 		return decision, nil
 	case v1alpha1.ReasonQuotaExceeded:
 		decision.Reason = v1alpha1.ReasonQuotaExceeded
-		decision.Message += ". Raise the quota, or set repository.resources to what it requires"
+		decision.Message += ". Raise the quota, or set repository.resources to the values that the quota requires"
 	}
 	decision.Recheck = kube.RejectedRetryDelay
 	return decision, nil

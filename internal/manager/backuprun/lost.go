@@ -91,7 +91,7 @@ func (d *Driver) markLost(ctx context.Context, observed *Observation, result job
 		if i == maxMarks {
 			return errOutdated
 		}
-		message := fmt.Sprintf("%s %s did not find snapshot %s, or its receipt, in the repository", kind, run.GetName(), shortID(backup))
+		message := fmt.Sprintf("%s %s did not find snapshot %s, or the receipt that marks the snapshot as good, in the repository", kind, run.GetName(), shortID(backup))
 		if err := d.markGone(ctx, backup.DeepCopy(), v1alpha1.ReasonSnapshotLost, message); err != nil {
 			return err
 		}
@@ -112,7 +112,7 @@ func (o *Observation) DescribeLost(backups []v1alpha1.Backup, result job.Result)
 	if count == 0 {
 		return ""
 	}
-	return fmt.Sprintf("Earlier snapshots are no longer in the repository (%d in all). kubectl spawnery backups shows them as Lost. Find out what removes snapshots.", count)
+	return fmt.Sprintf("Earlier snapshots are no longer in the repository (%d in all). Find out what removes snapshots. To see which backups are Lost, run: kubectl spawnery backups", count)
 }
 
 // expectedBy returns the snapshots that a pod was told to look for.

@@ -155,7 +155,7 @@ func (o *Observation) CheckRepository() Decision {
 	switch {
 	case o.Repository.SecretRef.Name == "":
 		return Fail(v1alpha1.ReasonRepositoryNotConfigured, fmt.Sprintf(
-			"ServerGroup %s has no backup.repository; set it, or set spec.repository in a new %s", o.Run.Group, o.Run.Kind))
+			"ServerGroup %s has no backup.repository; set that field, or set spec.repository in a new %s", o.Run.Group, o.Run.Kind))
 	case name != "" && o.isWorld(name):
 		return Fail(v1alpha1.ReasonRepositoryNotConfigured, fmt.Sprintf(
 			"repository.claimName is %s, which is the claim of a world; give the repository a claim of its own", name))

@@ -57,7 +57,7 @@ func (d *Driver) markIfRemoved(ctx context.Context, observed *Observation, key c
 		return err
 	}
 	return d.markGone(ctx, backup, v1alpha1.ReasonSnapshotRemoved, fmt.Sprintf(
-		"Backup %s has removed snapshot %s because of backup.keep, so it cannot be restored", observed.Run.GetName(), shortID(backup)))
+		"Backup %s has removed snapshot %s because of backup.keep, so the snapshot cannot be restored", observed.Run.GetName(), shortID(backup)))
 }
 
 // markGone records on a successful Backup why its snapshot no longer exists.

@@ -27,5 +27,5 @@ func IsEdited(claim string, pods []corev1.Pod) bool {
 
 // Rescue says how to save a world whose claim is being deleted. No new pod can mount such a claim.
 func Rescue(namespace, world string) string {
-	return fmt.Sprintf("Keep it running, and save the world now: kubectl spawnery files export %s -n %s", world, namespace)
+	return fmt.Sprintf("Keep the server running, and save the world now: kubectl spawnery files export %s -n %s", world, namespace)
 }

@@ -209,12 +209,12 @@ func (idx *index) classifyClaim(object *corev1.PersistentVolumeClaim) Claim {
 	case object.DeletionTimestamp != nil:
 		claim.State, claim.Message = BeingDeleted, "the claim was deleted and remains until no pod uses it"
 	case IsRestoring(object):
-		claim.Message = "Restore " + object.Labels[v1alpha1.LabelRestoring] + " has not finished filling it, and " + claim.Message
+		claim.Message = "Restore " + object.Labels[v1alpha1.LabelRestoring] + " has not finished filling the claim, and " + claim.Message
 	case use != "" && claim.State == Orphaned:
 		claim.State, claim.Message = InService, use+", and "+claim.Message
 	case IsFromRestore(object) && claim.State == Orphaned:
 		// The group may have been created again from a manifest that lacks the claim.
-		claim.Restored, claim.Message = true, "it was restored and may hold the newest world, but "+claim.Message
+		claim.Restored, claim.Message = true, "the claim was restored and may hold the newest world, but "+claim.Message
 	}
 	return claim
 }
@@ -243,7 +243,7 @@ func (idx *index) classifyOrdinal(ordinal Ordinal, claim string) (State, string)
 	case group.IsEphemeral():
 		return Orphaned, fmt.Sprintf("ServerGroup %s is not Persistent", ordinal.Group)
 	case ordinal.Ordinal < 0:
-		return Orphaned, fmt.Sprintf("ServerGroup %s does not name it in storage.existingClaims", ordinal.Group)
+		return Orphaned, fmt.Sprintf("ServerGroup %s does not name this claim in storage.existingClaims", ordinal.Group)
 	case claimOf(group, ordinal.Ordinal) != claim:
 		return Orphaned, fmt.Sprintf("ServerGroup %s gives ordinal %d the claim %s", ordinal.Group, ordinal.Ordinal, claimOf(group, ordinal.Ordinal))
 	case idx.serverNames[ordinal] != "":

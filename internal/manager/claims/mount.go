@@ -89,9 +89,8 @@ func (m Mount) Check(claim *corev1.PersistentVolumeClaim) Problem {
 		return problem
 	}
 	return Problem{v1alpha1.ReasonClaimTerminating, fmt.Sprintf(
-		"claim %s is being deleted, together with its world. No new pod mounts it, and an empty claim "+
-			"replaces it when it is gone. Its finalizers (%s) delay the deletion. If its server still runs, export the world now; "+
-			"otherwise check for other pods that mount it",
+		"claim %s is being deleted, together with its world. No new pod mounts the claim. After the deletion, an empty claim is created. The claim's finalizers (%s) delay the deletion. If the world's server still runs, export the world now; "+
+			"otherwise check for other pods that mount the claim",
 		claim.Name, strings.Join(claim.Finalizers, ", "))}
 }
 
@@ -127,12 +126,12 @@ func (m Mount) checkRetention(claim *corev1.PersistentVolumeClaim) Problem {
 	case len(claim.OwnerReferences) > 0:
 		owner := claim.OwnerReferences[0]
 		return Problem{v1alpha1.ReasonClaimNotRetained, fmt.Sprintf(
-			"claim %s is owned by %s %s, and Kubernetes deletes it and its world with that owner. For a StatefulSet, set both fields of "+
-				"persistentVolumeClaimRetentionPolicy to Retain before you stop it. Then remove any metadata.ownerReferences that remain on the claim",
+			"claim %s is owned by %s %s, and Kubernetes deletes the claim and its world with that owner. For a StatefulSet, set both fields of "+
+				"persistentVolumeClaimRetentionPolicy to Retain before you stop the StatefulSet. Then remove any metadata.ownerReferences that remain on the claim",
 			claim.Name, owner.Kind, owner.Name)}
 	case release != "" && !strings.EqualFold(strings.TrimSpace(claim.Annotations[helmPolicy]), "keep"):
 		return Problem{v1alpha1.ReasonClaimNotRetained, fmt.Sprintf(
-			"claim %s belongs to Helm release %s, and helm uninstall deletes it and its world. Add the %s=keep annotation "+
+			"claim %s belongs to Helm release %s, and helm uninstall deletes the claim and its world. Add the %s=keep annotation "+
 				"through the chart, with helm upgrade; helm uninstall ignores an annotation that was set with kubectl",
 			claim.Name, release, helmPolicy)}
 	}
@@ -152,11 +151,11 @@ func (m Mount) checkLabels(claim *corev1.PersistentVolumeClaim) Problem {
 			claim.Name, naming.LabelManagedBy, naming.ManagedBy)}
 	case group != "" && (managed || claim.Labels[v1alpha1.LabelWorldOf] != ""):
 		return Problem{v1alpha1.ReasonClaimNotOurs, fmt.Sprintf(
-			"claim %s belongs to ServerGroup %s; specify another claim in storage.existingClaims, or take it from that group with: %s",
+			"claim %s belongs to ServerGroup %s; specify another claim in storage.existingClaims, or take this claim from that group with: %s",
 			claim.Name, group, handOver)}
 	}
 	return Problem{v1alpha1.ReasonClaimNotOurs, fmt.Sprintf(
-		"claim %s has not been handed over to ServerGroup %s. Remove the workload that used it, then run: %s", claim.Name, m.Group, handOver)}
+		"claim %s has not been handed over to ServerGroup %s. Remove the workload that used the claim, then run: %s", claim.Name, m.Group, handOver)}
 }
 
 // FindUser returns the first pod by name that keeps the server from mounting the claim, or nil. A
@@ -224,16 +223,16 @@ func (m Mount) InUseBy(pod *corev1.Pod) Problem {
 	case pod == nil:
 		return Problem{}
 	case pod.DeletionTimestamp != nil:
-		detail = fmt.Sprintf(", which is still terminating on node %q. Wait until it is gone. Force its deletion only "+
-			"if that node is permanently off, because it may still be writing to the world", pod.Spec.NodeName)
+		detail = fmt.Sprintf(", which is still terminating on node %q. Wait until the pod is gone. Force its deletion only "+
+			"if that node is permanently off, because the pod may still be writing to the world", pod.Spec.NodeName)
 	case naming.IsFilesPod(pod):
 		detail = ", because someone is working on its files with the plugin's files command. That pod ends with the command, " +
-			"or a minute after its last connection. To end it now, delete the pod"
+			"or a minute after its last connection. To free the claim now, delete the pod"
 	case m.isWorldOf(pod):
 		detail = fmt.Sprintf(" of ServerGroup %s, and only one server can use a world. Give that ordinal another claim and wait "+
-			"until it has stopped, or delete its Server", pod.Labels[naming.LabelGroup])
+			"until its server has stopped, or delete its Server", pod.Labels[naming.LabelGroup])
 	case isServer(pod):
-		detail = fmt.Sprintf(" of ServerGroup %s, which can write to the world. Remove the claim from that group's volumes, or make it "+
+		detail = fmt.Sprintf(" of ServerGroup %s, which can write to the world. Remove the claim from that group's volumes, or make the mount "+
 			"read-only there. Then wait until that server is replaced, or delete its Server", pod.Labels[naming.LabelGroup])
 	case len(pod.OwnerReferences) > 0:
 		detail = fmt.Sprintf(" of %s %s, which can write to the world. Stop that workload, or make its mount read-only",

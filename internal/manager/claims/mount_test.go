@@ -137,7 +137,7 @@ func TestClassifyExistingClaim(t *testing.T) {
 		"named for a surplus ordinal":      {old, nil, groupNaming("survival", 1, 1, "old"), claims.Orphaned, "has replicas 1"},
 		"named, and not mounted yet":       {old, runningOn(""), groupNaming("survival", 1, 0, "old"), claims.InService, "Server survival-0"},
 		"replaced, and still mounted":      {old, runningOn("old"), groupNaming("survival", 1, 0, "new"), claims.InService, "Server survival-0"},
-		"replaced":                         {old, runningOn("new"), groupNaming("survival", 1, 0, "new"), claims.Orphaned, "does not name it"},
+		"replaced":                         {old, runningOn("new"), groupNaming("survival", 1, 0, "new"), claims.Orphaned, "does not name this claim"},
 		"restored, and not named":          {restored, runningOn(""), []v1alpha1.ServerGroup{group("survival", 1)}, claims.Orphaned, "may hold the newest world"},
 		"mounted while its group is gone":  {old, runningOn("old"), nil, claims.InService, "Server survival-0"},
 		"a volume of another group":        {old, nil, []v1alpha1.ServerGroup{sharing}, claims.InService, "creative has it in volumes"},

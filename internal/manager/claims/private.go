@@ -115,11 +115,11 @@ func (s *Survey) checkAssignment(w *World, holder string) Problem {
 	mismatch := CheckTitle(w.Claim, w.Assignment.Spec.Title)
 	switch {
 	case !s.group.HasPrivateWorlds():
-		return Problem{v1alpha1.ReasonNoPrivateWorlds, "the group has no spec.privateWorlds, so it does not create servers. Set that field, or delete the assignment"}
+		return Problem{v1alpha1.ReasonNoPrivateWorlds, "the group has no spec.privateWorlds, so the group does not create servers. Set that field, or delete the assignment"}
 	case !w.Wanted:
-		return Problem{v1alpha1.ReasonOrdinalOutOfRange, fmt.Sprintf("its ordinal is not below spec.replicas, which is %d. Raise replicas", replicas(s.group))}
+		return Problem{v1alpha1.ReasonOrdinalOutOfRange, fmt.Sprintf("the assignment's ordinal is not below spec.replicas, which is %d. Raise replicas", replicas(s.group))}
 	case holder != "" && !mismatch.Found():
-		return Problem{v1alpha1.ReasonDuplicateTitle, "WorldAssignment " + holder + " has the same title. Delete one of them"}
+		return Problem{v1alpha1.ReasonDuplicateTitle, "WorldAssignment " + holder + " has the same title. Delete one of the two assignments"}
 	case w.Mounted != "", w.Next.Existing && w.NextClaim == nil:
 		return mismatch
 	}

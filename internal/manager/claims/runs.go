@@ -33,7 +33,7 @@ func IsRecovering(group *v1alpha1.ServerGroup) bool {
 
 func (m Mount) notRecovered() Problem {
 	return Problem{v1alpha1.ReasonClaimNotRestored, fmt.Sprintf(
-		"claim %s is not restored yet, and ServerGroup %s does not create worlds while it has the %s annotation. "+
+		"claim %s is not restored yet, and ServerGroup %s does not create worlds while the group has the %s annotation. "+
 			"If kubectl spawnery recover was interrupted, run it again", m.Claim, m.Group, v1alpha1.AnnotationRecovering)}
 }
 
@@ -80,7 +80,7 @@ func (m Mount) CheckSource(claim *corev1.PersistentVolumeClaim) Problem {
 	case IsRestoring(claim):
 		detail = "does not hold a complete world, because Restore " + claim.Labels[v1alpha1.LabelRestoring] + " has not succeeded"
 	case claim.DeletionTimestamp != nil:
-		detail = "is being deleted, and Kubernetes does not start new pods on it. Copy the files out of a pod that still mounts it"
+		detail = "is being deleted, and Kubernetes does not start new pods on such a claim. Copy the files out of a pod that still mounts the claim"
 	case claim.Status.Phase == corev1.ClaimLost:
 		detail = "has lost its volume"
 	case !m.Existing && isBlank(claim):

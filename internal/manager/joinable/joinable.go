@@ -132,10 +132,10 @@ func ReportRoutes(conditions *status.Conditions, group *v1alpha1.ServerGroup, pr
 		conditions.False(v1alpha1.ConditionJoinable, v1alpha1.ReasonNoRoute, fmt.Sprintf(
 			"no player can join, because a server that authenticates players itself needs its own address. Make %s the first group of a forced host "+
 				"or the first fallback group of a ProxyGroup without spec.upstream, or set spec.expose. "+
-				"With routing.refuseUnknownHosts, only a forced host counts", group.Name))
+				"With routing.refuseUnknownHosts, only a forced host can route players to this server", group.Name))
 	case len(outdated) > 0:
 		conditions.False(v1alpha1.ConditionJoinable, v1alpha1.ReasonProxiesOutdated, fmt.Sprintf(
-			"these proxies are too old for server.authentication: Game, and do not send players to this group: %s. To replace them, change the %s annotation of their ProxyGroup",
+			"these proxies are too old for server.authentication: Game, and do not send players to this group: %s. To replace the proxies, change the %s annotation of their ProxyGroup",
 			shorten.Join(outdated, maxListed), v1alpha1.AnnotationRestartedAt))
 	}
 }
@@ -151,9 +151,9 @@ func (p Proxies) describeUnsupported(servers []Server) string {
 		return ""
 	}
 	return fmt.Sprintf("no player can join, because the proxies admit only the versions %s, and %s. "+
-		"For an older game, update it or add ViaVersion. For a newer game, add ViaBackwards, or upgrade Spawnery and restart the proxies. "+
+		"For an older game, update the game or add ViaVersion. For a newer game, add ViaBackwards, or upgrade Spawnery and restart the proxies. "+
 		"A single world can run any version with server.authentication: Game. "+
-		"Do not start an older version on a world that a newer one has opened", p.releases(), shorten.Join(games, maxListed))
+		"Do not start an older version on a world that a newer version has opened", p.releases(), shorten.Join(games, maxListed))
 }
 
 func (p Proxies) describeUnreachable(servers []Server) string {

@@ -26,7 +26,7 @@ func ReportSidecars(conditions *status.Conditions, pod *corev1.Pod) {
 		return sidecar != nil && sidecar.Ready
 	})
 	conditions.False(v1alpha1.ConditionJoinable, v1alpha1.ReasonSidecarNotRunning, fmt.Sprintf(
-		"no player can connect through spec.expose, because its Service skips pod %s while these sidecars are down: %s. "+
-			"Connected players stay. Repair the sidecar, or remove it from spec.sidecars. Read its log: kubectl logs %s -c %s -n %s",
+		"no player can connect through spec.expose, because the Service skips pod %s while these sidecars are down: %s. "+
+			"Connected players stay. Repair the sidecar, or remove it from spec.sidecars. Read the sidecar's log: kubectl logs %s -c %s -n %s",
 		pod.Name, strings.Join(down, ", "), pod.Name, down[0], pod.Namespace))
 }

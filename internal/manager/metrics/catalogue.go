@@ -83,36 +83,36 @@ var (
 	leaderMetric = define(Gauge, "spawnery_manager_leader",
 		"1 if this manager is the leader, and 0 if it is a standby.", Label{Name: "version"})
 	certificateMetric = define(Gauge, "spawnery_certificate_expiration_timestamp_seconds",
-		"Unix time at which a certificate of the channel expires. The manager replaces it 30 days earlier.",
+		"Unix time at which a certificate of the manager's gRPC channel expires. The manager replaces the certificate 30 days earlier.",
 		enum("certificate", certificateCA, certificateServing))
 
 	networkPlayersMetric = define(Gauge, "spawnery_network_players",
 		"Players on all servers of the Network.", namespaceLabel, networkLabel)
 	channelDegradedMetric = define(Gauge, "spawnery_network_channel_degraded",
-		"1 while the manager cannot reach most agents and therefore does not scale, otherwise 0.", namespaceLabel, networkLabel)
+		"1 while the manager cannot reach most agents and therefore does not scale groups, otherwise 0.", namespaceLabel, networkLabel)
 	rulesEnforcedMetric = define(Gauge, "spawnery_network_join_rules_enforced",
-		"0 while the Network's condition JoinRulesEnforced is False, otherwise 1.", namespaceLabel, networkLabel)
+		"0 while the Network's JoinRulesEnforced condition is False, otherwise 1.", namespaceLabel, networkLabel)
 	peersMetric = perGroup(Gauge, "spawnery_channel_peers",
-		"Agents of Ready, Retiring and Draining servers, and running proxies. A silent peer is connected, "+
+		"Number of peers: running proxies, and the agents of Ready, Retiring and Draining servers. A silent peer is connected, "+
 			"but its player count is more than ten seconds old.", roleLabel, stateLabel)
 	drainsMetric = perGroup(Counter, "spawnery_drains_total",
-		"Finished drains of servers and proxies, including empty ones. A drain has timed out if players may have "+
-			"remained at its deadline, and is interrupted if the pod stopped first.", roleLabel, outcomeLabel)
+		"Finished drains of servers and proxies, including drains without players. A drain has timed out if players may have "+
+			"remained at its deadline. A drain is interrupted if the pod stopped first.", roleLabel, outcomeLabel)
 
 	laggingMetric = perGroup(Gauge, "spawnery_servergroup_lagging_servers", "Servers that have the Lagging condition.")
 	lagMetric     = perGroup(Gauge, "spawnery_servergroup_lag_seconds",
-		"Time that the group's slowest game has logged as lost in the last five minutes.")
+		"Total lag of the group's slowest game in the last five minutes, as reported in the game's log.")
 	agentPanicsMetric = perGroup(Gauge, "spawnery_agent_panics",
-		"Panics that the running agents of a ServerGroup or an ExternalServer have survived. Each ended one connection or one request.",
+		"Panics that the running agents of a ServerGroup or an ExternalServer have recovered from. Each panic ended one connection or one request.",
 		enum("role", naming.RoleServer, naming.RoleExternal))
 
 	externalJoinableMetric = perGroup(Gauge, "spawnery_externalserver_joinable",
-		"1 if the ExternalServer is Ready and its condition Joinable is not False, otherwise 0. One that has lost its name has no series.")
+		"1 if the ExternalServer is Ready and its Joinable condition is not False, otherwise 0. The metric is absent if a group, a world or a server already uses the ExternalServer's name.")
 	externalPlayersMetric = perGroup(Gauge, "spawnery_externalserver_players", "Players on the server, including those who did not come through the Network.")
 	externalSeatsMetric   = perGroup(Gauge, "spawnery_externalserver_seats", "The ExternalServer's spec.maxPlayers.")
 
 	proxyPlayersMetric = perGroup(Gauge, "spawnery_proxygroup_players", "Players who are connected to the group's proxies.")
-	proxiesMetric      = perGroup(Gauge, "spawnery_proxygroup_desired_proxies", "The group's spec.replicas, or the number that spec.scaling asks for.")
+	proxiesMetric      = perGroup(Gauge, "spawnery_proxygroup_desired_proxies", "Desired number of proxies: spec.replicas, or the number calculated from spec.scaling.")
 	readyProxiesMetric = perGroup(Gauge, "spawnery_proxygroup_ready_proxies", "Proxies that accept players.")
 
 	playersMetric        = perGroup(Gauge, "spawnery_servergroup_players", "Players on the group's servers.")
@@ -124,15 +124,14 @@ var (
 		"Seats that the group keeps free: scaling.spareSlots, or 0 for a Persistent group.")
 	serversMetric = perGroup(Gauge, "spawnery_servergroup_servers", "Servers, by phase.", phaseLabel)
 	floorMetric   = perGroup(Gauge, "spawnery_servergroup_floor_servers",
-		"Minimum number of servers: minReplicas plus boosts up to the ceiling, a pin, or the worlds of a Persistent group that must run.")
+		"Minimum number of servers: minReplicas plus Add boosts (at most maxReplicas), or the size set by an Exact boost. For a Persistent group, the number of worlds that should be awake.")
 	ceilingMetric = perGroup(Gauge, "spawnery_servergroup_ceiling_servers",
-		"Maximum number of servers: maxReplicas, a lower pin, or the replicas of a Persistent group.")
+		"Maximum number of servers: maxReplicas, or the size of an Exact boost if that is lower. For a Persistent group, spec.replicas.")
 	withheldMetric = perGroup(Gauge, "spawnery_servergroup_withheld_servers",
-		"Servers that the group needs above its ceiling. The cause is pin if a pin is the ceiling, "+
-			"and otherwise says what needs the servers.", causeLabel)
-	boostedMetric = perGroup(Gauge, "spawnery_servergroup_boosted_servers", "Servers that the active Add boosts request. It is 0 during a pin.")
-	pinnedMetric  = perGroup(Gauge, "spawnery_servergroup_pinned", "1 while an Exact boost pins the group, otherwise 0.")
-	overdueMetric = perGroup(Gauge, "spawnery_servergroup_overdue_drains", "Servers that are still Draining although their deadline has passed.")
+		"Servers that the group needs above its maximum size. The cause label is pin if an Exact boost sets the maximum. Otherwise the label says why the servers are needed.", causeLabel)
+	boostedMetric = perGroup(Gauge, "spawnery_servergroup_boosted_servers", "Servers that the active Add boosts request. The value is 0 while an Exact boost fixes the group's size.")
+	pinnedMetric  = perGroup(Gauge, "spawnery_servergroup_pinned", "1 while an Exact boost fixes the group's size, otherwise 0.")
+	overdueMetric = perGroup(Gauge, "spawnery_servergroup_overdue_drains", "Servers that are still Draining although their drain deadline has passed.")
 	readyMetric   = perGroup(Histogram, "spawnery_servergroup_time_to_ready_seconds",
 		"Time from the creation of a Server until it is Ready for the first time.")
 	failedServersMetric = perGroup(Counter, "spawnery_servergroup_server_failures_total",
@@ -144,7 +143,7 @@ var (
 	crashingMetric = perGroup(Gauge, "spawnery_servergroup_crashing",
 		"1 while the group's servers keep crashing or freezing after they were Ready, from its Crashing condition, otherwise 0.")
 	unjoinableMetric = perGroup(Gauge, "spawnery_servergroup_unjoinable",
-		"1 for the reason why players cannot join a Ready server of the group, from its condition Joinable, otherwise 0.",
+		"1 if players cannot join a Ready server of the group, otherwise 0. The reason label comes from the group's Joinable condition.",
 		enum("reason", unjoinableReasons()...))
 
 	waitingOrdinalsMetric = perGroup(Gauge, "spawnery_waiting_ordinals",

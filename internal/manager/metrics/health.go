@@ -25,9 +25,9 @@ const (
 var (
 	kindLabel    = enum("kind", kindNetwork, kindProxyGroup, kindServerGroup, kindExternalServer)
 	outageMetric = perGroup(Gauge, "spawnery_outage",
-		"1 while kubectl spawnery status reports that players cannot join, otherwise 0. The group is empty for a Network.", kindLabel)
+		"1 while kubectl spawnery status reports that players cannot join, otherwise 0. The group label is empty for a Network.", kindLabel)
 	errorsMetric = perGroup(Gauge, "spawnery_errors",
-		"Errors that kubectl spawnery status reports, including outages. Those of a Server count for its group.", kindLabel)
+		"Errors that kubectl spawnery status reports, including outages. A Server's errors are included in the value for its group.", kindLabel)
 )
 
 func unjoinableReasons() []string {

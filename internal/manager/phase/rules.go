@@ -58,35 +58,35 @@ var (
 // followed by one block of rules for each phase.
 var rules = []Rule{
 	{
-		"its pod is lost", serving, terminating, 0, v1alpha1.ReasonGameNotReady,
+		"the server's pod is lost", serving, terminating, 0, v1alpha1.ReasonGameNotReady,
 		podLost, detailNote("The server is replaced, because its pod was deleted or evicted"),
 	},
 	{
-		"its deletion is requested and it has been registered", serving, draining, 0, v1alpha1.ReasonDraining,
+		"deletion is requested, and the server has been registered with the proxies", serving, draining, 0, v1alpha1.ReasonDraining,
 		all(deletionRequested, everRegistered), staticNote("Deletion was requested."),
 	},
 	{
-		"its deletion is requested and it was never registered", serving, terminating, 0, v1alpha1.ReasonGameNotReady,
+		"deletion is requested, and the server was never registered with the proxies", serving, terminating, 0, v1alpha1.ReasonGameNotReady,
 		deletionRequested, staticNote("Deletion was requested, and the server has no players."),
 	},
 	{
-		"it is a world that is able to start again, and its game was Ready and has crashed without exiting", afterReady, terminating, 0, v1alpha1.ReasonGameCrashed,
-		deadWorld, staticNote(deadSentence + " Its pod is replaced, and its claim is kept."),
+		"the server is a world that is able to start again, and its game was Ready and has crashed without exiting", afterReady, terminating, 0, v1alpha1.ReasonGameCrashed,
+		deadWorld, staticNote(deadSentence + " The server's pod is replaced, and the claim is kept."),
 	},
 	{
-		"it is a world that is able to start again, and its game has been frozen for startupDeadlineSeconds", afterReady, terminating, 0, v1alpha1.ReasonUnresponsive,
-		frozenWorld, limitNote("The game has not responded for %s (startupDeadlineSeconds). Its pod is replaced, and its claim is kept.", startupLimit),
+		"the server is a world that is able to start again, and its game has been frozen for startupDeadlineSeconds", afterReady, terminating, 0, v1alpha1.ReasonUnresponsive,
+		frozenWorld, limitNote("The game has not responded for %s (startupDeadlineSeconds). The server's pod is replaced, and the claim is kept.", startupLimit),
 	},
 	{
-		"it is a world that is able to start again, its game was stopped, and the kubelet delays a fourth or later restart", serving, terminating, 0, v1alpha1.ReasonGameNotReady,
-		all(isWorld, podIs(PodFinished)), staticNote("The game was stopped. Its pod is replaced, because the kubelet would restart it late."),
+		"the server is a world that is able to start again, its game was stopped, and the kubelet delays a fourth or later restart", serving, terminating, 0, v1alpha1.ReasonGameNotReady,
+		all(isWorld, podIs(PodFinished)), staticNote("The game was stopped. The pod is replaced, because the kubelet would delay the restart of the container."),
 	},
 	{
-		"its game has finished its round", serving, terminating, 0, v1alpha1.ReasonRoundEnded,
+		"the server's game has finished its round", serving, terminating, 0, v1alpha1.ReasonRoundEnded,
 		podIs(PodFinished), staticNote("The round has ended. The server is replaced."),
 	},
 	{
-		"its game ran out of memory", serving, failed, 0, v1alpha1.ReasonOutOfMemory,
+		"the server's game ran out of memory", serving, failed, 0, v1alpha1.ReasonOutOfMemory,
 		podIs(PodOutOfMemory), outOfMemoryNote,
 	},
 	{
@@ -94,40 +94,40 @@ var rules = []Rule{
 		podIs(PodPrepareFailed), detailNote("Preparing the game failed"),
 	},
 	{
-		"its game has exited", serving, failed, 0, v1alpha1.ReasonGameExited,
+		"the server's game has exited", serving, failed, 0, v1alpha1.ReasonGameExited,
 		podIs(PodGameExited), exitNote,
 	},
 	{
-		"its game has crashed without exiting", serving, failed, 0, v1alpha1.ReasonGameCrashed,
+		"the server's game has crashed without exiting", serving, failed, 0, v1alpha1.ReasonGameCrashed,
 		dead, deadNote,
 	},
 	{
-		"it is ephemeral, and lost readiness three times", serving, failed, 0, v1alpha1.ReasonFlapping,
+		"the server is ephemeral, and lost readiness three times", serving, failed, 0, v1alpha1.ReasonFlapping,
 		flapping, staticNote("The server lost readiness three times without staying Ready for ten minutes in between."),
 	},
 	{
-		"it has been Ready, and its game has not responded for startupDeadlineSeconds", started, failed, 0, v1alpha1.ReasonUnresponsive,
+		"the server has been Ready, and its game has not responded for startupDeadlineSeconds", started, failed, 0, v1alpha1.ReasonUnresponsive,
 		all(unresponsive, wasReady), limitNote("The game has not responded to its agent for %s.", startupLimit),
 	},
 	{
-		"its startup deadline has passed after a readiness loss", beforeReady, failed, 0, v1alpha1.ReasonRecoveryTimeout,
+		"the server's startup deadline has passed after a readiness loss", beforeReady, failed, 0, v1alpha1.ReasonRecoveryTimeout,
 		all(startupExpired, wasReady), limitNote("The server did not become Ready again within %s of losing readiness.", startupLimit),
 	},
 	{
-		"its startup deadline has passed", beforeReady, failed, 0, v1alpha1.ReasonStartupTimeout,
+		"the server's startup deadline has passed", beforeReady, failed, 0, v1alpha1.ReasonStartupTimeout,
 		startupExpired, limitNote("The server did not become Ready within %s (startupDeadlineSeconds).", startupLimit),
 	},
 
 	{
-		"it waits for a node that is down", from(pending), pending, 0, v1alpha1.ReasonNodeNotReady,
+		"the server waits for a node that is down", from(pending), pending, 0, v1alpha1.ReasonNodeNotReady,
 		inOutage, outageNote,
 	},
 	{
-		"its pod and its agent are already ready", from(pending), ready, 0, v1alpha1.ReasonGameReady,
+		"the server's pod and agent are already ready", from(pending), ready, 0, v1alpha1.ReasonGameReady,
 		podAndAgentReady, staticNote("The game accepts players."),
 	},
 	{
-		"its pod is running", from(pending), starting, 0, v1alpha1.ReasonGameNotReady,
+		"the server's pod is running", from(pending), starting, 0, v1alpha1.ReasonGameNotReady,
 		podStarted, staticNote("The pod is running, and the game is starting."),
 	},
 	{
@@ -135,153 +135,153 @@ var rules = []Rule{
 		nameInUse, staticNote("Another pod uses the same name. Waiting until the name is free."),
 	},
 	{
-		"its claim cannot be mounted", from(pending), pending, 0, v1alpha1.ReasonGameNotReady,
+		"the server's claim cannot be mounted", from(pending), pending, 0, v1alpha1.ReasonGameNotReady,
 		podIs(PodClaimUnavailable), staticNote("The claim that stores the world cannot be mounted. Waiting until it is available."),
 	},
 	{
-		"its pod is not running yet", from(pending), pending, 0, v1alpha1.ReasonGameNotReady,
+		"the server's pod is not running yet", from(pending), pending, 0, v1alpha1.ReasonGameNotReady,
 		always, staticNote("The pod is not running yet."),
 	},
 
 	{
-		"its pod and its agent are both ready", from(starting), ready, 0, v1alpha1.ReasonGameReady,
+		"the server's pod and agent are both ready", from(starting), ready, 0, v1alpha1.ReasonGameReady,
 		podAndAgentReady, staticNote("The game accepts players."),
 	},
 	{
-		"it waits for a node that is down", from(starting), starting, 0, v1alpha1.ReasonNodeNotReady,
+		"the server waits for a node that is down", from(starting), starting, 0, v1alpha1.ReasonNodeNotReady,
 		inOutage, outageNote,
 	},
 	{
-		"its game has announced a save", from(starting), starting, 0, v1alpha1.ReasonSavingWorld,
+		"the server's game has announced a save", from(starting), starting, 0, v1alpha1.ReasonSavingWorld,
 		saving, staticNote("The game is saving its world. The startup deadline is paused for up to 15 minutes."),
 	},
 	{
-		"its game logs the progress of a world upgrade", from(starting), starting, 0, v1alpha1.ReasonUpgradingWorld,
+		"the server's game logs the progress of a world upgrade", from(starting), starting, 0, v1alpha1.ReasonUpgradingWorld,
 		upgrading, staticNote("The game is upgrading its world. The startup deadline is paused for up to 24 hours."),
 	},
 	{
-		"its pod or its agent is not ready yet", from(starting), starting, 0, v1alpha1.ReasonGameNotReady,
+		"the server's pod or agent is not ready yet", from(starting), starting, 0, v1alpha1.ReasonGameNotReady,
 		always, staticNote("The game does not accept players yet."),
 	},
 
 	{
-		"it is no longer ready, and waits for a node that is down", from(ready), starting, 0, v1alpha1.ReasonNodeNotReady,
+		"the server is no longer ready, and waits for a node that is down", from(ready), starting, 0, v1alpha1.ReasonNodeNotReady,
 		all(readinessLost, inOutage), outageNote,
 	},
 	{
-		"its pod or its agent is no longer ready", from(ready), starting, CountLoss, v1alpha1.ReasonGameNotReady,
+		"the server's pod or agent is no longer ready", from(ready), starting, CountLoss, v1alpha1.ReasonGameNotReady,
 		readinessLost, staticNote("The game no longer accepts players."),
 	},
 	{
-		"it has a retire reason", from(ready), retiring, 0, v1alpha1.ReasonRetiring,
+		"the server has a retire reason", from(ready), retiring, 0, v1alpha1.ReasonRetiring,
 		retireRequested, retirementNote("The server accepts no new players (%s). Its players stay until they leave."),
 	},
 	{
-		"it is still ready", from(ready), ready, 0, v1alpha1.ReasonGameReady,
+		"the server is still ready", from(ready), ready, 0, v1alpha1.ReasonGameReady,
 		always, staticNote("The game accepts players."),
 	},
 
 	{
-		"it is ephemeral, and its game ran out of memory", from(retiring), failed, 0, v1alpha1.ReasonOutOfMemory,
+		"the server is ephemeral, and its game ran out of memory", from(retiring), failed, 0, v1alpha1.ReasonOutOfMemory,
 		all(not(isWorld), podIs(PodOutOfMemory)), outOfMemoryNote,
 	},
 	{
-		"it is ephemeral, and its game has crashed", from(retiring), failed, 0, v1alpha1.ReasonGameExited,
+		"the server is ephemeral, and its game has crashed", from(retiring), failed, 0, v1alpha1.ReasonGameExited,
 		all(not(isWorld), podIs(PodGameExited)), exitNote,
 	},
 	{
-		"it is ephemeral, and its game has crashed without exiting", from(retiring), failed, 0, v1alpha1.ReasonGameCrashed,
+		"the server is ephemeral, and its game has crashed without exiting", from(retiring), failed, 0, v1alpha1.ReasonGameCrashed,
 		all(not(isWorld), dead), deadNote,
 	},
 	{
-		"its pod is lost or has ended", from(retiring), terminating, 0, keepReason,
+		"the server's pod is lost or has ended", from(retiring), terminating, 0, keepReason,
 		podGone, staticNote("The pod has stopped, so there are no players to wait for."),
 	},
 	{
-		"it has no players, and none can be on the way to its world", from(retiring), terminating, 0, keepReason,
+		"the server has no players, and no player can still be connecting to its world", from(retiring), terminating, 0, keepReason,
 		all(not(occupied), not(mayStayAwake)), staticNote("The last player has left."),
 	},
 	{
-		"its deletion is requested", from(retiring), draining, 0, v1alpha1.ReasonDraining,
+		"the server's deletion is requested", from(retiring), draining, 0, v1alpha1.ReasonDraining,
 		deletionRequested, staticNote("Deletion was requested."),
 	},
 	{
-		"its retirement took longer than maxStaleSeconds", from(retiring), draining, 0, v1alpha1.ReasonDraining,
+		"the server's retirement took longer than maxStaleSeconds", from(retiring), draining, 0, v1alpha1.ReasonDraining,
 		retirementExpired, limitNote("The server has been retiring for %s (maxStaleSeconds).", staleLimit),
 	},
 	{
-		"it was unretired, and its pod and its agent are ready", from(retiring), ready, 0, v1alpha1.ReasonGameReady,
+		"the server was unretired, and its pod and its agent are ready", from(retiring), ready, 0, v1alpha1.ReasonGameReady,
 		all(not(retireRequested), podAndAgentReady), staticNote("The retirement was canceled. The server accepts players again."),
 	},
 	{
-		"it is a world that was unretired, and is not ready", from(retiring), starting, 0, v1alpha1.ReasonGameNotReady,
+		"the server is a world that was unretired, and is not ready", from(retiring), starting, 0, v1alpha1.ReasonGameNotReady,
 		unretiredWorld, staticNote("The retirement was canceled, but the game does not accept players."),
 	},
 	{
-		"it may still have players", from(retiring), retiring, 0, v1alpha1.ReasonRetiring,
+		"the server may still have players", from(retiring), retiring, 0, v1alpha1.ReasonRetiring,
 		always, retirementNote("The server accepts no new players (%s). Its players stay until they leave."),
 	},
 
 	{
-		"its pod is lost or has ended", from(draining), terminating, 0, keepReason,
+		"the server's pod is lost or has ended", from(draining), terminating, 0, keepReason,
 		podGone, staticNote("The pod has stopped, so there are no players to move."),
 	},
 	{
-		"it has no players", from(draining), terminating, 0, keepReason,
+		"the server has no players", from(draining), terminating, 0, keepReason,
 		not(occupied), staticNote("The last player has left."),
 	},
 	{
-		"its drain deadline has passed", from(draining), terminating, 0, keepReason,
+		"the server's drain deadline has passed", from(draining), terminating, 0, keepReason,
 		drainExpired, limitNote("The drain timed out after %s (drain.timeoutSeconds). Remaining players are disconnected when the pod stops.", drainLimit),
 	},
 	{
-		"it may still have players", from(draining), draining, 0, v1alpha1.ReasonDraining,
+		"the server may still have players", from(draining), draining, 0, v1alpha1.ReasonDraining,
 		always, staticNote("The server is being drained."),
 	},
 
 	{
-		"it is a world, its pod and its agent are now ready, and it is not deleted", from(failed), ready, 0, v1alpha1.ReasonGameReady,
+		"the server is a world, its pod and its agent are now ready, and it is not deleted", from(failed), ready, 0, v1alpha1.ReasonGameReady,
 		all(isWorld, podAndAgentReady, not(deletionRequested)), staticNote("The game had failed, but it accepts players now."),
 	},
 	{
-		"it is a world that is being saved or upgraded, and it is not deleted", from(failed), starting, 0, v1alpha1.ReasonGameNotReady,
-		all(isWorld, writesAfterFailure, not(deletionRequested)), staticNote("The game is writing its world, so it gets more time."),
+		"the server is a world that is being saved or upgraded, and it is not deleted", from(failed), starting, 0, v1alpha1.ReasonGameNotReady,
+		all(isWorld, writesAfterFailure, not(deletionRequested)), staticNote("The game is writing its world, so the server gets more time to become Ready."),
 	},
 	{
-		"it is a world whose first start still runs, and its startup deadline was raised", from(failed), starting, 0, v1alpha1.ReasonGameNotReady,
+		"the server is a world whose first start is still in progress, and its startup deadline was raised", from(failed), starting, 0, v1alpha1.ReasonGameNotReady,
 		all(isWorld, deadlineRaised, not(deletionRequested)), staticNote("The startup deadline was raised, so the start continues."),
 	},
 	{
-		"it missed a deadline or crashed without exiting, its pod and its agent are now ready, and it is neither deleted nor retired", from(failed), ready, 0, v1alpha1.ReasonGameReady,
+		"the server missed a deadline or crashed without exiting, its pod and its agent are now ready, and it is neither deleted nor retired", from(failed), ready, 0, v1alpha1.ReasonGameReady,
 		recovered, staticNote("The game had failed, but it accepts players now."),
 	},
 	{
-		"it is a world or missed a deadline, and its pod was deleted or evicted", from(failed), terminating, 0, keepReason,
+		"the server is a world or missed a deadline, and its pod was deleted or evicted", from(failed), terminating, 0, keepReason,
 		all(either(isWorld, missedDeadline), podRemoved), staticNote("The pod was deleted or evicted, so the failed server is no longer kept."),
 	},
 	{
-		"its deletion is requested, or its retention has ended, its claim is not being deleted and no fresh count shows players; and it has no players or its drain deadline has passed", from(failed), terminating, 0, keepReason,
+		"the server is empty or past its drain deadline, and either (a) deletion is requested, or (b) retention has ended, the claim is not being deleted and no recent report shows players", from(failed), terminating, 0, keepReason,
 		all(either(retentionExpired, deletionRequested), either(not(playersAtRisk), drainExpired)), staticNote("The failed server is no longer kept for diagnosis."),
 	},
 	{
-		"it missed a deadline, and its game has since crashed without exiting", from(failed), failed, 0, v1alpha1.ReasonGameCrashed,
+		"the server missed a deadline, and its game has since crashed without exiting", from(failed), failed, 0, v1alpha1.ReasonGameCrashed,
 		all(missedDeadline, dead), deadNote,
 	},
 	{
-		"it is kept for diagnosis", from(failed), failed, 0, keepReason,
+		"the server is kept for diagnosis", from(failed), failed, 0, keepReason,
 		always, staticNote("The failed server is kept for diagnosis (failedRetentionSeconds)."),
 	},
 
 	{
-		"its pod no longer exists", from(terminating), terminating, Release, keepReason,
+		"the server's pod no longer exists", from(terminating), terminating, Release, keepReason,
 		noPod, staticNote("The pod no longer exists. The Server is being deleted."),
 	},
 	{
-		"its pod's grace period ended 30 s ago", from(terminating), terminating, Release, keepReason,
-		podOverdue, staticNote("The pod is stuck in Terminating, and its node may be dead. The Server is deleted without waiting for it."),
+		"the pod's grace period ended 30 s ago", from(terminating), terminating, Release, keepReason,
+		podOverdue, staticNote("The pod is stuck in Terminating, and its node may be dead. The Server is deleted without waiting for the pod."),
 	},
 	{
-		"its pod is terminating", from(terminating), terminating, 0, keepReason,
+		"the server's pod is terminating", from(terminating), terminating, 0, keepReason,
 		podIs(PodTerminating), staticNote("The pod is stopping."),
 	},
 	{
@@ -289,8 +289,8 @@ var rules = []Rule{
 		hasLatePlayers, staticNote("A player joined after termination began. The server is drained before the pod is deleted."),
 	},
 	{
-		"its pod still exists", from(terminating), terminating, DeletePod, keepReason,
-		always, staticNote("The pod is deleted once its world is saved."),
+		"the server's pod still exists", from(terminating), terminating, DeletePod, keepReason,
+		always, staticNote("The pod is deleted once the server's world is saved."),
 	},
 }
 

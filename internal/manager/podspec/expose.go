@@ -88,7 +88,7 @@ func BuildExposedService(group *v1alpha1.ServerGroup, login naming.Login) *corev
 func ValidateExposedPorts(group *v1alpha1.ServerGroup) error {
 	for _, exposed := range group.Spec.Expose.Ports {
 		if !slices.ContainsFunc(group.Spec.Ports, func(p v1alpha1.ServerPort) bool { return p.Name == exposed.Name && p.From == v1alpha1.FromAnywhere }) {
-			return fmt.Errorf("spec.expose.ports names %q, but spec.ports has no such entry with from: Anywhere. Add it there", exposed.Name)
+			return fmt.Errorf("spec.expose.ports names %q, but spec.ports has no such entry with from: Anywhere. Add that entry to spec.ports", exposed.Name)
 		}
 	}
 	return nil

@@ -104,8 +104,8 @@ func TestDigestOfAnExtendedPodIgnoresOnlySpelling(t *testing.T) {
 func TestVolumeMountsOfTheGameCannotHideTheOperatorsFiles(t *testing.T) {
 	for target, want := range map[string]string{
 		"/data/plugins":   "<nil>",
-		"/data":           "volumeMounts /data: it would hide /data, which the game writes to",
-		"/data/config":    "volumeMounts /data/config: it would hide /data/config/paper-global.yml, which the operator prepares",
+		"/data":           "volumeMounts /data: the mount would hide /data, which the game writes to",
+		"/data/config":    "volumeMounts /data/config: the mount would hide /data/config/paper-global.yml, which the operator prepares",
 		"/var/run":        "volumeMounts /var/run: /var/run/secrets/spawnery belongs to the operator",
 		"/etc/also-there": "volumeMounts /etc/also-there: another mount already uses this path",
 	} {

@@ -89,12 +89,12 @@ func validateMount(target, dataDir string, prepared []string) error {
 	}
 	for _, volume := range []string{dataDir, tempDir} {
 		if covers(target, volume) {
-			return fmt.Errorf("it would hide %s, which the game writes to", volume)
+			return fmt.Errorf("the mount would hide %s, which the game writes to", volume)
 		}
 	}
 	for _, file := range prepared {
 		if hidden := findOverlap(target, []string{path.Join(dataDir, file)}); hidden != "" {
-			return fmt.Errorf("it would hide %s, which the operator prepares", hidden)
+			return fmt.Errorf("the mount would hide %s, which the operator prepares", hidden)
 		}
 	}
 	return nil

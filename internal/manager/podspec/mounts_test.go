@@ -24,13 +24,13 @@ func TestValidateMountsProtectsOperatorPaths(t *testing.T) {
 		"a sibling of the token directory": {"", []string{"/var/run/secrets/database"}, ""},
 		"a path in /tmp":                   {"", []string{"/tmp/seed"}, ""},
 		"/data with a custom dataDir":      {"/srv/world", []string{"/data/server.properties"}, ""},
-		"dataDir":                          {"", []string{"/data"}, "mount /data: it would hide /data, which the game writes to"},
-		"dataDir with a trailing slash":    {"", []string{"/data/"}, "mount /data: it would hide /data, which the game writes to"},
-		"a parent of dataDir":              {"/srv/world", []string{"/srv"}, "mount /srv: it would hide /srv/world, which the game writes to"},
+		"dataDir":                          {"", []string{"/data"}, "mount /data: the mount would hide /data, which the game writes to"},
+		"dataDir with a trailing slash":    {"", []string{"/data/"}, "mount /data: the mount would hide /data, which the game writes to"},
+		"a parent of dataDir":              {"/srv/world", []string{"/srv"}, "mount /srv: the mount would hide /srv/world, which the game writes to"},
 		"the root directory":               {"", []string{"/"}, "mount /: /spawnery belongs to the operator"},
-		"the /tmp volume":                  {"", []string{"/tmp"}, "mount /tmp: it would hide /tmp, which the game writes to"},
-		"a prepared file":                  {"", []string{"/data/server.properties"}, "mount /data/server.properties: it would hide /data/server.properties, which the operator prepares"},
-		"a parent of a prepared file":      {"/srv/w", []string{"/srv/w/config"}, "mount /srv/w/config: it would hide /srv/w/config/paper-global.yml, which the operator prepares"},
+		"the /tmp volume":                  {"", []string{"/tmp"}, "mount /tmp: the mount would hide /tmp, which the game writes to"},
+		"a prepared file":                  {"", []string{"/data/server.properties"}, "mount /data/server.properties: the mount would hide /data/server.properties, which the operator prepares"},
+		"a parent of a prepared file":      {"/srv/w", []string{"/srv/w/config"}, "mount /srv/w/config: the mount would hide /srv/w/config/paper-global.yml, which the operator prepares"},
 		"a Fabric file with flavor Paper":  {"", []string{"/data/config/FabricProxy-Lite.toml"}, ""},
 		"the operator's directory":         {"", []string{"/spawnery/x"}, "mount /spawnery/x: /spawnery belongs to the operator"},
 		"the token":                        {"", []string{"/var/run/secrets/spawnery"}, "mount /var/run/secrets/spawnery: /var/run/secrets/spawnery belongs to the operator"},
@@ -88,8 +88,8 @@ func TestOnlyOptionalFilesOfTheAgentCanBeMountedOver(t *testing.T) {
 func TestValidateMountsProtectsOverlayFiles(t *testing.T) {
 	for mount, want := range map[string]string{
 		"/data/plugins/Shop/lang":       "",
-		"/data/plugins/Shop":            "mount /data/plugins/Shop: it would hide /data/plugins/Shop/config.yml, which the operator prepares",
-		"/data/plugins/Shop/config.yml": "mount /data/plugins/Shop/config.yml: it would hide /data/plugins/Shop/config.yml, which the operator prepares",
+		"/data/plugins/Shop":            "mount /data/plugins/Shop: the mount would hide /data/plugins/Shop/config.yml, which the operator prepares",
+		"/data/plugins/Shop/config.yml": "mount /data/plugins/Shop/config.yml: the mount would hide /data/plugins/Shop/config.yml, which the operator prepares",
 	} {
 		group := load[v1alpha1.ServerGroup](t, "overlaid")
 		group.Spec.Mounts = []v1alpha1.Mount{{MountPath: mount}}

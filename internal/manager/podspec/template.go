@@ -44,7 +44,7 @@ func ValidateTemplate(group *v1alpha1.ServerGroup, kubernetesVersion string) err
 	}
 	if parsed, err := version.ParseGeneric(kubernetesVersion); err == nil && parsed.LessThan(minImageVolumeVersion) {
 		return fmt.Errorf("server.template, layer %d is an image, but Kubernetes %s cannot mount images (requires %s or "+
-			"later). Put the files in the game image and use fromGameImage, or put them on a claim and use persistentVolumeClaim",
+			"later). Put the files in the game image and use fromGameImage, or put the files on a claim and use persistentVolumeClaim",
 			index+1, kubernetesVersion, minImageVolumeVersion)
 	}
 	return nil

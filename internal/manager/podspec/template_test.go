@@ -144,7 +144,7 @@ func TestValidateTemplateChecksVersionOnlyForImageLayers(t *testing.T) {
 	group := load[v1alpha1.ServerGroup](t, "layered")
 	compare(t, true, podspec.HasImageLayer(group))
 	const refused = "server.template, layer 2 is an image, but Kubernetes v1.34.2+k3s1 cannot mount images (requires " +
-		"1.35 or later). Put the files in the game image and use fromGameImage, or put them on a claim and use persistentVolumeClaim"
+		"1.35 or later). Put the files in the game image and use fromGameImage, or put the files on a claim and use persistentVolumeClaim"
 	for kubernetesVersion, want := range map[string]string{
 		"v1.34.2+k3s1": refused, "v1.35.0": "", "v1.35.0-rc.1": "", "v1.37.2-gke.100": "", "v2.0": "", "": "", "unknown": "",
 	} {

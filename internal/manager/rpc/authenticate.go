@@ -60,7 +60,7 @@ func (s *Server) authenticate(service any, stream grpc.ServerStream, info *grpc.
 	}
 	s.limiter.markAuthenticated(remote)
 	if roles[info.FullMethod] != identity.Role {
-		return status.Error(codes.PermissionDenied, "this ServiceAccount may not open this kind of session")
+		return status.Error(codes.PermissionDenied, "this ServiceAccount is not allowed to open this kind of session")
 	}
 	if !s.sessionLimiter.allow(identity.UID) {
 		return status.Error(codes.ResourceExhausted, "this pod opens sessions too often")

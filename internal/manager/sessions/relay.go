@@ -182,7 +182,7 @@ func (q *relayQueue) toPlayer(request *agentv1alpha1.Errand, player *agentv1alph
 	maps.DeleteFunc(holder.pending, func(_ string, other relayOrigin) bool { return now.Sub(other.at) >= relayTimeout })
 	if !holder.accepts() || len(holder.pending) >= maxQueuedRelays {
 		return relayFailure(agentv1alpha1.Verdict_VERDICT_REFUSED, fmt.Sprintf(
-			"proxy %s (version %s) does not support relayed requests or has too many pending", entry.proxy.pod.Pod.Name, entry.proxy.version))
+			"proxy %s (version %s) does not support relayed requests or has too many pending requests", entry.proxy.pod.Pod.Name, entry.proxy.version))
 	}
 	relayed := proto.CloneOf(request)
 	relayed.Id = string(q.proxy.pod.UID) + "/" + request.GetId()

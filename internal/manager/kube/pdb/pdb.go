@@ -163,8 +163,7 @@ func (p *groupSync) create(ctx context.Context) error {
 	case err != nil:
 		return err
 	case outcome == kube.NameTaken:
-		return fmt.Errorf("poddisruptionbudget %s exists and does not belong to this group; delete it, "+
-			"or a node drain may disconnect players: %w", wanted.Name, kube.ErrNameTaken)
+		return fmt.Errorf("poddisruptionbudget %s exists and does not belong to this group; delete that budget, because otherwise a node drain may disconnect players: %w", wanted.Name, kube.ErrNameTaken)
 	case outcome == kube.AlreadyOwned && minAvailable(wanted) < p.required:
 		// The cache does not show the budget yet. CreateChild has read it into wanted.
 		return p.write(ctx, wanted)

@@ -40,7 +40,7 @@ type Flags struct {
 // AddFlags defines the flags in set. A flag that is not given takes its value from getenv.
 func AddFlags(set *flag.FlagSet, getenv func(string) string) Flags {
 	set.String(addressFlag, off, "address that serves /metrics; 0 turns metrics off (or $METRICS_BIND_ADDRESS)")
-	set.Bool(secureFlag, false, "serve metrics over HTTPS, only to clients that may get /metrics (or $METRICS_SECURE)")
+	set.Bool(secureFlag, false, "serve metrics over HTTPS, only to clients that are authorized to get /metrics (or $METRICS_SECURE)")
 	set.String(certPathFlag, "", "folder with tls.crt and tls.key for secure metrics; self-signed if empty (or $METRICS_CERT_PATH)")
 	return Flags{set: set, getenv: getenv}
 }

@@ -98,7 +98,7 @@ func TestMissingSnapshotFailsOnlyAfterABackup(t *testing.T) {
 	g.expectResult(v1alpha1.DrillNoSnapshot, v1alpha1.ReasonNoDrillYet, "had no snapshot at its last drill")
 	g.world.Record.LastSuccess = g.Now.Add(time.Hour)
 	g.nextDrill()
-	g.expectResult(v1alpha1.DrillNoSnapshot, v1alpha1.ReasonNoDrillYet, "back it up")
+	g.expectResult(v1alpha1.DrillNoSnapshot, v1alpha1.ReasonNoDrillYet, "back up the world")
 	g.endDrill(v1alpha1.ReasonSnapshotNotFound)
 	g.world.Record.LastSuccess = g.Now.Add(time.Hour)
 	g.expectDrills()

@@ -101,7 +101,7 @@ func (p *planner) withdrawSuccess(in *Input) {
 		message = in.Repository.MissedBy + " did not find the repository. Check RESTIC_REPOSITORY in the Secret, and back up the group"
 		p.clearSuccesses()
 	case len(in.Absent) > 0:
-		message = in.Absent[0] + " is left out, because its claim is lost or unusable; its snapshots are kept"
+		message = in.Absent[0] + " is not backed up, because its claim is lost or unusable; its snapshots are kept"
 	default:
 		return
 	}

@@ -46,7 +46,7 @@ func Parse(schedule, timeZone string) (*Schedule, error) {
 func parseFields(schedule string) (*robfig.SpecSchedule, error) {
 	// The library accepts the prefixes TZ= and CRON_TZ=, and panics if no space follows them.
 	if strings.Contains(schedule, "TZ=") {
-		return nil, errors.New("it must not contain a time zone; set timeZone instead")
+		return nil, errors.New("the schedule must not contain a time zone; set timeZone instead")
 	}
 	parsed, err := robfig.ParseStandard(withSundayAsZero(schedule))
 	if err != nil {

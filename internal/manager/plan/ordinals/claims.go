@@ -51,7 +51,7 @@ func (p *Plan) changeClaim(in *Input, held map[int]int) string {
 	if next == nil || p.hasNext() {
 		return note
 	}
-	if w := p.tryStop(in, next, forClaimChange, next.Name+" has been given another claim and will be recreated on it; its old claim is kept"); w.found() {
+	if w := p.tryStop(in, next, forClaimChange, next.Name+" has been given another claim and will be recreated on that claim; the old claim is kept"); w.found() {
 		return w.moveNote(in, next.Name+" has been given another claim and")
 	}
 	return next.Name + " is being recreated on another claim"

@@ -34,8 +34,8 @@ var checks = [...]struct {
 	}},
 	{claimUnusable, func(in *Input, s *model.Server) string { return in.Claims.Problems[s.Name] }},
 	{volumeBound, func(_ *Input, s *model.Server) string {
-		return when(s.Node == model.NodeDepartingVolumeBound, "its node does not accept new pods, and no other node can run it with its volume. "+
-			"Uncordon the node, or delete the Server to take its world offline until then")
+		return when(s.Node == model.NodeDepartingVolumeBound, "its node does not accept new pods, and no other node can run the server with its volume. "+
+			"Uncordon the node, or delete the Server to take its world offline until the node is uncordoned")
 	}},
 	{downgrade, func(in *Input, s *model.Server) string { return in.Claims.Downgrades[s.Name] }},
 	{otherLeaving, func(in *Input, _ *model.Server) string {
@@ -161,7 +161,7 @@ func findSpecUntested(in *Input, _ *model.Server) string {
 func describeFailedWake(in *Input) string {
 	for _, record := range in.Worlds.Records {
 		if in.Worlds.Failures > 0 && in.resting[record.Ordinal] && !record.FailedAt.IsZero() {
-			return fmt.Sprintf("ordinal %d failed at %s and has not started since. Wake it, or fix or revert the spec",
+			return fmt.Sprintf("ordinal %d failed at %s and has not started since. Wake that world, or fix or revert the spec",
 				record.Ordinal, model.FormatTime(record.FailedAt))
 		}
 	}

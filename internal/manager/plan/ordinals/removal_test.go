@@ -84,11 +84,11 @@ func TestRequiredOrdinalIsDeletedOnlyToRecreateIt(t *testing.T) {
 		"does not resize a server whose claim is being deleted": {group(1, with(ready(0), 0, resized, claimTerminating)), waits(
 			"survival-0 is not recreated because its claim is being deleted; its world will be lost when its pod is deleted")},
 		"does not update a server that is bound to a cordoned node": {group(1, with(oldServers(0), 0, volumeBound)), waits(
-			"survival-0 is not recreated because its node does not accept new pods, and no other node can run it with its volume. " +
-				"Uncordon the node, or delete the Server to take its world offline until then")},
+			"survival-0 is not recreated because its node does not accept new pods, and no other node can run the server with its volume. " +
+				"Uncordon the node, or delete the Server to take its world offline until the node is uncordoned")},
 		"updates the others if one server is bound to a cordoned node": {group(2, with(oldServers(0, 1), 1, volumeBound)), updates("survival-0")},
 		"does not resize a server that is bound to a cordoned node": {group(1, with(ready(0), 0, resized, volumeBound)), waits(
-			"survival-0 is not recreated because its node does not accept new pods, and no other node can run it with its volume. Uncordon the node, or delete the Server to take its world offline until then")},
+			"survival-0 is not recreated because its node does not accept new pods, and no other node can run the server with its volume. Uncordon the node, or delete the Server to take its world offline until the node is uncordoned")},
 
 		"resizes the highest ordinal first":         {group(3, with(with(ready(0, 1, 2), 0, resized), 1, resized)), resizes("survival-1")},
 		"updates before resizing":                   {group(2, with(with(ready(0, 1), 0, old), 1, resized)), updates("survival-0")},
@@ -159,10 +159,10 @@ func TestUnreadyMessages(t *testing.T) {
 			"survival-0, created at 2026-09-18T19:00:00Z, is waiting because another pod uses its name; see the Server's Accepted condition for details",
 		}},
 		"Failed server": {group(1, with(ready(0), 0, failedMinuteAgo), kept), []string{
-			"survival-0 failed at 2026-09-18T19:59:00Z and is kept until 2026-09-18T20:59:00Z, or until you delete it; it is then recreated with the same claim",
+			"survival-0 failed at 2026-09-18T19:59:00Z and is kept until 2026-09-18T20:59:00Z, or until you delete the Server; the Server is then recreated with the same claim",
 		}},
 		"Failed server in a group that gave up": {group(1, with(ready(0), 0, failedMinuteAgo), kept, gate(model.GivenUp())), []string{
-			"survival-0 failed at 2026-09-18T19:59:00Z and is kept until 2026-09-18T20:59:00Z, or until you delete it; its claim is kept, but it will not be recreated automatically; " +
+			"survival-0 failed at 2026-09-18T19:59:00Z and is kept until 2026-09-18T20:59:00Z, or until you delete the Server; its claim is kept, but the Server will not be recreated automatically; " +
 				"fix the cause, then edit the group or change the value of its spawnery.cloud/retry annotation",
 		}},
 		"missing ordinal during a backoff": {group(2, ready(0), kept, gate(model.WaitUntil(soon))), []string{

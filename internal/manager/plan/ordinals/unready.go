@@ -84,13 +84,13 @@ func describeServer(in *Input, s *model.Server) string {
 }
 
 func describeFailed(in *Input, s *model.Server) string {
-	kept := fmt.Sprintf("%s failed at %s and is kept until %s, or until you delete it",
+	kept := fmt.Sprintf("%s failed at %s and is kept until %s, or until you delete the Server",
 		s.Name, model.FormatTime(s.FailedAt), model.FormatTime(s.FailedAt.Add(in.Retention)))
 	if in.backoffOf(s.Ordinal).Gate.State() == model.GateGivenUp {
-		return kept + "; its claim is kept, but it will not be recreated automatically; " + howToRetry
+		return kept + "; its claim is kept, but the Server will not be recreated automatically; " + howToRetry
 	}
 	if in.Worlds.sleep() {
-		return kept + "; if its world must run, it is recreated with the same claim after the back-off"
+		return kept + "; if the world should be awake, the Server is recreated with the same claim after the back-off"
 	}
-	return kept + "; it is then recreated with the same claim"
+	return kept + "; the Server is then recreated with the same claim"
 }

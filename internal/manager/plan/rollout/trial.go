@@ -30,7 +30,7 @@ func (g *group) trialNote() string {
 		return fmt.Sprintf("servers with the new spec have crashed %d times, so no old server is retired before %s; "+
 			"undo the change, or change the %s annotation to continue", g.Crashes, until, v1alpha1.AnnotationRetry)
 	case g.Crashes > 0:
-		return "a server with the new spec has crashed; waiting for another to stay Ready until " + until
+		return "a server with the new spec has crashed; waiting for another new server to stay Ready until " + until
 	}
 	return "waiting for a server with the new spec to stay Ready until " + until + " (minReadySeconds)"
 }

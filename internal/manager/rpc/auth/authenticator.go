@@ -215,7 +215,7 @@ func identityFromStatus(status authenticationv1.TokenReviewStatus) (Identity, er
 	account, ok := strings.CutPrefix(status.User.Username, accountPrefix)
 	namespace, name, hasName := strings.Cut(account, ":")
 	if !ok || !hasName {
-		return Identity{}, errors.New("it does not belong to a ServiceAccount")
+		return Identity{}, errors.New("the token does not belong to a ServiceAccount")
 	}
 	identity := Identity{Namespace: namespace}
 	switch {
@@ -229,7 +229,7 @@ func identityFromStatus(status authenticationv1.TokenReviewStatus) (Identity, er
 	}
 	pod, uid := status.User.Extra[podNameExtra], status.User.Extra[podUIDExtra]
 	if len(pod) != 1 || len(uid) != 1 || pod[0] == "" || uid[0] == "" {
-		return Identity{}, errors.New("it is not bound to a pod")
+		return Identity{}, errors.New("the token is not bound to a pod")
 	}
 	identity.Pod, identity.UID = pod[0], types.UID(uid[0])
 	return identity, nil

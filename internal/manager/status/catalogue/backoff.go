@@ -15,7 +15,7 @@ func startsAndCrashes(kind string) []Entry {
 			isTrue(v1alpha1.ReasonCrashLoopBackoff, Warning, "A server failed to start. The message gives the time of the next attempt."),
 			isTrue(v1alpha1.ReasonRepeatedCrashes, Warning, "The replacement of a crashed server has crashed too. The message gives the time of the next start."),
 			isFalse(v1alpha1.ReasonNoRecentFailures, None, "No failed start is delaying the next start."),
-			isFalse(v1alpha1.ReasonGaveUp, None, "Six starts in a row failed. Unless it sets slowRetrySeconds, the group does not retry until it is restarted, or its spec or its spawnery.cloud/retry annotation changes."),
+			isFalse(v1alpha1.ReasonGaveUp, None, "Six starts in a row failed. Unless slowRetrySeconds is set, the group stops retrying. To retry, restart the group, edit its spec or change its spawnery.cloud/retry annotation."),
 		),
 		entries(kind, v1alpha1.ConditionCrashing,
 			isTrue(v1alpha1.ReasonRepeatedCrashes, Error, "Servers with the current spec have crashed or frozen at least twice after they were Ready. The condition is removed after ten minutes without a crash."),

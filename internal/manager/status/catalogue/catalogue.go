@@ -69,7 +69,7 @@ func networkConditions() []Entry {
 	const kind = "Network"
 	rows := entries(kind, v1alpha1.ConditionAccepted,
 		isTrue(v1alpha1.ReasonAccepted, None, "This is the accepted Network of its namespace."),
-		isFalse(v1alpha1.ReasonDuplicateNetwork, Error, "An older Network in the namespace is accepted instead. The message names it."),
+		isFalse(v1alpha1.ReasonDuplicateNetwork, Error, "An older Network in the namespace is accepted instead. The message names that Network."),
 	)
 	rows = append(rows, entries(kind, v1alpha1.ConditionNamespacePrepared,
 		isTrue(v1alpha1.ReasonNamespacePrepared, None, "The ServiceAccounts and the channel ConfigMap exist in the namespace."),
@@ -82,15 +82,15 @@ func networkConditions() []Entry {
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionForwardingSecretRotating,
 		isTrue(v1alpha1.ReasonWaitingForProxies, None, "The forwarding Secret has changed, and a proxy does not have the new value yet. The message names the proxy."),
-		isTrue(v1alpha1.ReasonSecretMismatch, Error, "A proxy cannot log in to some servers, because it does not have their forwarding secret. The message names the servers."),
-		isTrue(v1alpha1.ReasonSecretOutdated, None, "The servers with an earlier value of the secret are being replaced. The message names them."),
-		isFalse(v1alpha1.ReasonSecretInUse, None, "No server reports an earlier value of the secret."),
+		isTrue(v1alpha1.ReasonSecretMismatch, Error, "A proxy cannot log in to some servers, because the proxy does not have their forwarding secret. The message names the servers."),
+		isTrue(v1alpha1.ReasonSecretOutdated, None, "The servers with an earlier value of the forwarding secret are being replaced. The message names the servers."),
+		isFalse(v1alpha1.ReasonSecretInUse, None, "No server reports an earlier value of the forwarding secret."),
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionTicketKeyEnforced,
-		isTrue(v1alpha1.ReasonKeyRequired, None, "The proxies accept only transfer tickets that are signed with the ticket key, which no server has."),
+		isTrue(v1alpha1.ReasonKeyRequired, None, "The proxies accept only transfer tickets that are signed with the ticket key. Game servers do not have that key."),
 		isFalse(v1alpha1.ReasonProxiesOutdated, Warning, "Some proxies lack the ticket key, so all proxies accept tickets that are signed with the forwarding secret. "+
 			"The message names the outdated proxies. Restart their ProxyGroup."),
-		isUnknown(v1alpha1.ReasonTicketsExpiring, "The last proxy without the ticket key is gone. Its tickets are accepted for one more minute."),
+		isUnknown(v1alpha1.ReasonTicketsExpiring, "The last proxy without the ticket key is gone. Tickets that this proxy signed are accepted for one more minute."),
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionOnlineModeSettled,
 		isTrue(v1alpha1.ReasonOnlineModeInForce, None, "The online mode in the spec is in effect."),
@@ -99,7 +99,7 @@ func networkConditions() []Entry {
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionJoinRulesEnforced,
 		isTrue(v1alpha1.ReasonRulesSent, None, "All JoinRules are sent to the connected proxies. The condition is absent while the Network has no rules."),
-		isTrue(v1alpha1.ReasonBypassConfirmed, None, "All JoinRules are sent, but they do not apply to players who connect directly to a group with `expose.confirmBypass`. The message names the group."),
+		isTrue(v1alpha1.ReasonBypassConfirmed, None, "All JoinRules are sent to the proxies, but the rules do not apply to players who connect directly to a group with `expose.confirmBypass`. The message names the group."),
 		isFalse(v1alpha1.ReasonProxiesOutdated, Error, "Some proxies are too old to enforce JoinRules, or too old to enforce BanAddress rules. The message names the outdated proxies. Restart their ProxyGroup."),
 		isFalse(v1alpha1.ReasonTooManyRules, Error, "The JoinRules exceed the size limit for a network. The message names the rules that are not enforced."),
 		isFalse(v1alpha1.ReasonInvalidRule, Error, "Some JoinRules have a field that is missing, is malformed or has no effect. The message names the rule and the field. Everything else is enforced."),
@@ -115,7 +115,7 @@ func networkConditions() []Entry {
 func proxyGroupConditions() []Entry {
 	const kind = "ProxyGroup"
 	rows := entries(kind, v1alpha1.ConditionAccepted,
-		isTrue(v1alpha1.ReasonAccepted, None, "The group is being reconciled. The message lists any groups in its routing that do not exist."),
+		isTrue(v1alpha1.ReasonAccepted, None, "The group is being reconciled. The message lists any groups in spec.routing that do not exist."),
 		isFalse(v1alpha1.ReasonNetworkNotFound, Error, "The Network does not exist in the namespace. Running proxies are kept.").temporary(),
 		isFalse(v1alpha1.ReasonNetworkNotAccepted, Warning, "The Network is not accepted.").temporary(),
 		isFalse(v1alpha1.ReasonPodRefused, Error, "The API server rejected a pod, or a value in the spec cannot be read. The message contains the error."),
@@ -128,7 +128,7 @@ func proxyGroupConditions() []Entry {
 		isFalse(v1alpha1.ReasonPermissionDenied, Error, "The operator lacks a permission. The message contains the API server's error."),
 	)
 	rows = append(rows, entries(kind, v1alpha1.ConditionAvailable,
-		isTrue(v1alpha1.ReasonMinimumReplicasReady, None, "The desired number of proxies is ready. With spec.scaling, minReplicas are enough."),
+		isTrue(v1alpha1.ReasonMinimumReplicasReady, None, "The desired number of proxies is ready. With spec.scaling, only scaling.minReplicas proxies need to be ready."),
 		isFalse(v1alpha1.ReasonMinimumReplicasUnready, None, "Fewer proxies are ready than desired. The message gives the numbers."),
 	)...)
 	rows = append(rows, progressing(kind)...)
@@ -138,7 +138,7 @@ func proxyGroupConditions() []Entry {
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionDegraded,
 		isTrue(v1alpha1.ReasonCrashLoopBackoff, Error, "A proxy has restarted at least three times, last ran for less than ten minutes, and is not ready. "+
-			"The message shows how it exited and what to do."),
+			"The message shows how the proxy exited and what to do."),
 		isTrue(v1alpha1.ReasonImagePullFailed, Error, "A node cannot pull the proxy image. The message names the image."),
 		isFalse(v1alpha1.ReasonNoRecentFailures, None, "No proxy is failing to start."),
 	)...)
@@ -149,7 +149,7 @@ func proxyGroupConditions() []Entry {
 	rows = append(rows, entries(kind, v1alpha1.ConditionConfigApplied,
 		isTrue(v1alpha1.ReasonConfigApplied, None, "The proxies have loaded all ConfigMaps that config refers to, if any."),
 		isFalse(v1alpha1.ReasonConfigMapInvalid, Warning, "The proxies ignore a missing or invalid part of a ConfigMap. The message gives the ConfigMap, the key, the cause and a remedy."),
-		isFalse(v1alpha1.ReasonUpstreamSecretShared, Outage, "The upstream secret is or was the Network's forwarding secret, so the proxies refuse logins that are signed with it."),
+		isFalse(v1alpha1.ReasonUpstreamSecretShared, Outage, "The upstream secret is or was the Network's forwarding secret, so the proxies refuse logins that are signed with the upstream secret."),
 	)...)
 	rows = append(rows, proxyLimits(kind)...)
 	rows = append(rows, upstreamEntries(kind)...)
@@ -173,12 +173,12 @@ func proxyLimits(kind string) []Entry {
 		isFalse(v1alpha1.ReasonWithinLimits, None, "The desired size is within scaling.maxReplicas. The condition is absent unless the group sets scaling."),
 	)
 	return append(rows, entries(kind, v1alpha1.ConditionRoutesAllowed,
-		isTrue(v1alpha1.ReasonRoutesAllowed, None, "The allowed groups exist and include all routes. The condition is absent unless the group sets routing.allowedGroups or routing.refuseUnknownHosts."),
-		isFalse(v1alpha1.ReasonProxiesOutdated, Warning, "Some proxies are too old for routing.refuseUnknownHosts, and admit every host name. The message names them."),
+		isTrue(v1alpha1.ReasonRoutesAllowed, None, "The allowed groups exist and include every fallback group and every group of a forced host. The condition is absent unless the group sets routing.allowedGroups or routing.refuseUnknownHosts."),
+		isFalse(v1alpha1.ReasonProxiesOutdated, Warning, "Some proxies are too old for routing.refuseUnknownHosts, and admit every host name. The message names the proxies."),
 		isFalse(v1alpha1.ReasonBehindUpstream, Warning, "routing.refuseUnknownHosts has no effect, because the group has an upstream proxy."),
 		isFalse(v1alpha1.ReasonNoRoute, Outage, "No player can join, because routing.refuseUnknownHosts is set without a forced host."),
-		isFalse(v1alpha1.ReasonRouteNotAllowed, Warning, "A fallback group or a group of a forced host is not in routing.allowedGroups, so the proxies skip it. The message names the group."),
-		isFalse(v1alpha1.ReasonAllowedGroupNotFound, Warning, "An allowed group does not exist in the Network. The message names it."),
+		isFalse(v1alpha1.ReasonRouteNotAllowed, Warning, "A fallback group or a group of a forced host is not in routing.allowedGroups, so the proxies skip that group. The message names the group."),
+		isFalse(v1alpha1.ReasonAllowedGroupNotFound, Warning, "A group in routing.allowedGroups does not exist in the Network. The message names the group."),
 	)...)
 }
 
@@ -191,7 +191,7 @@ func progressing(kind string) []Entry {
 	)
 }
 
-const podEvicted = "Several pods in a row were evicted or rejected by their node, so the next one is delayed. The message quotes the kubelet."
+const podEvicted = "Several pods in a row were evicted or rejected by their node, so the next pod is delayed. The message quotes the kubelet."
 
 func serverGroupConditions() []Entry {
 	const kind = "ServerGroup"
@@ -220,9 +220,9 @@ func serverGroupConditions() []Entry {
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionProgressing,
 		isTrue(v1alpha1.ReasonRollingOut, None, "Outdated servers are being replaced. The message gives the progress and the next step."),
-		isTrue(v1alpha1.ReasonUpdateDeferred, None, "`deferUpdate` lets the remaining old servers keep running. The message names them, and gives the deadline for their update."),
+		isTrue(v1alpha1.ReasonUpdateDeferred, None, "`deferUpdate` lets the remaining old servers keep running. The message names the servers, and gives the deadline for their update."),
 		isTrue(v1alpha1.ReasonVersionHeld, Error, "`VERSION` was changed to a version that no proxy admits, or to a version older than a world's data. The message names the annotation that confirms the change."),
-		isTrue(v1alpha1.ReasonRolloutQueued, None, "The rollout waits for another group's rollout, because of the Network's `maxConcurrentRollouts`. The message names the groups ahead of it."),
+		isTrue(v1alpha1.ReasonRolloutQueued, None, "The rollout waits for another group's rollout, because of the Network's `maxConcurrentRollouts`. The message names the groups that roll out first."),
 	)...)
 	rows = append(rows, progressing(kind)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionScalingLimited,
@@ -252,23 +252,23 @@ func serverConditions() []Entry {
 		isTrue(v1alpha1.ReasonAccepted, None, "The server is being reconciled."),
 		isFalse(v1alpha1.ReasonGroupNotFound, Error, "The server's group does not exist."),
 		isFalse(v1alpha1.ReasonNetworkNotFound, Error, "The Network does not exist in the namespace.").temporary(),
-		isFalse(v1alpha1.ReasonPodNameTerminating, Warning, "A pod with the same name is still terminating. The message names it."),
-		isFalse(v1alpha1.ReasonPodNameConflict, Error, "A pod with the same name exists and does not belong to this server. The message names it."),
+		isFalse(v1alpha1.ReasonPodNameTerminating, Warning, "A pod with the same name is still terminating. The message names the pod."),
+		isFalse(v1alpha1.ReasonPodNameConflict, Error, "A pod with the same name exists and does not belong to this server. The message names the pod."),
 		isFalse(v1alpha1.ReasonClaimNotOurs, Error, "The claim is not managed by the operator, or belongs to another group. The message names the labels that assign the claim to this group."),
 		isFalse(v1alpha1.ReasonClaimOfAnotherWorld, Error, "The title on the claim does not match the title in the world's WorldAssignment, or the group has no `spec.privateWorlds`."),
 		isFalse(v1alpha1.ReasonWorldNotAssigned, Error, "A private world has no WorldAssignment. The operator does not create a claim or a pod for it."),
-		isFalse(v1alpha1.ReasonClaimTerminating, Error, "The claim and its world are being deleted, so no new pod mounts it. The message explains why the "+
+		isFalse(v1alpha1.ReasonClaimTerminating, Error, "The claim and its world are being deleted, so no new pod mounts the claim. The message explains why the "+
 			"deletion is waiting and what happens next."),
-		isFalse(v1alpha1.ReasonClaimNotFound, Error, "The claim in `storage.existingClaims` does not exist. The operator waits for it and never creates it."),
+		isFalse(v1alpha1.ReasonClaimNotFound, Error, "The claim in `storage.existingClaims` does not exist. The operator waits for the claim and never creates it."),
 		isFalse(v1alpha1.ReasonClaimNotRetained, Error, "The claim in `storage.existingClaims` would be deleted with its owner or its Helm release, "+
-			"so no new pod mounts it. The message names the owner and the remedy."),
-		isFalse(v1alpha1.ReasonClaimNotUsable, Error, "The claim in `storage.existingClaims` is Lost, has `volumeMode: Block`, or is not bound to the volume that it names."),
+			"so no new pod mounts the claim. The message names the owner and the remedy."),
+		isFalse(v1alpha1.ReasonClaimNotUsable, Error, "The claim in `storage.existingClaims` is Lost, has `volumeMode: Block`, or is not bound to the volume in its `spec.volumeName`."),
 		isFalse(v1alpha1.ReasonClaimInUse, Error, "Another server uses the claim, or another pod can write to a claim in `storage.existingClaims`. The message names the pod."),
 		isFalse(v1alpha1.ReasonClaimBeingBackedUp, Warning, "A Backup is copying the world. The server starts when the copy has ended or the Backup is deleted."),
 		isFalse(v1alpha1.ReasonClaimNotRestored, Warning, "A Restore has created the claim and has not succeeded. The server starts when the Restore succeeds."),
 		isFalse(v1alpha1.ReasonVersionHeld, Error, "The group has not allowed its new `VERSION` to start on a world, or the pod's version check has blocked the start."),
 		isFalse(v1alpha1.ReasonAuthenticationUnsupported, Error, "The group's authentication conflicts with another field, so its world does not start."),
-		isFalse(v1alpha1.ReasonImageAwaitsBackup, Warning, "`backup.beforeImageChange` requires a backup of the world before the group's image or game version starts on it."),
+		isFalse(v1alpha1.ReasonImageAwaitsBackup, Warning, "`backup.beforeImageChange` requires a backup of the world before the group's new image or game version opens that world."),
 		isFalse(v1alpha1.ReasonDuplicateOrdinal, Error, "Another Server has the same ordinal."),
 		isFalse(v1alpha1.ReasonNamespaceNotPrepared, Warning, "The ServiceAccounts and the channel ConfigMap do not exist in the namespace yet.").temporary(),
 		isFalse(v1alpha1.ReasonPodRefused, Error, "The API server rejected the pod, or a value in the spec of the group or the Network cannot be read. The message contains the error."),
@@ -283,7 +283,7 @@ func serverConditions() []Entry {
 		isFalse(v1alpha1.ReasonNotForwarding, Error, "The server does not use forwarding, so no players are sent to it. The message names the file and key to change."),
 		isFalse(v1alpha1.ReasonOnlineModeBackend, Error, "The server is in online mode and authenticates players itself, so no players are sent to it."),
 		isFalse(v1alpha1.ReasonSecretMismatch, Error, "A proxy lacks the forwarding secret that the server started with. The server's seats are not counted as free."),
-		isFalse(v1alpha1.ReasonSecretRejected, Error, "The game refused a login because it uses a different forwarding secret. The server's seats are not counted as free."),
+		isFalse(v1alpha1.ReasonSecretRejected, Error, "The game refused a login because the game and the proxy use different forwarding secrets. The server's seats are not counted as free."),
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionForwardingSecretCurrent,
 		isTrue(v1alpha1.ReasonSecretInUse, None, "The server uses the value that the forwarding Secret holds."),
@@ -295,7 +295,7 @@ func serverConditions() []Entry {
 	rows = append(rows, templateCopied(kind)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionSidecarsRunning,
 		isTrue(v1alpha1.ReasonSidecarsRunning, None, "All containers of spec.sidecars are running. A server without sidecars does not have this condition."),
-		isFalse(v1alpha1.ReasonSidecarNotRunning, Error, "A sidecar has exited or cannot start. The message names it. A running game keeps its players."),
+		isFalse(v1alpha1.ReasonSidecarNotRunning, Error, "A sidecar has exited or cannot start. The message names the sidecar. If the game is running, its players stay connected."),
 	)...)
 	return append(rows, serverPlayers(kind)...)
 }
@@ -308,11 +308,11 @@ func serverPlayers(kind string) []Entry {
 			"used. The message gives both counts and what to check."),
 	)
 	rows = append(rows, entries(kind, v1alpha1.ConditionLagging,
-		isTrue(v1alpha1.ReasonSustainedLag, Warning, "The game has repeatedly logged that it cannot keep up. Other servers do not have this condition."),
+		isTrue(v1alpha1.ReasonSustainedLag, Warning, "The game has repeatedly logged that it cannot keep up. Servers without lag do not have this condition."),
 	)...)
 	return append(rows, entries(kind, v1alpha1.ConditionDrainProgressing,
 		isTrue(v1alpha1.ReasonPlayersMoving, None, "Players are being moved to other servers."),
-		isTrue(v1alpha1.ReasonPlayersWarned, None, "The server authenticates players itself, so they cannot be moved. They are warned, and disconnected when the drain ends."),
+		isTrue(v1alpha1.ReasonPlayersWarned, None, "The server authenticates players itself, so the players cannot be moved. They are warned, and disconnected when the drain ends."),
 		isFalse(v1alpha1.ReasonNoFallbackSeat, Warning, "The drain is waiting, because the fallback groups are full or closed. The message gives the limit of each group."),
 	)...)
 }
@@ -320,7 +320,7 @@ func serverPlayers(kind string) []Entry {
 func configMapsCurrent(kind string) []Entry {
 	return entries(kind, v1alpha1.ConditionConfigMapsCurrent,
 		isTrue(v1alpha1.ReasonConfigMapsUnchanged, None, "The ConfigMaps have not changed since the server started. Only a group with `rolloutOnConfigMapChange` has this condition."),
-		isFalse(v1alpha1.ReasonConfigMapChanged, None, "A ConfigMap has changed, so the group replaces the server in a rollout. The message names it."),
+		isFalse(v1alpha1.ReasonConfigMapChanged, None, "A ConfigMap has changed, so the group replaces the server in a rollout. The message names the ConfigMap."),
 		isFalse(v1alpha1.ReasonConfigMapIncomplete, Warning, "A ConfigMap or a key that a new pod needs is missing. The server keeps running. The message names the ConfigMap."),
 	)
 }

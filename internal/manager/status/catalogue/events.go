@@ -20,11 +20,11 @@ type Event struct {
 func Events() []Event {
 	const servers, proxies = "ServerGroup", "ProxyGroup"
 	return []Event{
-		{"Network", v1alpha1.EventJoinRuleAdded, v1alpha1.EventActionRule, "A `/cloud` command created a JoinRule. The note names the player who ran it."},
-		{"Network", v1alpha1.EventJoinRuleRemoved, v1alpha1.EventActionRule, "A `/cloud` command deleted a JoinRule. The note names the player who ran it."},
+		{"Network", v1alpha1.EventJoinRuleAdded, v1alpha1.EventActionRule, "A `/cloud` command created a JoinRule. The note names the player who ran the command."},
+		{"Network", v1alpha1.EventJoinRuleRemoved, v1alpha1.EventActionRule, "A `/cloud` command deleted a JoinRule. The note names the player who ran the command."},
 		{servers, v1alpha1.EventServerCreated, v1alpha1.EventActionCreate, "Servers were created. The note names up to ten of them and gives the reason."},
 		{servers, v1alpha1.EventServerRetired, v1alpha1.EventActionRetire, "A Server was retired. It does not accept new players, and its current players stay."},
-		{servers, v1alpha1.EventServerTakenBack, v1alpha1.EventActionTakeBack, "A Server was unretired and may accept players again, because the reason to retire it no longer applies."},
+		{servers, v1alpha1.EventServerTakenBack, v1alpha1.EventActionTakeBack, "A Server was unretired and may accept players again, because the reason for its retirement no longer applies."},
 		{servers, v1alpha1.EventServerDeleted, v1alpha1.EventActionDelete, "A Server was deleted. It is drained before its pod stops."},
 		{servers, v1alpha1.EventServerCrashed, v1alpha1.EventActionRecord, "A crash, a freeze or a failed start was added to `status.recentCrashes`. This warning names the server, the exit code and the cause."},
 		{servers, v1alpha1.EventWorldWaking, v1alpha1.EventActionCreate, "Sleeping or stopped worlds are being started. The note names up to ten of them and gives the reason."},
@@ -34,7 +34,7 @@ func Events() []Event {
 		{servers, v1alpha1.EventBackupCreated, v1alpha1.EventActionCreate, "A Backup was created, because `backup.schedule` was due or `backup.beforeImageChange` required one."},
 		{servers, v1alpha1.EventDrillCreated, v1alpha1.EventActionCreate, "A Restore with `spec.drill` was created, because `backup.drillSchedule` was due, or to check the repository when `backup.schedule` skipped all worlds."},
 		{servers, v1alpha1.EventBoostAdded, v1alpha1.EventActionBoost, "A ScaleBoost was created for a plugin, a `/cloud` command or a window of `scaling.schedules`."},
-		{servers, v1alpha1.EventBoostEnded, v1alpha1.EventActionBoost, "A ScaleBoost was ended by a plugin or a `/cloud` command, or because `scaling.schedules` no longer requires it."},
+		{servers, v1alpha1.EventBoostEnded, v1alpha1.EventActionBoost, "A ScaleBoost was ended by a plugin or a `/cloud` command, or because `scaling.schedules` no longer requires the boost."},
 		{servers, v1alpha1.EventPlayerSent, v1alpha1.EventActionSend, "A plugin or a `/cloud` command sent players to another server or group, or a party was moved. A command that sends players to an ExternalServer records this event on the Network."},
 		{servers, v1alpha1.EventAskRefused, v1alpha1.EventActionRefuse, "A request was refused because it exceeds a limit, or a party waited for seats and did not get them. The note names the cause."},
 		{proxies, v1alpha1.EventProxyCreated, v1alpha1.EventActionCreate, "A proxy was created."},

@@ -12,11 +12,11 @@ func externalServerConditions() []Entry {
 	const kind = "ExternalServer"
 	return slices.Concat(
 		entries(kind, v1alpha1.ConditionAccepted,
-			isTrue(v1alpha1.ReasonAccepted, None, "The Network is accepted, and the ExternalServer's name is not taken. If a group will take over the name once it is ready, the message names that group."),
+			isTrue(v1alpha1.ReasonAccepted, None, "The Network is accepted, and the ExternalServer's name is not taken. If a group will take over the name once the group is ready, the message names that group."),
 			isFalse(v1alpha1.ReasonNetworkNotFound, Error, "The Network does not exist. A running pod is kept.").temporary(),
 			isFalse(v1alpha1.ReasonNetworkNotAccepted, Warning, "The Network is not accepted. A running pod is kept.").temporary(),
 			isFalse(v1alpha1.ReasonPodEvicted, Error, podEvicted).temporary(),
-			isFalse(v1alpha1.ReasonNameTaken, Error, "A group, a world or a server already uses the ExternalServer's name, and takes precedence. The message identifies it."),
+			isFalse(v1alpha1.ReasonNameTaken, Error, "A group, a world or a server already uses the ExternalServer's name, and takes precedence. The message identifies that group, world or server."),
 			isFalse(v1alpha1.ReasonPodRefused, Error, "The pod, its NetworkPolicy or its PodDisruptionBudget cannot be created. The message gives the cause."),
 		),
 		entries(kind, v1alpha1.ConditionReachable,
@@ -28,13 +28,12 @@ func externalServerConditions() []Entry {
 			isUnknown(v1alpha1.ReasonNotChecked, "No agent has reported a ping. The `Ready` condition gives the cause."),
 		),
 		entries(kind, v1alpha1.ConditionForwardingActive,
-			isTrue(v1alpha1.ReasonForwarding, None, "The server requires forwarding, and accepts the configured secret. The condition is absent while the server is not reachable, "+
-				"and if it works with `forwarding: None`."),
+			isTrue(v1alpha1.ReasonForwarding, None, "The server requires forwarding, and accepts the configured secret. The condition is absent while the server is not reachable. The condition is also absent if the server works with `forwarding: None`."),
 			isFalse(v1alpha1.ReasonNotForwarding, Error, "The server accepts any player name without verification, and `spec.forwarding` is not `None`."),
 			isFalse(v1alpha1.ReasonOnlineModeBackend, Error, "The server authenticates players itself."),
 			isFalse(v1alpha1.ReasonSecretRejected, Error, "The server's forwarding secret differs from the one in `spec.forwardingSecretRef`."),
 			isFalse(v1alpha1.ReasonSecretMissing, Error, "The server requires forwarding, but the Secret, its key or `spec.forwardingSecretRef` is missing."),
-			isUnknown(v1alpha1.ReasonNotChecked, "No probe login has given a result yet. The message gives the cause."),
+			isUnknown(v1alpha1.ReasonNotChecked, "The agent's test login to the server has no result yet. The message gives the cause."),
 		),
 		entries(kind, v1alpha1.ConditionNodeDraining,
 			isTrue(v1alpha1.ReasonNodeDraining, Warning, "The pod's node is being drained. The message says whether the pod is replaced now, or serves until it is evicted. "+

@@ -18,7 +18,7 @@ func schedules(kind string) []Entry {
 			isFalse(v1alpha1.ReasonBackupFailed, Warning, "The last backup of a world has failed, or the API server refused the Backup. The message gives the cause. "+
 				"A scheduled backup is retried up to four times. A backup before an image change is retried after 1 to 32 minutes."),
 			isFalse(v1alpha1.ReasonSnapshotLost, Warning, "The snapshot of a world's last backup is no longer in the repository. If the group has a schedule, the world is backed up again. Find out what removes snapshots."),
-			isFalse(v1alpha1.ReasonBackupOverdue, Warning, "A scheduled backup is overdue by a day, or by two hours if no world of the group was backed up in that time. The message says what its Backup waits for."),
+			isFalse(v1alpha1.ReasonBackupOverdue, Warning, "A scheduled backup is overdue by a day, or by two hours if no world of the group was backed up in that time. The message says what the Backup waits for."),
 			isFalse(v1alpha1.ReasonInvalidSchedule, Error, invalid),
 		),
 		entries(kind, v1alpha1.ConditionRestorable,

@@ -146,7 +146,7 @@ func OfExit(exit podstatus.Exit) Cause {
 	case exit.Role == podstatus.RolePreparation:
 		cause.Reason, cause.quote, cause.remedy = v1alpha1.ReasonPrepareFailed, exit.Message, "Correct the file, key or layer"
 		if gamelog.CauseOf(exit.Message) == gamelog.DiskFull {
-			cause.remedy = "The disk is full. Expand it, or delete files from it"
+			cause.remedy = "The disk is full. Expand the disk, or delete files"
 		}
 	case exit.Role == podstatus.RoleUserInit:
 		cause.Reason = v1alpha1.ReasonPrepareFailed

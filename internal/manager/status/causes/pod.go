@@ -121,7 +121,7 @@ func ofUnmountedPod(pod *corev1.Pod, now time.Time) Cause {
 	return after(sandbox.LastTransitionTime.Add(volumeGrace), now, Cause{
 		Reason:  v1alpha1.ReasonVolumesNotMounted,
 		problem: fmt.Sprintf("node %s has not set up the volumes or the network of pod %s", pod.Spec.NodeName, pod.Name),
-		remedy: fmt.Sprintf("The pod needs %s. Create what is missing; the pod's events name it: kubectl describe pod %s -n %s",
+		remedy: fmt.Sprintf("The pod needs %s. Create what is missing; the pod's events name the missing object: kubectl describe pod %s -n %s",
 			strings.Join(sourcesOf(pod), ", "), pod.Name, pod.Namespace),
 	})
 }

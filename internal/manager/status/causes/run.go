@@ -19,8 +19,7 @@ func OfRun(pod *corev1.Pod, now time.Time) Cause {
 	case v1alpha1.ReasonContainerNotStarted:
 		cause.remedy = "Check that the Secret in repository.secretRef exists in this namespace"
 	case v1alpha1.ReasonUnschedulable:
-		cause.remedy = "The pod needs a node that can mount its claims, which is the server's node while a server runs. " +
-			"Make room there, or lower repository.resources"
+		cause.remedy = "The pod needs a node that can mount its claims. While the server runs, the pod must use the server's node. Free resources on that node, or lower repository.resources"
 	}
 	return cause
 }
