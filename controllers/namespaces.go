@@ -58,7 +58,8 @@ func (n Namespaces) checkAccess(ctx context.Context, live client.Reader) error {
 		err := live.List(limited, &v1alpha1.NetworkList{}, client.InNamespace(name), client.Limit(1))
 		cancel()
 		if apierrors.IsForbidden(err) {
-			return fmt.Errorf("no access to namespace %s; bind the manager's role there, or remove it from --watch-namespaces: %w", name, err)
+			return fmt.Errorf("no access to namespace %s; bind the manager's role there, or remove "+
+				"the namespace from --watch-namespaces: %w", name, err)
 		}
 		if err != nil {
 			return fmt.Errorf("list the Networks in namespace %s: %w", name, err)

@@ -78,7 +78,8 @@ func (o *observation) checkClaim() backuprun.Decision {
 	}
 	if o.serverPod != nil && slices.Contains(o.claim.Spec.AccessModes, corev1.ReadWriteOncePod) {
 		return backuprun.Fail(v1alpha1.ReasonClaimNotUsable, fmt.Sprintf("claim %s has the ReadWriteOncePod access mode, so a second pod cannot "+
-			"mount it while server %s runs. Back it up while the server is stopped, or move the world to a ReadWriteOnce claim", o.Claim, o.serverPod.Name))
+			"mount it while server %s runs. Back up the world while the server is stopped, or move the "+
+			"world to a ReadWriteOnce claim", o.Claim, o.serverPod.Name))
 	}
 	return backuprun.Decision{}
 }
@@ -112,8 +113,8 @@ func (o *observation) awaitRestart() backuprun.Decision {
 	if !o.expectsServerPod() || o.beforeImageChange() || since != nil && o.Now.Sub(since.Time) >= restartWait {
 		return backuprun.Decision{}
 	}
-	return backuprun.Block(v1alpha1.ReasonWaitingForServer, fmt.Sprintf("server %s is about to start, and a copy would delay it. "+
-		"The backup starts when that server is ready, or if it has no pod after %.0f minutes",
+	return backuprun.Block(v1alpha1.ReasonWaitingForServer, fmt.Sprintf("server %s is about to start, and a backup would delay the start. The "+
+		"backup starts when that server is ready, or if the server has no pod after %.0f minutes",
 		naming.PersistentServerName(o.Run.Group, *o.Ordinal), restartWait.Minutes()))
 }
 
@@ -124,7 +125,8 @@ func (o *observation) yieldToServer() backuprun.Decision {
 		return s.StartedAt != nil && other.DeletionTimestamp == nil && (s.CompletedAt == nil || o.Now.Sub(s.CompletedAt.Time) < serverTurn)
 	}
 	if slices.ContainsFunc(o.sameClaim, justRan) {
-		return backuprun.Queue(fmt.Sprintf("server %s has waited for another Backup, so it starts before this backup", o.server.Name))
+		return backuprun.Queue(fmt.Sprintf("server %s was already delayed by another Backup, so this backup waits "+
+			"for the server to start", o.server.Name))
 	}
 	return backuprun.Decision{}
 }
@@ -158,7 +160,8 @@ func (o *observation) considerServer(decision backuprun.Decision) backuprun.Deci
 			o.server.Name, decision.Reason, decision.Message))
 	case locked && o.serverWaits() && !o.beforeImageChange():
 		return backuprun.Fail(v1alpha1.ReasonInterrupted, fmt.Sprintf(
-			"the backup was waiting for a lock on the repository, and gave way to server %s so that the server could start; create a new Backup", o.server.Name))
+			"the backup was waiting for a lock on the repository, and gave way to server %s: the backup was canceled so that the server could "+
+				"start; create a new Backup", o.server.Name))
 	case locked:
 		decision.Message = "restic waits for a lock on the repository. If nothing else uses the repository, run restic unlock --remove-all"
 		decision.Recheck = min(decision.Recheck, backuprun.PollInterval)

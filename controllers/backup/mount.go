@@ -24,13 +24,14 @@ func (o *observation) explainSecondMount(decision backuprun.Decision) backuprun.
 	if driver != "" {
 		subject = "the storage driver " + driver + " cannot"
 	}
-	problem := fmt.Sprintf("%s mount claim %s a second time while server %s runs. Back it up while the server is stopped, or move the "+
+	problem := fmt.Sprintf("%s mount claim %s a second time while server %s runs. Back up the world while the server is stopped, or move the "+
 		"world to another StorageClass", subject, o.Claim, o.serverPod.Name)
 	if driver == "" && o.Repository.ClaimName != "" {
 		decision.Message += fmt.Sprintf(". If claim %s is not the cause, %s", o.Repository.ClaimName, problem)
 		return decision
 	}
-	decision.Message = fmt.Sprintf("pod %s is still waiting for its volumes or its network: %s. For the node's error: kubectl events -n %s --for pod/%[1]s",
+	decision.Message = fmt.Sprintf("pod %s is still waiting for its volumes or its network: %s. To see the node's error, run: kubectl events -n "+
+		"%s --for pod/%[1]s",
 		o.Pod.Name, problem, o.Pod.Namespace)
 	if timedOut {
 		decision.Reason = v1alpha1.ReasonClaimNotUsable

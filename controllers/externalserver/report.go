@@ -67,7 +67,8 @@ func reportAccepted(conditions *status.Conditions, observed observation, outcome
 	switch {
 	case observed.rival.Holds:
 		conditions.False(condition, v1alpha1.ReasonNameTaken,
-			"the name is taken by "+observed.rival.Description+", so the proxies do not use this ExternalServer; delete it, or create it with another name")
+			"the name is taken by "+observed.rival.Description+", so the proxies do not use this ExternalServer; delete the ExternalServer, or "+
+				"recreate it with another name")
 	case observed.Unreadable != "":
 		conditions.False(condition, v1alpha1.ReasonPodRefused, observed.Unreadable)
 	case !observed.NetworkExists:
@@ -187,10 +188,11 @@ func reportForwarding(conditions *status.Conditions, external *v1alpha1.External
 	switch report.GetForwarding() {
 	case agentv1alpha1.ForwardingState_FORWARDING_STATE_NOT_WANTED:
 	case agentv1alpha1.ForwardingState_FORWARDING_STATE_ACTIVE:
-		conditions.True(condition, v1alpha1.ReasonForwarding, "the server requires forwarding, and accepts its secret")
+		conditions.True(condition, v1alpha1.ReasonForwarding, "the server requires forwarding, and accepts the configured forwarding secret")
 	case agentv1alpha1.ForwardingState_FORWARDING_STATE_NOT_ACTIVE:
 		conditions.False(condition, v1alpha1.ReasonNotForwarding,
-			"the server accepts any name without verification, so players are not sent to it; enable Velocity forwarding on it, or replace spec.forwardingSecretRef with forwarding: None")
+			"the server accepts any name without verification, so players are not sent to it; enable Velocity forwarding on the server, or "+
+				"replace spec.forwardingSecretRef with forwarding: None")
 	case agentv1alpha1.ForwardingState_FORWARDING_STATE_ONLINE_MODE:
 		conditions.False(condition, v1alpha1.ReasonOnlineModeBackend, "the server is in online mode; set online-mode to false in its server.properties")
 	case agentv1alpha1.ForwardingState_FORWARDING_STATE_WRONG_SECRET:

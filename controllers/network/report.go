@@ -127,7 +127,8 @@ func reportSecret(conditions *status.Conditions, network *v1alpha1.Network, obse
 			"the forwarding secret could not be created: "+acted.secretErr.Error())
 	case observed.volumesOverdue && network.Spec.ForwardingSecretRef.Name != "":
 		conditions.False(v1alpha1.ConditionForwardingSecretReady, v1alpha1.ReasonSecretMissing, fmt.Sprintf(
-			"pods have been waiting for more than %s; if their events name Secret %s, create it with the key %q", volumeWaitTimeout, name, "secret"))
+			"pods have been waiting for more than %s; if their events name Secret %s, create that "+
+				"Secret with the key %q", volumeWaitTimeout, name, "secret"))
 	default:
 		conditions.True(v1alpha1.ConditionForwardingSecretReady, v1alpha1.ReasonSecretPresent,
 			"proxies and servers share Secret "+name)

@@ -28,7 +28,7 @@ func reportRotation(conditions *status.Conditions, network *v1alpha1.Network, ob
 			"Secret %s has changed. The servers with an earlier value (%s) are being replaced; see the Progressing condition of their groups",
 			secretName(network), summarizeNames(outdated.names)))
 	default:
-		conditions.False(condition, v1alpha1.ReasonSecretInUse, "no server reports an earlier value of Secret "+secretName(network))
+		conditions.False(condition, v1alpha1.ReasonSecretInUse, "no server reports that it uses an earlier value of Secret "+secretName(network))
 	}
 }
 

@@ -120,7 +120,7 @@ func (r *Reconciler) ensureService(ctx context.Context, group *v1alpha1.ProxyGro
 	}
 	outcome, err := kube.CreateChild(ctx, r.Client, r.Live, desired)
 	if err == nil && outcome == kube.NameTaken {
-		return fmt.Errorf("service %s exists and does not belong to this group; delete it: %w", desired.Name, kube.ErrNameTaken)
+		return fmt.Errorf("service %s exists and does not belong to this group; delete the Service: %w", desired.Name, kube.ErrNameTaken)
 	}
 	return err
 }
@@ -189,7 +189,7 @@ func (r *Reconciler) create(ctx context.Context, group *v1alpha1.ProxyGroup, obs
 			return kube.WithNamePattern(fmt.Errorf("create pod %s: %w", pod.Name, err), pod.Name, naming.ProxyPodPattern(group.Name))
 		}
 	}
-	return fmt.Errorf("no unused name for a proxy pod after %d attempts", nameAttempts)
+	return fmt.Errorf("could not generate an unused name for a proxy pod after %d attempts", nameAttempts)
 }
 
 // setCordonAnnotation sets the annotation that records when a pod was cordoned. A nil time removes it, which

@@ -65,9 +65,9 @@ func addressAdvice(group *v1alpha1.ProxyGroup) string {
 	expose := group.Spec.Expose
 	switch {
 	case len(group.Spec.Upstream.TrustedCIDRs) > 0:
-		return "the upstream proxy forwards these addresses, so check how it is exposed"
+		return "the upstream proxy forwards these addresses, so check how the upstream proxy is exposed"
 	case len(group.Spec.Config.ProxyProtocol.TrustedCIDRs) > 0:
-		return "the load balancers that config.proxyProtocol trusts report these addresses, so check the hop in front of them"
+		return "the load balancers that config.proxyProtocol trusts report these addresses, so check what forwards traffic to those load balancers"
 	case expose.Type == v1alpha1.ExposeNodePort && expose.NodePort.ExternalTrafficPolicy == v1alpha1.TrafficCluster:
 		return "set expose.nodePort.externalTrafficPolicy to Local"
 	case expose.Type == v1alpha1.ExposeLoadBalancer && expose.LoadBalancer.ExternalTrafficPolicy == v1alpha1.TrafficCluster:

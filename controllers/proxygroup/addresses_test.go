@@ -85,7 +85,7 @@ func TestClientAddressHiddenFollowsLogins(t *testing.T) {
 		},
 		"a trusted load balancer behind another hop": {
 			trusting, withLogins(sessions.Fresh, [2]int32{20, 20}),
-			"True " + hidden + "the load balancers that config.proxyProtocol trusts report these addresses, so check the hop in front of them",
+			"True " + hidden + "the load balancers that config.proxyProtocol trusts report these addresses, so check what forwards traffic to those load balancers",
 		},
 		"ClusterIP behind the user's gateway": {
 			v1alpha1.ProxyGroupSpec{Expose: v1alpha1.Expose{Type: v1alpha1.ExposeClusterIP}},

@@ -80,7 +80,8 @@ func reportEntries(conditions *status.Conditions, group *v1alpha1.ProxyGroup, ob
 		conditions.False(condition, v1alpha1.ReasonGroupNotFound, "spec.upstream.entries names groups that are not in this Network: "+
 			shorten.Join(missing, maxListedGroups)+"; create them or correct the entries")
 	case slices.ContainsFunc(observed.pods, func(pod observedPod) bool { return pod.state.Freshness == sessions.Fresh }):
-		conditions.True(condition, v1alpha1.ReasonPortsOpen, "the proxies listen on the port of each entry; kubectl spawnery velocity prints the lines for velocity.toml")
+		conditions.True(condition, v1alpha1.ReasonPortsOpen, "the proxies listen on the port of each entry; to print the lines for velocity.toml, "+
+			"run: kubectl spawnery velocity")
 	default:
 		conditions.Keep(condition)
 	}

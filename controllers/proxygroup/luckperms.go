@@ -46,8 +46,9 @@ func reportLuckPerms(conditions *status.Conditions, group *v1alpha1.ProxyGroup, 
 	case agentv1alpha1.LuckPermsState_LUCK_PERMS_STATE_CONNECTED:
 		conditions.True(condition, v1alpha1.ReasonLuckPermsConnected, "the proxies get permissions and events from LuckPerms")
 	case agentv1alpha1.LuckPermsState_LUCK_PERMS_STATE_NO_EVENTS:
-		conditions.False(condition, v1alpha1.ReasonLuckPermsNoEvents, fmt.Sprintf("changes in LuckPerms take up to ten seconds to apply, because its "+
-			"event stream does not work: %s; update the REST API, and turn off buffering in any reverse proxy in front of it", cause))
+		conditions.False(condition, v1alpha1.ReasonLuckPermsNoEvents, fmt.Sprintf("changes in LuckPerms take up to ten seconds to apply, because "+
+			"its event stream does not work: %s; update the REST API, and turn off buffering in any reverse proxy "+
+			"in front of the API", cause))
 	case agentv1alpha1.LuckPermsState_LUCK_PERMS_STATE_KEY_REFUSED:
 		conditions.False(condition, v1alpha1.ReasonLuckPermsKeyRefused, fmt.Sprintf(
 			"%s, because its REST API refuses the key: %s; set \"key\" in Secret %s to one of the API's LUCKPERMS_REST_AUTH_KEYS", ignored, cause, secret))

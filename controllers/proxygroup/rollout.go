@@ -85,7 +85,8 @@ func (p *plan) surge(g groupState, sets proxySets, old []proxy, surplus int) {
 		p.cordon = append(p.cordon, action{portHolder.name, fmt.Sprintf(
 			"its spec is outdated, and its replacement %s needs a node with a free host port", sets.inService[i].name)})
 	case i >= 0 && !sets.inService[i].availableAt.IsZero():
-		p.rollout.note = fmt.Sprintf("%s is ready, and the load balancer has until %s to add it (update.minReadySeconds)",
+		p.rollout.note = fmt.Sprintf("%s is ready, and the load balancer has until %s to start sending players to this proxy "+
+			"(update.minReadySeconds)",
 			sets.inService[i].name, model.FormatTime(sets.inService[i].availableAt))
 	case i >= 0:
 		p.wait(g, "waiting for "+sets.inService[i].name+" to become ready and receive the list of servers")

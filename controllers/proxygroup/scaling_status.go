@@ -53,7 +53,7 @@ func reportScaling(conditions *status.Conditions, group *v1alpha1.ProxyGroup, si
 		return group.Status.Scaling
 	case sized.limited:
 		conditions.True(v1alpha1.ConditionScalingLimited, v1alpha1.ReasonMaxReplicasReached, fmt.Sprintf(
-			"the proxies have more than %d players each, but scaling.maxReplicas is %d; raise it, or raise scaling.playersPerProxy",
+			"the proxies have more than %d players each, but scaling.maxReplicas is %d; raise scaling.maxReplicas or scaling.playersPerProxy",
 			group.Spec.Scaling.PlayersPerProxy, group.Spec.Scaling.MaxReplicas))
 	default:
 		conditions.False(v1alpha1.ConditionScalingLimited, v1alpha1.ReasonWithinLimits, "the desired size is within scaling.maxReplicas")

@@ -125,7 +125,8 @@ func (h *Handler) checkAssigner(group *v1alpha1.ServerGroup, request worldReques
 	case !group.HasPrivateWorlds():
 		return "group " + group.Name + " has no private worlds; it must be Persistent and set spec.privateWorlds"
 	case request.pluginGroup != "" && !slices.Contains(group.Spec.PrivateWorlds.AssignedBy, request.pluginGroup):
-		return fmt.Sprintf("plugins of group %s may not assign worlds of %s; add it to spec.privateWorlds.assignedBy", request.pluginGroup, group.Name)
+		return fmt.Sprintf("plugins of group %s are not allowed to assign worlds of %s; add "+
+			"the plugins' group to spec.privateWorlds.assignedBy", request.pluginGroup, group.Name)
 	case !h.Assignments.Available():
 		return kube.AssignmentsUnavailable
 	}

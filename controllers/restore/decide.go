@@ -53,12 +53,12 @@ func (o *observation) checkClaim() backuprun.Decision {
 	case o.claim == nil, o.ownsClaim() && claims.IsRestoring(o.claim) && o.claim.DeletionTimestamp == nil:
 		return backuprun.Decision{}
 	case o.claim.DeletionTimestamp != nil:
-		remedy = "It is being deleted. Create a new Restore when it is gone"
+		remedy = "The claim is being deleted. Create a new Restore when the claim is gone"
 	case claims.IsRestoring(o.claim):
-		remedy = "Restore " + o.claim.Labels[v1alpha1.LabelRestoring] + " has not finished filling it. If that Restore has failed or is gone, " +
-			"delete the claim and create a new Restore"
+		remedy = "Restore " + o.claim.Labels[v1alpha1.LabelRestoring] + " has not finished writing to the claim. If that Restore has failed or is " +
+			"gone, delete the claim and create a new Restore"
 	case claims.IsFromRestore(o.claim):
-		remedy = "An earlier Restore has filled it. Delete this Restore, or restore again with another spec.claimName"
+		remedy = "An earlier Restore has already written to the claim. Delete this Restore, or restore again with another spec.claimName"
 	default:
 		remedy = "Create a new Restore with another spec.claimName"
 	}
@@ -82,7 +82,8 @@ func (o *observation) checkOtherUses() backuprun.Decision {
 		inTemplate := slices.ContainsFunc(group.Spec.Server.Template, func(l v1alpha1.TemplateLayer) bool { return l.PersistentVolumeClaim.Name == o.Claim })
 		if inVolumes || inTemplate || backuprun.PolicyOf(group).Repository.ClaimName == o.Claim {
 			return backuprun.Block(v1alpha1.ReasonClaimInUse, fmt.Sprintf("ServerGroup %s names claim %s in volumes, server.template or "+
-				"backup.repository, so its pods would mount the claim before it is restored. Remove it there, or use another spec.claimName", group.Name, o.Claim))
+				"backup.repository, so its pods would mount the claim before it is restored. Remove the claim from those fields, or use "+
+				"another spec.claimName", group.Name, o.Claim))
 		}
 	}
 	return backuprun.Decision{}
@@ -108,7 +109,7 @@ func (o *observation) describeSuccess(success backuprun.Decision, target *int32)
 		switch {
 		case entry.Name != o.Claim:
 		case entry.SubPath != "":
-			return message + "The world is at the root of the claim, so remove subPath from its entry in ServerGroup " + o.Run.Group
+			return message + "The world is at the root of the claim, so remove subPath from the claim's entry in ServerGroup " + o.Run.Group
 		default:
 			return message + fmt.Sprintf("ServerGroup %s gives it to ordinal %d", o.Run.Group, *entry.Ordinal)
 		}
@@ -121,9 +122,10 @@ func (o *observation) describeSuccess(success backuprun.Decision, target *int32)
 		ordinal = strconv.Itoa(int(*target))
 	}
 	if target != nil && o.Claim == naming.DataClaimName(naming.PersistentServerName(o.Run.Group, *target)) {
-		return message + "Ordinal " + ordinal + " uses it, unless storage.existingClaims names another claim"
+		return message + "Ordinal " + ordinal + " uses the restored claim, unless storage.existingClaims names another claim"
 	}
-	return message + fmt.Sprintf("To use it, add this entry to spec.storage.existingClaims of ServerGroup %s: {ordinal: %s, name: %s}", o.Run.Group, ordinal, o.Claim)
+	return message + fmt.Sprintf("To use the restored claim, add this entry to spec.storage.existingClaims of ServerGroup %s: {ordinal: %s, name: "+
+		"%s}", o.Run.Group, ordinal, o.Claim)
 }
 
 // describeSoftware returns a sentence if the group would open the world with other software.
@@ -137,8 +139,8 @@ func (o *observation) describeSoftware(last serverspec.Software) string {
 // addRemedy says what becomes of the claim of a Restore that fails.
 func (o *observation) addRemedy(decision backuprun.Decision) backuprun.Decision {
 	if decision.Phase == v1alpha1.RunFailed && o.ownsClaim() && claims.IsRestoring(o.claim) && o.claim.DeletionTimestamp == nil {
-		decision.Message = fmt.Sprintf("%s. Claim %s is incomplete, and no server starts on it. Delete it before you restore to that name again: "+
-			"kubectl delete pvc %s -n %s", strings.TrimSuffix(decision.Message, "."), o.Claim, o.Claim, o.restore.Namespace)
+		decision.Message = fmt.Sprintf("%s. Claim %s is incomplete, and no server starts on it. Delete the claim before you restore to that name "+
+			"again: kubectl delete pvc %s -n %s", strings.TrimSuffix(decision.Message, "."), o.Claim, o.Claim, o.restore.Namespace)
 	}
 	return decision
 }

@@ -237,7 +237,7 @@ func waitForName(observed observation) result.Outcome {
 	holder := observed.conflictingPod
 	if observed.podState != phase.PodNameTerminating {
 		return result.Wait(nameConflictPollInterval, v1alpha1.ReasonPodNameConflict,
-			fmt.Sprintf("pod %s exists and does not belong to this Server; delete it, or wait until it is gone", holder.Name))
+			fmt.Sprintf("pod %s exists and does not belong to this Server; delete the pod, or wait until it is gone", holder.Name))
 	}
 	return result.Wait(nameConflictPollInterval, v1alpha1.ReasonPodNameTerminating, fmt.Sprintf(
 		"pod %s is still terminating on node %q. If that node is permanently gone, run: kubectl delete pod "+

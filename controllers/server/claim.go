@@ -107,7 +107,7 @@ func (r *Reconciler) reconcileClaim(ctx context.Context, rs *reconcileState) res
 	}
 	if pod := rs.observed.pod; pod != nil && claim.DeletionTimestamp != nil {
 		return result.Wait(kube.RejectedRetryDelay, v1alpha1.ReasonClaimTerminating, fmt.Sprintf(
-			"claim %s is being deleted. It and its world are removed as soon as pod %s stops, and this cannot be "+
+			"claim %s is being deleted. The claim and its world are removed as soon as pod %s stops, and this cannot be "+
 				"canceled. %s", claim.Name, pod.Name, claims.Rescue(pod.Namespace, pod.Name)))
 	}
 	if problem := rs.observed.mount.Check(claim); problem.Found() {

@@ -40,7 +40,7 @@ func reportConfigMaps(conditions *status.Conditions, rs *reconcileState) {
 	case len(changed) > 0:
 		conditions.False(condition, v1alpha1.ReasonConfigMapChanged, nameConfigMaps(changed)+" "+english.PluralWord(len(changed), "has", "have")+" changed")
 	default:
-		conditions.True(condition, v1alpha1.ReasonConfigMapsUnchanged, "the ConfigMaps have the content with which the server started")
+		conditions.True(condition, v1alpha1.ReasonConfigMapsUnchanged, "the content of the ConfigMaps is the same as when the server started")
 	}
 }
 

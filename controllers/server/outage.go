@@ -33,8 +33,8 @@ func (r *Reconciler) observeOutage(ctx context.Context, server *v1alpha1.Server,
 	case err != nil:
 	case down:
 		observed.outage = fmt.Sprintf("Node %s is not ready. The server waits until the node returns or the pod is deleted. "+
-			"If the machine is off for good, run: kubectl delete pod %s -n %s --force --grace-period=0. "+
-			"If it is only unreachable, the game may still be running and using the volume.", pod.Spec.NodeName, pod.Name, pod.Namespace)
+			"If the machine is permanently off, run: kubectl delete pod %s -n %s --force --grace-period=0. "+
+			"If the machine is only unreachable, the game may still be running and using the volume.", pod.Spec.NodeName, pod.Name, pod.Namespace)
 	case observed.podState == phase.PodWaiting:
 		observed.outage, err = r.volumeOutage(ctx, observed.mount)
 	}
@@ -70,7 +70,7 @@ func (r *Reconciler) volumeOutage(ctx context.Context, mount claims.Mount) (stri
 		return fmt.Sprintf("No ready node can mount volume %s. The server waits until node %s is ready again.", volume.Name, node), nil
 	}
 	if node := view.DownNodeAttachedTo(volume); node != "" {
-		return fmt.Sprintf("Volume %s is still attached to node %s, which is not ready. The server waits until it is detached. "+
+		return fmt.Sprintf("Volume %s is still attached to node %s, which is not ready. The server waits until the volume is detached. "+
 			"If the machine is off, give the node the taint %s with the effect NoExecute.", volume.Name, node, corev1.TaintNodeOutOfService), nil
 	}
 	return "", nil

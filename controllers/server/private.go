@@ -62,7 +62,7 @@ func (o *observation) checkNewMount(claim *corev1.PersistentVolumeClaim) claims.
 	}
 	if o.privateWorld != nil && o.privateWorld.GetTitle() == "" {
 		return claims.Problem{Reason: v1alpha1.ReasonWorldNotAssigned, Message: "the world is private and has no WorldAssignment, " +
-			"so it does not start; create one with the name of this Server, or let the group delete the Server"}
+			"so it does not start; create a WorldAssignment with the name of this Server, or let the group delete the Server"}
 	}
 	return claims.CheckTitle(claim, o.privateWorld.GetTitle())
 }

@@ -198,7 +198,8 @@ func (r *Reconciler) reportForwarding(conditions *status.Conditions, rs *reconci
 			"the game server authenticates players itself; set online-mode to false in server.properties"))
 	case agentv1alpha1.ForwardingState_FORWARDING_STATE_WRONG_SECRET:
 		conditions.False(v1alpha1.ConditionForwardingActive, v1alpha1.ReasonSecretRejected,
-			"the game server rejects the proxies' forwarding secret, so its seats are not counted as free; give it the key \"secret\" of the Network's forwarding Secret")
+			"the game server rejects the proxies' forwarding secret, so its seats are not counted as free; configure the game server with the "+
+				"value of the key \"secret\" in the Network's forwarding Secret")
 	case agentv1alpha1.ForwardingState_FORWARDING_STATE_UNSPECIFIED:
 		// The agent has not tested the game's forwarding yet.
 		conditions.Keep(v1alpha1.ConditionForwardingActive)

@@ -135,7 +135,7 @@ func (rs *reconcileState) checkFileSystemResize(claim *corev1.PersistentVolumeCl
 	case !restarted:
 		rs.resizePending = true
 	case rs.resizeError == "":
-		rs.resizeError = fmt.Sprintf("the file system on claim %s was not resized, although it was mounted again. What to do: check the "+
+		rs.resizeError = fmt.Sprintf("the file system on claim %s was not resized, although the volume was mounted again. What to do: check the "+
 			"events of the claim and its storage driver.", claim.Name)
 	}
 }

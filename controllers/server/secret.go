@@ -72,7 +72,8 @@ func reportSecret(conditions *status.Conditions, rs *reconcileState) {
 	case used == mounted:
 		conditions.True(condition, v1alpha1.ReasonSecretInUse, "the server uses the value that the forwarding Secret holds")
 	case behind < 0 || previous.Reason == v1alpha1.ReasonSecretOutdated:
-		conditions.False(condition, v1alpha1.ReasonSecretOutdated, "the forwarding Secret has changed since the server started, so its group replaces it")
+		conditions.False(condition, v1alpha1.ReasonSecretOutdated, "the forwarding Secret has changed since the server started, so the group "+
+			"replaces the server")
 	default:
 		rs.recheckIn(secretRecheck)
 		conditions.False(condition, v1alpha1.ReasonWaitingForProxies, rs.observed.proxySecrets[behind].waitMessage())
@@ -85,10 +86,10 @@ func (p proxySecrets) waitMessage() string {
 	case !p.reported:
 		return changed + fmt.Sprintf("Proxy %s has not reported to the manager yet", p.name)
 	case len(p.digests) == 0:
-		return changed + fmt.Sprintf("Proxy %s is too old to follow the Secret; put the old value into the key \"previous\", "+
+		return changed + fmt.Sprintf("Proxy %s is too old to reload the Secret; put the old value into the key \"previous\", "+
 			"and set the annotation %s on its ProxyGroup", p.name, v1alpha1.AnnotationRestartedAt)
 	}
-	return changed + fmt.Sprintf("Proxy %s does not have it yet; the kubelet usually updates a pod's files within two minutes", p.name)
+	return changed + fmt.Sprintf("Proxy %s does not have the new value yet; the kubelet usually updates a pod's files within two minutes", p.name)
 }
 
 // reportSecretMismatch sets ForwardingActive to False if a proxy that gets new players is known to
@@ -104,6 +105,6 @@ func reportSecretMismatch(conditions *status.Conditions, rs *reconcileState) boo
 	rs.recheckIn(secretRecheck)
 	conditions.False(v1alpha1.ConditionForwardingActive, v1alpha1.ReasonSecretMismatch, fmt.Sprintf(
 		"proxy %s does not have the forwarding secret that this server started with, so the server's seats are not counted as free; "+
-			"wait for the rotation to end, or put that value into the key \"previous\" of the Secret", rs.observed.proxySecrets[i].name))
+			"wait for the rotation to end, or put the server's secret into the key \"previous\" of the Secret", rs.observed.proxySecrets[i].name))
 	return true
 }

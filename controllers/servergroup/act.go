@@ -118,10 +118,10 @@ func (r *Reconciler) create(
 		}
 		r.writes.CancelCreate(group.UID, name)
 		if creation.Ordinal != nil {
-			return nil, fmt.Errorf("server %s exists and does not belong to this group; delete it: %w", name, kube.ErrNameTaken)
+			return nil, fmt.Errorf("server %s exists and does not belong to this group; delete the Server: %w", name, kube.ErrNameTaken)
 		}
 	}
-	return nil, fmt.Errorf("no unused name for a Server after %d attempts", nameAttempts)
+	return nil, fmt.Errorf("could not generate an unused name for a Server after %d attempts", nameAttempts)
 }
 
 func buildServer(group *v1alpha1.ServerGroup, observed observation, creation plan.Creation, random naming.IntN) *v1alpha1.Server {

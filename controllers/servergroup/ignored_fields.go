@@ -28,7 +28,7 @@ func reportIgnoredFields(conditions *status.Conditions, group *v1alpha1.ServerGr
 	}
 	if group.HasPrivateWorlds() && len(group.Spec.Sleep.Awake) > 0 {
 		conditions.True(v1alpha1.ConditionFieldsIgnored, v1alpha1.ReasonWorldsArePrivate,
-			"spec.sleep.awake has no effect, because a private world runs only while players use it. Remove it")
+			"spec.sleep.awake has no effect, because a private world runs only while players use it. Remove the field")
 		return
 	}
 	replicas := ptr.Deref(group.Spec.Replicas, 0)

@@ -114,7 +114,7 @@ func reportNodes(conditions *status.Conditions, observed observation, decided pl
 		messages = append(messages, fmt.Sprintf("%s: on leaving nodes (%s), but no other node can run these servers, so they keep serving. Add or "+
 			"uncordon a suitable node%s", stuck, nodes, observed.deletionAdvice()))
 		if standby := observed.standbyServers(); len(standby) > 0 {
-			messages = append(messages, standby[0]+" is waiting for a node, so that a node autoscaler can add one")
+			messages = append(messages, standby[0]+" is waiting for a node, so that a node autoscaler can add a node")
 		}
 	}
 	conditions.True(v1alpha1.ConditionNodeDraining, v1alpha1.ReasonNodeDraining, strings.Join(messages, ". "))

@@ -38,7 +38,7 @@ func (r *Reconciler) unretire(ctx context.Context, group *v1alpha1.ServerGroup, 
 		}
 		reason, note := v1alpha1.RetireNone, action.Note
 		if retirement.StateOf(server).Kept {
-			reason, note = v1alpha1.RetireRequested, server.Name+" stays retired, because its retirement was also requested"
+			reason, note = v1alpha1.RetireRequested, server.Name+" stays retired, because a user or a plugin also requested its retirement"
 		}
 		outcomes = append(outcomes, r.setRetireReason(ctx, group, observed, server, reason, note))
 	}

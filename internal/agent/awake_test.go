@@ -59,7 +59,7 @@ func TestAwakeRequestIsRefusedIfItCannotWork(t *testing.T) {
 		p.spec.Ordinal = new(int32(0))
 		p.startManager()
 		p.startAgent()
-		p.waitForAwakeResponse(http.StatusNotImplemented, "the manager (version 1.2.3) lets no world sleep")
+		p.waitForAwakeResponse(http.StatusNotImplemented, "the manager (version 1.2.3) does not support sleeping worlds")
 		stopped := p.callStop(t.Context(), p.spec.StopToken)
 		p.waitForAwakeResponse(http.StatusConflict, "already stopping")
 		expectHookStatus(t, stopped, http.StatusNoContent)

@@ -99,7 +99,7 @@ var errNoProtocol = errors.New("no release's protocol number works either")
 // which a plugin may quote an error of its database.
 func describeProbeError(err error) string {
 	if _, refused := errors.AsType[*probe.RefusedError](err); refused {
-		return "the game refused a login; the log of the container agent has its message"
+		return "the game refused a login; for the game's message, read the log of the agent container"
 	}
 	return err.Error()
 }

@@ -60,11 +60,13 @@ func (p *pluginBackend) CanStayAwake() error {
 	self, _ := p.Self()
 	switch old, isOld := errors.AsType[*channel.UnsupportedError](p.tracker.Check(agentv1alpha1.CapabilitySleep)); {
 	case self.Ordinal == nil:
-		return refuse(http.StatusConflict, "%s belongs to an ephemeral group, whose servers do not sleep; a boost keeps the group from shrinking", self.Server)
+		return refuse(http.StatusConflict, "%s belongs to an ephemeral group, whose servers do not sleep; to prevent the group from scaling down, "+
+			"create a boost", self.Server)
 	case self.State == pluginapi.Stopping:
 		return refuse(http.StatusConflict, "%s is already stopping, so it cannot stay awake; ask again after its next start", self.Server)
 	case isOld:
-		return refuse(http.StatusNotImplemented, "the manager (version %s) lets no world sleep; this request requires an upgrade of the operator", old.ManagerVersion)
+		return refuse(http.StatusNotImplemented, "the manager (version %s) does not support sleeping worlds; this request requires an upgrade of "+
+			"the operator", old.ManagerVersion)
 	}
 	return nil
 }

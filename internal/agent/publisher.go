@@ -39,7 +39,7 @@ func newPublisher(a *Agent) *publisher {
 func (p *publisher) UpdateLabels(changes map[string]string) error {
 	if old, isOld := errors.AsType[*channel.UnsupportedError](p.agent.manager.tracker.Check(agentv1alpha1.CapabilityLabels)); isOld {
 		return &pluginapi.StatusError{Status: http.StatusNotImplemented, Message: fmt.Sprintf(
-			"the manager (version %s) passes no labels on; this request requires an upgrade of the operator", old.ManagerVersion)}
+			"the manager (version %s) does not support server labels; this request requires an upgrade of the operator", old.ManagerVersion)}
 	}
 	return p.publish(p.labelLimit, func(s *state) (pluginapi.Published, error) { return s.published.WithLabels(changes) })
 }
@@ -73,7 +73,8 @@ func (p *publisher) publish(limit *rate.Limiter, change func(*state) (pluginapi.
 		}
 		if limit != nil && !limit.AllowN(p.agent.clock.Now(), 1) {
 			err = &pluginapi.StatusError{Status: http.StatusTooManyRequests, Message: fmt.Sprintf(
-				"this server has exceeded the limit of %d changes at once and then one every %s; try again later", publishBurst, publishInterval)}
+				"this server has exceeded the limit of %d changes in a burst, followed by one change "+
+					"every %s; try again later", publishBurst, publishInterval)}
 			return
 		}
 		if err = p.agent.saveOverrides(s, s.overrides, updated); err == nil {

@@ -118,7 +118,7 @@ func TestOldManagerGetsNoLabels(t *testing.T) {
 	p.startAgent()
 	p.waitForPluginResponse("GET", pluginapi.NetworkPath, http.StatusNotImplemented, "does not support")
 	p.expectPluginError(<-p.callPluginAPIAsync("PATCH", pluginapi.LabelsPath, `{"labels": {"map": "dojo"}}`),
-		http.StatusNotImplemented, "the manager (version 1.2.3) passes no labels on")
+		http.StatusNotImplemented, "the manager (version 1.2.3) does not support server labels")
 	p.expectPluginError(<-p.callPluginAPIAsync("POST", pluginapi.ConnectPath, connectToDojo),
 		http.StatusNotImplemented, "choosing a server by labels requires an upgrade")
 }

@@ -181,7 +181,7 @@ func (s *state) loginProblem() string {
 // forwardingProblem explains why forwarding is not verified and how to fix it. It returns an empty
 // string if forwarding is active or not required.
 func (s *state) forwardingProblem() string {
-	const changedByImage = "the image changed the value that prepare wrote"
+	const changedByImage = "the image changed the value that the prepare container wrote"
 	switch s.forwardingState() {
 	case agentv1alpha1.ForwardingState_FORWARDING_STATE_ACTIVE,
 		agentv1alpha1.ForwardingState_FORWARDING_STATE_NOT_WANTED, agentv1alpha1.ForwardingState_FORWARDING_STATE_WRONG_SECRET:
@@ -195,7 +195,7 @@ func (s *state) forwardingProblem() string {
 		case serverspec.FlavorPaper:
 			return setType + "PAPER. Otherwise the image changed a prepared file: set proxies.velocity.enabled to true in config/paper-global.yml"
 		case serverspec.FlavorFabric:
-			return setType + "FABRIC. Then install the mod FabricProxy-Lite; prepare wrote the secret to config/FabricProxy-Lite.toml"
+			return setType + "FABRIC. Then install the mod FabricProxy-Lite; the prepare container wrote the secret to config/FabricProxy-Lite.toml"
 		case serverspec.FlavorVanilla, serverspec.FlavorCustom:
 		}
 		return cause + ": enable Velocity forwarding in the game's settings, or set spec.server.forwarding to None"

@@ -93,7 +93,7 @@ func (s *session[Send, Receive]) handshake() error {
 	}
 	welcome := s.connector.kind.welcome(first)
 	if welcome == nil {
-		return errors.New("the manager's first order is not a Welcome")
+		return errors.New("the manager's first message is not a Welcome message")
 	}
 	s.welcome = first
 	if s.connector.kind.proxyReport != nil && slices.Contains(s.connector.cfg.Capabilities, agentv1alpha1.CapabilityRosterDeltas) {

@@ -18,11 +18,11 @@ func ReservedProperties() []ReservedKey {
 		{"server-ip", "the game listens on the pod's address"},
 		{"online-mode", "use the Network's onlineMode, and spec.server.authentication"},
 		{"max-players", "use spec.maxPlayers"},
-		{"enable-status", "the agent needs it to count players"},
+		{"enable-status", "the agent needs this setting to count players"},
 		{"prevent-proxy-connections", "players come through proxies"},
 		{"accepts-transfers", "players come through proxies"},
 		{"network-compression-threshold", "proxies and servers must use the same value"},
-		{"management-server-*", "the agent uses it; spec.server.managementServer turns it off"},
+		{"management-server-*", "the agent uses the management server; to turn that server off, set spec.server.managementServer to Disabled"},
 	}
 }
 
@@ -37,11 +37,11 @@ func ReservedVariables() []ReservedKey {
 		{"SERVER_IP", "the game listens on the pod's address"},
 		{"ONLINE_MODE", "use the Network's onlineMode, and spec.server.authentication"},
 		{"MAX_PLAYERS", "use spec.maxPlayers"},
-		{"ENABLE_STATUS", "the agent needs it to count players"},
+		{"ENABLE_STATUS", "the agent needs this setting to count players"},
 		{"PREVENT_PROXY_CONNECTIONS", "players come through proxies"},
 		{"ACCEPTS_TRANSFERS", "players come through proxies"},
 		{"NETWORK_COMPRESSION_THRESHOLD", "proxies and servers must use the same value"},
-		{"MANAGEMENT_SERVER_*", "the agent uses it; spec.server.managementServer turns it off"},
+		{"MANAGEMENT_SERVER_*", "the agent uses the management server; to turn that server off, set spec.server.managementServer to Disabled"},
 		{"STOP_DURATION", "use spec.terminationGracePeriodSeconds"},
 		{"ENABLE_AUTOPAUSE", "a paused game does not respond; use spec.sleep, or scaling.minReplicas in an Ephemeral group"},
 		{"ENABLE_AUTOSTOP", "servers are stopped by the operator; use spec.sleep, or scaling in an Ephemeral group"},

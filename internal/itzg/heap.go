@@ -109,8 +109,8 @@ func (c Container) HeapProblem() string {
 	if c.MemoryLimit == 0 || c.bytesOf(size) < c.MemoryLimit {
 		return ""
 	}
-	return fmt.Sprintf("%s in spec.env allows a heap of %s, and the memory limit is %dMi, so the game is killed when its heap fills. "+
-		"Lower it to %s, or raise spec.resources.limits.memory.", variable, size, c.MemoryLimit>>20, c.megabytes(maxHeapPercent))
+	return fmt.Sprintf("%s in spec.env allows a heap of %s, and the memory limit is %dMi, so the game is killed when its heap fills. Lower the "+
+		"heap to %s, or raise spec.resources.limits.memory.", variable, size, c.MemoryLimit>>20, c.megabytes(maxHeapPercent))
 }
 
 // MaxHeapBytes returns the maximum heap that the user's variables give, or 0 if they do not settle it.

@@ -43,7 +43,7 @@ func TestAdminListsAndSendsPlayers(t *testing.T) {
 		{admin.Request{Verb: admin.ListPlayers}, inLobby},
 		{admin.Request{Verb: admin.ListPlayers, Player: "Ben"}, admin.Response{}},
 		{admin.Request{Verb: admin.ListPlayers, Player: "aDA", Addresses: true}, ada(admin.Player{Server: "lobby-a", Group: "lobby", Address: "127.0.0.1"})},
-		{admin.Request{Verb: "ban"}, admin.Response{Error: `this proxy does not support the command "ban"; restart its group to update it`}},
+		{admin.Request{Verb: "ban"}, admin.Response{Error: `this proxy does not support the command "ban"; restart the ProxyGroup to update the proxy`}},
 		{admin.Request{Verb: admin.SendPlayer, Player: "Ben", To: "survival"}, admin.Response{Error: "the player has left this proxy"}},
 		{admin.Request{Verb: admin.SendPlayer, Player: id, To: "lobby-a"}, inLobby},
 		{admin.Request{Verb: admin.SendPlayer, Player: id, To: "lobby"}, inLobby},

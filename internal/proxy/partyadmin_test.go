@@ -30,7 +30,7 @@ func TestAdminSendsPartyThroughManager(t *testing.T) {
 func TestAdminPartyNeedsManagerThatKnowsParties(t *testing.T) {
 	n := newNetwork(t)
 	p, request := n.startProxy(), admin.Request{Verb: admin.SendParty, To: "lobby"}
-	if got := n.askAdmin(p, request).Error; !strings.Contains(got, "none is connected") {
+	if got := n.askAdmin(p, request).Error; !strings.Contains(got, "no manager is connected") {
 		t.Errorf("without a manager: error = %q", got)
 	}
 	p.manager.Connect(&agentv1alpha1.Welcome{Capabilities: []string{agentv1alpha1.CapabilityCloud}}, func(message *agentv1alpha1.ProxyMessage) {

@@ -34,7 +34,8 @@ func apiPermissions() []Permission {
 		},
 		{
 			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "worldassignments", Verbs: []string{"get", "list", "watch", "create"},
-			Reason: "An assignment gives a private world to its members. The manager creates one for a plugin or a `/cloud` command, and never edits or deletes it.",
+			Reason: "An assignment gives a private world to its members. The manager creates an assignment when a plugin or a `/cloud` command " +
+				"requests a world, and never edits or deletes assignments.",
 		},
 		{
 			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "scaleboosts", Verbs: []string{"get", "list", "watch", "create", "delete"},
@@ -54,12 +55,12 @@ func apiPermissions() []Permission {
 		},
 		{
 			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "backups", Verbs: []string{"get", "list", "watch", "create", "patch", "delete"},
-			Reason: "The manager runs each Backup. It creates the Backups that a group's spec.backup asks for, and deletes " +
-				"old ones. Deleting a Backup does not delete its snapshot. It patches one annotation, which it uses to detect copies of a Backup object.",
+			Reason: "The manager runs each Backup. It creates the Backups that a group's spec.backup specifies, and deletes old Backups. Deleting " +
+				"a Backup does not delete its snapshot. The manager patches one annotation to detect copies of a Backup object.",
 		},
 		{
 			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "restores", Verbs: []string{"get", "list", "watch", "create", "delete"},
-			Reason: "The manager runs each Restore. It creates the drills that a group's spec.backup.drillSchedule asks for, and deletes " +
+			Reason: "The manager runs each Restore. It creates the drills that a group's spec.backup.drillSchedule schedules, and deletes " +
 				"old drills that the group owns. It does not create or delete any other Restore.",
 		},
 		{Scope: Cluster, Group: v1alpha1.GroupName, Resource: "backups/status", Verbs: []string{"get", "patch"}, Reason: status},
@@ -80,10 +81,10 @@ func workloadPermissions() []Permission {
 		{
 			Scope: Cluster, Resource: "pods",
 			Verbs: []string{"get", "list", "watch", "create", "patch", "delete"},
-			Reason: "Servers and proxies run as bare pods. The manager creates them, labels them while they have players, and deletes them. " +
-				"It admits the pods of `kubectl spawnery files` with an annotation, and deletes abandoned ones. " +
-				"Each Backup and Restore runs one pod. It gives each server pod a second owner, so that a foreground deletion waits for the drain. " +
-				"Before it starts a server on an existing claim, it lists the namespace's other pods to find one that still mounts the claim.",
+			Reason: "Servers and proxies run as bare pods. The manager creates them, labels them while they have players, and deletes them. It " +
+				"admits the pods of `kubectl spawnery files` with an annotation, and deletes abandoned ones. Each Backup and Restore runs one " +
+				"pod. The manager gives each server pod a second owner, so that a foreground deletion waits for the drain. Before it starts a " +
+				"server on an existing claim, it lists the namespace's other pods to find any pod that still mounts the claim.",
 		},
 		{
 			// The verbs delete and update are omitted on purpose. Without delete, a bug can leave
@@ -91,25 +92,28 @@ func workloadPermissions() []Permission {
 			// or removes the label of a Restore. An update could overwrite other fields.
 			Scope: Cluster, Resource: "persistentvolumeclaims",
 			Verbs: []string{"create", "get", "list", "watch", "patch"},
-			Reason: "The manager creates a claim for each world and expands it by patching its requested size. It also creates the claim " +
-				"of a Restore, and removes one label from it when the files are verified. It does not " +
-				"have the `delete` verb, because only a user may delete a world. It does not have the `update` verb, because expanding a claim must not change its other fields.",
+			Reason: "The manager creates a claim for each world and expands it by patching its requested size. It also creates the claim of a " +
+				"Restore, and removes one label from that claim when the files are verified. The manager does not have the `delete` verb, " +
+				"because only a user may delete a world. It does not have the `update` verb, because expanding a claim must not change its " +
+				"other fields.",
 		},
 		{
 			Scope: Cluster, Resource: "services", Verbs: []string{"get", "list", "watch", "create", "patch", "delete"},
-			Reason: "A ServerGroup has a Service for spec.service and for spec.expose, and the manager deletes each Service when its field is removed. " +
-				"Each ProxyGroup has a Service that players connect to. Garbage collection deletes it with the group. " + adoption,
+			Reason: "A ServerGroup has a Service for spec.service and for spec.expose, and the manager deletes each Service when its field is " +
+				"removed. Each ProxyGroup has a Service that players connect to. Garbage collection deletes " +
+				"that Service with the group. " + adoption,
 		},
 		{
 			Scope: Cluster, Group: "policy", Resource: "poddisruptionbudgets", Verbs: []string{"get", "list", "watch", "create", "patch", "delete"},
 			Reason: "Each group has a PodDisruptionBudget for its pods with players, so that a node drain does not " +
-				"disconnect them. Garbage collection deletes it with the group. " + adoption,
+				"disconnect the players. Garbage collection deletes the budget with the group. " + adoption,
 		},
 		{
 			Scope: Cluster, Group: "networking.k8s.io", Resource: "networkpolicies",
 			Verbs: []string{"get", "list", "watch", "create", "patch", "delete"},
-			Reason: "Each ServerGroup has a NetworkPolicy that lets only its Network's proxies reach the game, and one for spec.expose. The " +
-				"manager deletes it when the Network disables policies. Otherwise garbage collection deletes it with the group.",
+			Reason: "Each ServerGroup has a NetworkPolicy that lets only its Network's proxies reach the game, and another NetworkPolicy for " +
+				"spec.expose. The manager deletes these policies when the Network disables policies. Otherwise garbage collection deletes " +
+				"them with the group.",
 		},
 		{
 			Scope: Cluster, Resource: "nodes", Verbs: []string{"get", "list", "watch"},
@@ -145,8 +149,8 @@ func supportPermissions() []Permission {
 		},
 		{
 			Scope: Cluster, Resource: "configmaps", Names: []string{"spawnery-crashes"}, Verbs: []string{"get", "patch"},
-			Reason: "The manager keeps the error line of each recent crash in this ConfigMap, because more users can read an " +
-				"object's status. It does not read your ConfigMaps or pod logs.",
+			Reason: "The manager keeps the error line of each recent crash in this ConfigMap. The line can contain a password, so it is not " +
+				"stored in an object's status, which more users can read. The manager does not read your ConfigMaps or pod logs.",
 		},
 		{
 			Scope: Cluster, Resource: "secrets", Verbs: []string{"create"},
@@ -168,7 +172,7 @@ func supportPermissions() []Permission {
 		},
 		{
 			Scope: Cluster, Group: "authorization.k8s.io", Resource: "subjectaccessreviews", Verbs: []string{"create"},
-			Reason: "With secure metrics, the manager asks the API server whether a client may read them. The rule is " +
+			Reason: "With secure metrics, the manager asks the API server whether a client is allowed to read the metrics. The rule is " +
 				"always granted, because an OLM Subscription can turn metrics on but cannot add a permission.",
 		},
 	}
@@ -199,7 +203,7 @@ func managerNamespacePermissions() []Permission {
 		},
 		{
 			Scope: OwnNamespace, Resource: "pods", Verbs: []string{"get"},
-			Reason: "The manager reads its own pod, whose name is random, to learn whether another node could run it.",
+			Reason: "The manager reads its own pod, whose name is random, to learn whether another node could run that pod.",
 		},
 		{
 			Scope: OwnNamespace, Group: "policy", Resource: "poddisruptionbudgets", Verbs: []string{"create"},
@@ -211,7 +215,8 @@ func managerNamespacePermissions() []Permission {
 		},
 		{
 			Scope: OwnNamespace, Group: "policy", Resource: "poddisruptionbudgets", Names: []string{"spawnery-manager"}, Verbs: []string{"get"},
-			Reason: "The manager does not add its own PodDisruptionBudget if one already exists for a standby, because a pod with two budgets cannot be evicted.",
+			Reason: "The manager does not add its own PodDisruptionBudget if a budget already exists for a standby manager, because a pod with " +
+				"two budgets cannot be evicted.",
 		},
 	}
 }

@@ -28,7 +28,7 @@ func UserRoles() []UserRole {
 			"networks", "proxygroups", "servergroups", "scaleboosts", "joinrules", "worldassignments"),
 		spawneryRules([]string{"create", "update", "patch", "delete", "deletecollection"}, "`backup` and `restore` create these objects.",
 			"backups", "restores"),
-		spawneryRules([]string{"delete", "deletecollection"}, "`drain` and `restart` delete a Server. Only the manager creates one.", "servers"),
+		spawneryRules([]string{"delete", "deletecollection"}, "`drain` and `restart` delete a Server. Only the manager creates Servers.", "servers"),
 	)
 	boost := spawneryRules([]string{"create", "delete"}, "`boost` and `pin` create a ScaleBoost, and `unboost` deletes it.", "scaleboosts")
 	return []UserRole{
@@ -67,7 +67,8 @@ func adminPermissions() []Permission {
 	return []Permission{
 		{
 			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "externalservers", Verbs: []string{"create", "update", "patch", "delete", "deletecollection"},
-			Reason: "An ExternalServer sends players to a host that its author chooses, so no aggregated role has this rule.",
+			Reason: "An ExternalServer sends players to a host that the ExternalServer's author chooses. Because of this risk, the aggregated " +
+				"roles do not include this rule.",
 		},
 		{
 			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "servers", Verbs: []string{"patch"},
@@ -75,11 +76,12 @@ func adminPermissions() []Permission {
 		},
 		{
 			Scope: Cluster, Resource: "pods", Verbs: []string{"get", "list", "watch"},
-			Reason: "Commands find the pods of servers and proxies. `logs` and `restart` follow them.",
+			Reason: "Commands find the pods of servers and proxies. `logs` and `restart` watch those pods.",
 		},
 		{
 			Scope: Cluster, Resource: "pods", Verbs: []string{"create", "delete"},
-			Reason: "`files` runs a short-lived pod on a claim. A pod can use any ServiceAccount and Secret of the namespace. Without a Pod Security level, it can take over its node.",
+			Reason: "`files` runs a short-lived pod on a claim. A pod can use any ServiceAccount and Secret of the namespace. Without a Pod " +
+				"Security level, a pod can take over its node.",
 		},
 		{
 			Scope: Cluster, Resource: "configmaps", Names: []string{"spawnery-channel"}, Verbs: []string{"get"},

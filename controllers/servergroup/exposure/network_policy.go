@@ -64,5 +64,5 @@ func (r Reconciler) createPolicy(ctx context.Context, desired *networkingv1.Netw
 }
 
 func policyConflict(name string) error {
-	return fmt.Errorf("networkpolicy %s exists and does not belong to this group; delete it: %w", name, kube.ErrNameTaken)
+	return fmt.Errorf("networkpolicy %s exists and does not belong to this group; delete the NetworkPolicy: %w", name, kube.ErrNameTaken)
 }

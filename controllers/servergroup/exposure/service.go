@@ -61,7 +61,7 @@ func (r Reconciler) createService(ctx context.Context, desired *corev1.Service) 
 		_, err = kube.CreateChild(ctx, r.Client, r.Live, desired)
 		return err
 	case !kube.OwnedBy(live, desired.OwnerReferences[0].UID):
-		return fmt.Errorf("service %s exists and does not belong to this group; delete it: %w", desired.Name, kube.ErrNameTaken)
+		return fmt.Errorf("service %s exists and does not belong to this group; delete the Service: %w", desired.Name, kube.ErrNameTaken)
 	}
 	return nil
 }

@@ -46,7 +46,7 @@ func (s *State) drillOf(object *v1alpha1.Restore) backups.Drill {
 func buildCheck(group *v1alpha1.ServerGroup, creation backups.Creation) (client.Object, string) {
 	check := podspec.BuildListing(group, claims.MaxOrdinal)
 	check.Name = creation.Name
-	return check, "backup.schedule has skipped unchanged worlds, so their snapshots are checked"
+	return check, "backup.schedule has skipped unchanged worlds, so this drill checks their existing snapshots"
 }
 
 func buildDrill(group *v1alpha1.ServerGroup, creation backups.Creation) (client.Object, string) {

@@ -31,7 +31,7 @@ func (s *State) reportSleep(conditions *status.Conditions, decided plan.Plan) {
 	failed := worldNames(group, worlds.Status, func(world *v1alpha1.WorldStatus) bool { return world.FailedAt != nil })
 	switch slow := describeSlowStarts(group, worlds.Status, s.proxyGroups); {
 	case worlds.InvalidWindow != "":
-		conditions.False(kind, v1alpha1.ReasonInvalidSchedule, worlds.InvalidWindow+". All worlds stay awake until you correct it")
+		conditions.False(kind, v1alpha1.ReasonInvalidSchedule, worlds.InvalidWindow+". All worlds stay awake until you correct the window")
 	case failed != "" && group.HasPrivateWorlds():
 		conditions.False(kind, v1alpha1.ReasonWakeFailed, fmt.Sprintf(
 			"the last server of %s has failed. Each world has %d start attempts, which are counted in status.worlds. "+
@@ -50,7 +50,7 @@ func (s *State) reportSleep(conditions *status.Conditions, decided plan.Plan) {
 		conditions.False(kind, v1alpha1.ReasonStartOutlastsHold, slow)
 	default:
 		conditions.True(kind, v1alpha1.ReasonWorldsMaySleep, fmt.Sprintf(
-			"a world falls asleep after %d s without players, and a player who joins wakes it", group.SleepSeconds()))
+			"a world falls asleep after %d s without players, and wakes when a player joins", group.SleepSeconds()))
 	}
 }
 
@@ -89,7 +89,8 @@ func describeSlowStarts(group *v1alpha1.ServerGroup, worlds []v1alpha1.WorldStat
 	if names == "" {
 		return ""
 	}
-	return fmt.Sprintf("the last start of %s took up to %d s, but ProxyGroup %s lets a player wait only %d s. Raise its spec.routing.holdSeconds",
+	return fmt.Sprintf("the last start of %s took up to %d s, but ProxyGroup %s lets a player wait only %d s. Raise the ProxyGroup's "+
+		"spec.routing.holdSeconds",
 		names, longest, shortest.Name, hold)
 }
 
@@ -120,7 +121,7 @@ var wakeNotes = map[v1alpha1.AwakeReason]string{
 	v1alpha1.AwakePlayers:         "waking, because a player is waiting",
 	v1alpha1.AwakeWindow:          "waking, because a window of spec.sleep.awake is open",
 	v1alpha1.AwakeRequested:       "waking, because an " + v1alpha1.AnnotationAwakePrefix + "WORLD annotation requests it",
-	v1alpha1.AwakeFirstStart:      "starting once, because no start has succeeded yet",
+	v1alpha1.AwakeFirstStart:      "starting once before sleeping, because no start has succeeded yet",
 	v1alpha1.AwakeProxiesOutdated: "waking, because a proxy is too old to wake worlds",
 	v1alpha1.AwakeInvalidSchedule: "waking, because a window of spec.sleep.awake is invalid",
 }

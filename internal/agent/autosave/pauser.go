@@ -215,7 +215,7 @@ func (p *Pauser) expire(ctx context.Context) {
 	process, err := p.cfg.Process()
 	switch {
 	case p.cfg.Clock.Since(p.pause.renewedAt) >= job.PauseLease:
-		p.interrupt(ctx, fmt.Errorf("the backup did not renew it for %s", job.PauseLease))
+		p.interrupt(ctx, fmt.Errorf("the backup did not renew the autosave pause for %s", job.PauseLease))
 	case p.cfg.Clock.Since(p.pause.began) >= job.MaxPause:
 		p.interrupt(ctx, fmt.Errorf("the copy took longer than %s", job.MaxPause))
 	case err != nil:

@@ -158,10 +158,10 @@ func TestProbeJudgesForwarding(t *testing.T) {
 		"the secret is right":                     {forwarding, velocity, ownSecret, ""},
 		"the secret is wrong":                     {forwarding, velocity, "another", "rejects the forwarding secret"},
 		"the server has the Network's secret":     {mctest.Settings{ForwardingSecret: networkSecret}, velocity, ownSecret, "rejects the forwarding secret"},
-		"the Secret is missing":                   {forwarding, velocity, "", "has no secret"},
+		"the Secret is missing":                   {forwarding, velocity, "", "has no forwarding secret"},
 		"a server without forwarding is refused":  {mctest.Settings{}, velocity, ownSecret, "without forwarding"},
 		"forwarding None admits that server":      {mctest.Settings{}, none, "", ""},
-		"forwarding None signs nothing":           {forwarding, none, ownSecret, "has no secret"},
+		"forwarding None signs nothing":           {forwarding, none, ownSecret, "has no forwarding secret"},
 		"a server in online mode is always wrong": {mctest.Settings{Authentication: mctest.Online}, none, "", "online mode"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -40,7 +40,7 @@ func (s *server) importWorld(ctx context.Context) error {
 			err = cmp.Or(err, s.checkName(source, world), s.checkShape(source, world))
 		}
 	}
-	if err := cmp.Or(err, s.checkSpace("the world needs %s in addition to the old one", needed)); err != nil {
+	if err := cmp.Or(err, s.checkSpace("the world needs %s in addition to the space that the old world uses", needed)); err != nil {
 		return err
 	}
 	if s.DryRun {
@@ -77,7 +77,7 @@ func (s *server) checkName(source files.Entry, main string) error {
 		others = append(others, path.Join(main, folder))
 	}
 	if at := slices.IndexFunc(others, func(other string) bool { return other != main && strings.EqualFold(path.Base(other), source.Name) }); at >= 0 {
-		return fmt.Errorf("the server has another world named %s; add --into %q to replace that one, or --into %q to replace the main world",
+		return fmt.Errorf("the server has another world named %s; add --into %q to replace that world, or --into %q to replace the main world",
 			source.Name, others[at], main)
 	}
 	return nil

@@ -186,7 +186,7 @@ func expectRefusal(t *testing.T, dir *files.Dir, input *bytes.Buffer, want strin
 
 func TestWorldThatCannotFitIsRefusedBeforeItIsSent(t *testing.T) {
 	dir := openTree(t, beforeImport())
-	expectRefusal(t, dir, importInput(t, dir, files.Entry{Size: 1 << 60}), "needs 1.0 EiB in addition to the old one")
+	expectRefusal(t, dir, importInput(t, dir, files.Entry{Size: 1 << 60}), "needs 1.0 EiB in addition to the space that the old world uses")
 }
 
 func TestDryRunChangesNothing(t *testing.T) {

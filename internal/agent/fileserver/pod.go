@@ -57,7 +57,7 @@ func CheckSELinux(labelFile string) error {
 	// Without a security module, the file cannot be read.
 	label, _ := os.ReadFile(labelFile)
 	if strings.Contains(string(label), ":s0:c") {
-		return errors.New("SELinux separates the pods on this node, so a second pod that writes would lock the first out of its files; " +
+		return errors.New("SELinux separates the pods on this node, so a second pod that writes would block the first pod's access to the files; " +
 			"stop the world first, or set the Network's defaults.seLinuxLevel")
 	}
 	return nil

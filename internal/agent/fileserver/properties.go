@@ -95,7 +95,7 @@ func (s *server) readProperties(name string) ([]byte, error) {
 	}
 	defer func() { _ = file.Close() }()
 	if info.Size() > datadir.MaxPropertiesBytes {
-		return nil, fmt.Errorf("the file is larger than %d MiB; check that it is the right one", datadir.MaxPropertiesBytes>>20)
+		return nil, fmt.Errorf("the file is larger than %d MiB; check that you specified the right file", datadir.MaxPropertiesBytes>>20)
 	}
 	return io.ReadAll(file)
 }

@@ -56,7 +56,8 @@ func (d *delivery) checkList() (files.Reply, error) {
 }
 
 func wouldMix(world string) error {
-	return fmt.Errorf("the claim already has the world %s or its dimensions, and a copy would mix the two; use files import with --into %[1]q, or add --replace-worlds", world)
+	return fmt.Errorf("the claim already has the world %s or its dimensions, and a copy would mix the two worlds; use files import with --into "+
+		"%[1]q, or add --replace-worlds", world)
 }
 
 func (d *delivery) addWorld(world files.Entry) error {
@@ -91,7 +92,8 @@ func (d *delivery) isOccupied(folder string) bool {
 func (d *delivery) replace(world string) error {
 	switch {
 	case world == ".":
-		return errors.New("the directory itself holds a world, and a copy would mix the two; remove its files first, or specify another folder")
+		return errors.New("the directory itself holds a world, and a copy would mix the two worlds; remove the existing world's files first, or " +
+			"specify another folder")
 	case !d.ReplaceWorlds:
 		return wouldMix(world)
 	}

@@ -75,7 +75,7 @@ func (r *replacement) plan() (swap, error) {
 	for _, inside := range r.keep {
 		folder := path.Join(r.world, inside)
 		if r.dir.Exists(path.Join(r.from, inside)) {
-			r.note("The plugin world " + folder + " is replaced too, because the new world has one with that name.")
+			r.note("The plugin world " + folder + " is replaced too, because the import contains a plugin world with the same name.")
 			continue
 		}
 		r.note("The plugin world " + folder + " is kept.")
@@ -123,5 +123,5 @@ func (s *server) findReplaced(world string) (string, error) {
 			return from, nil
 		}
 	}
-	return "", fmt.Errorf("%s has no earlier version of %s; set --into to the world that it came from", s.Replaced, world)
+	return "", fmt.Errorf("%s has no earlier version of %s; set --into to the world that the import replaced", s.Replaced, world)
 }

@@ -117,7 +117,7 @@ func (c *layerCopier) copyDirectory(name string) error {
 	info, err := c.data.Stat(name)
 	switch {
 	case err == nil && !info.IsDir():
-		return fmt.Errorf("%s is a directory in the layer but a file in the data directory: remove it from the data directory", name)
+		return fmt.Errorf("%s is a directory in the layer but a file in the data directory: remove the file from the data directory", name)
 	case err != nil && (!errors.Is(err, fs.ErrNotExist) || c.data.isLink(name)):
 		return c.data.linkError(name, err)
 	}
@@ -139,7 +139,8 @@ func (c *layerCopier) needsCopy(name string, same func(fs.FileInfo) bool) (bool,
 		return false, c.data.linkError(name, err)
 	case c.mode == serverspec.LayerIfMissing:
 	case info.IsDir():
-		return false, fmt.Errorf("%s is a file in the layer but a directory in the data directory: remove it from the data directory", name)
+		return false, fmt.Errorf("%s is a file in the layer but a directory in the data directory: remove that "+
+			"directory from the data directory", name)
 	case !same(info):
 		return true, nil
 	}

@@ -242,12 +242,12 @@ func TestInvalidLayerIsNamedAndChangesNothing(t *testing.T) {
 		"world has a file where the layer has a directory": {
 			world: tree{"plugins": "no directory"},
 			layer: layer{ifMissing, tree{"plugins/a.jar": ""}},
-			want:  "plugins is a directory in the layer but a file in the data directory: remove it from the data directory",
+			want:  "plugins is a directory in the layer but a file in the data directory: remove the file from the data directory",
 		},
 		"world has a directory where the layer has a file": {
 			world: tree{"a.jar/x": ""},
 			layer: layer{always, tree{"a.jar": ""}},
-			want:  "a.jar is a file in the layer but a directory in the data directory: remove it from the data directory",
+			want:  "a.jar is a file in the layer but a directory in the data directory: remove that directory from the data directory",
 		},
 	}
 	for name, test := range tests {

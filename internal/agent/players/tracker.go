@@ -258,7 +258,7 @@ func (t *tracker) detail() string {
 	}
 	if t.management == managementUnauthorized {
 		return "the game rejects the agent's management secret, so players are counted by ping: " +
-			"management-server-secret in server.properties was changed after prepare wrote it"
+			"management-server-secret in server.properties was changed after the prepare container wrote it"
 	}
 	if t.management == managementFailing {
 		return failingDetail

@@ -38,7 +38,7 @@ func serveKeepAwake(c call) (any, error) {
 	}
 	length, valid := requestrules.ParseDuration(body.For)
 	if !valid || length > maxAwake {
-		return nil, badRequest(`"for" is %q and has to be a duration from 1s to 24h, such as 30m; repeat the request to stay awake longer`, body.For)
+		return nil, badRequest(`"for" is %q but must be a duration from 1s to 24h, such as 30m; repeat the request to stay awake longer`, body.For)
 	}
 	if err := c.agent.CanStayAwake(); err != nil {
 		return nil, err

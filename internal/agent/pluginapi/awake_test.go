@@ -43,7 +43,7 @@ func TestAwakeRequestHasLimits(t *testing.T) {
 	base := serve(t, newFake())
 	for body, want := range map[string]string{
 		`{"for": "24h1s"}`: "from 1s to 24h", `{"for": "0s"}`: "from 1s to 24h", `{"for": "-1h"}`: "from 1s to 24h", `{"for": "ever"}`: "from 1s to 24h",
-		`{}`: "for is missing", `{"for": 60}`: "has to be a string",
+		`{}`: "for is missing", `{"for": 60}`: "must be a string",
 	} {
 		if status, got := send(t, "PUT", base+AwakePath, body); status != http.StatusBadRequest || !strings.Contains(got, want) {
 			t.Errorf("PUT %s = %d %s, want 400 with %q", body, status, got, want)

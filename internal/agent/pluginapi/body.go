@@ -78,7 +78,7 @@ func describeJSONError(err error) error {
 		return err
 	}
 	name := cmp.Or(typeErr.Field, "the body")
-	return fmt.Errorf("%s is %s and has to be %s", name, describeValue(typeErr.Value), describeKind(typeErr.Type.Kind()))
+	return fmt.Errorf("%s is %s but must be %s", name, describeValue(typeErr.Value), describeKind(typeErr.Type.Kind()))
 }
 
 // describeValue converts the name that encoding/json gives a value, such as "string" or "number

@@ -79,7 +79,8 @@ func (p Published) WithGate(name string) (Published, error) {
 	switch {
 	case slices.Contains(p.AddedGates, name):
 	case len(p.AddedGates) >= maxAddedGates:
-		return p, &StatusError{Status: http.StatusConflict, Message: fmt.Sprintf("plugins have already added %d readiness gates; remove one first", maxAddedGates)}
+		return p, &StatusError{Status: http.StatusConflict, Message: fmt.Sprintf("plugins have already added %d readiness gates; remove a gate "+
+			"first", maxAddedGates)}
 	default:
 		p.AddedGates = append(slices.Clone(p.AddedGates), name)
 	}
@@ -127,7 +128,8 @@ func serveRemoveGate(c call) (any, error) { return c.changeGate(c.agent.RemoveGa
 func (c call) changeGate(change func(name string) error) (any, error) {
 	name := c.r.PathValue("name")
 	if !gateName.MatchString(name) {
-		return nil, badRequest("the name of a readiness gate has to be 1 to 32 lower case letters and digits, with dashes between them, not %.40q", name)
+		return nil, badRequest("the name of a readiness gate must be 1 to 32 lower case letters and digits, with "+
+			"dashes between them, not %.40q", name)
 	}
 	if err := change(name); err != nil {
 		return nil, err

@@ -43,10 +43,10 @@ func TestInvalidLabelsChangeNothing(t *testing.T) {
 	base := serve(t, newFake())
 	send(t, "PATCH", base+LabelsPath, `{"labels": {"map": "dojo"}}`)
 	for labels, want := range map[string]string{
-		`{"map": "ice", "mode": "\u001b[2J"}`: "label mode has to be plain text",
+		`{"map": "ice", "mode": "\u001b[2J"}`: "label mode must be plain text",
 		`{"map": null, "Map": null}`:          `the label key \"Map\"`,
-		`{"round": 3}`:                        "has to be a string",
-		`["map"]`:                             "has to be an object of strings",
+		`{"round": 3}`:                        "must be a string",
+		`["map"]`:                             "must be an object of strings",
 		`null`:                                "labels is missing",
 
 		`{"a":"1","b":"1","c":"1","d":"1","e":"1","f":"1","g":"1","h":"1"}`: "at most 8 labels, not 9",

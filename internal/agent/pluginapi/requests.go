@@ -84,12 +84,12 @@ type Duration time.Duration
 func (d *Duration) UnmarshalJSON(content []byte) error {
 	var text string
 	if err := json.Unmarshal(content, &text); err != nil {
-		return errors.New(`"for" has to be a string such as "90m", "2h" or "3d"`)
+		return errors.New(`"for" must be a string such as "90m", "2h" or "3d"`)
 	}
 	parsed, err := parseDuration(text)
 	switch {
 	case err != nil:
-		return fmt.Errorf(`"for" is %q and has to be a duration such as 90m, 2h or 3d`, text)
+		return fmt.Errorf(`"for" is %q but must be a duration such as 90m, 2h or 3d`, text)
 	case parsed < time.Second:
 		return fmt.Errorf(`a boost lasts at least a second and at most seven days, not %s; omit "for" to get one hour`, text)
 	}
@@ -126,7 +126,7 @@ func serveAddBoost(c call) (any, error) {
 	}
 	const maxBoostReplicas = 1000
 	if body.Replicas < 1 || body.Replicas > maxBoostReplicas {
-		return nil, badRequest("replicas is %d and has to be 1 to %d", body.Replicas, maxBoostReplicas)
+		return nil, badRequest("replicas is %d but must be 1 to %d", body.Replicas, maxBoostReplicas)
 	}
 	response, err := c.callManager(&agentv1alpha1.Ask{Ask: &agentv1alpha1.Ask_AddBoost{AddBoost: &agentv1alpha1.AddBoost{
 		Replicas: int32(body.Replicas), Seconds: int64(time.Duration(body.For) / time.Second),

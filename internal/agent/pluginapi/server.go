@@ -375,7 +375,7 @@ func serveJoins(c call) (any, error) {
 		return nil, err
 	}
 	if body.Joins != Open && body.Joins != Closed {
-		return nil, badRequest("joins is %q and has to be %s or %s", body.Joins, Open, Closed)
+		return nil, badRequest("joins is %q but must be %s or %s", body.Joins, Open, Closed)
 	}
 	return c.updateOverrides(func(overrides *Overrides) { overrides.SetDoor(body.Joins) })
 }

@@ -22,8 +22,8 @@ func (d dataDir) withEnvFile(files []gameconfig.File, overlays gameconfig.Overla
 	file := itzg.EnvFile{Setup: d.spec.Itzg, Properties: gameconfig.ChosenProperties(d.spec, overlays), Persistent: d.spec.Ordinal != nil}
 	wanted := file.Properties["level-name"]
 	if placed := d.worldOfPack(wanted); placed != "" {
-		overlays.Warn(fmt.Sprintf("level-name %q would open an empty world, so the modpack's world %q stays: "+
-			"set level-name to that name, or to a third one for a new world", wanted, placed))
+		overlays.Warn(fmt.Sprintf("level-name %q would open an empty world, so the modpack's world %q is used instead: set level-name to the "+
+			"modpack's world, or to an unused name for a new world", wanted, placed))
 		file.Properties["level-name"] = placed
 		settings := &files[slices.IndexFunc(files, func(f gameconfig.File) bool { return f.Path == "server.properties" })]
 		merge := settings.Merge

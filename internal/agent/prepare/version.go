@@ -13,7 +13,8 @@ import (
 type VersionHeldError struct{ Change serverspec.VersionChange }
 
 func (e VersionHeldError) Error() string {
-	return fmt.Sprintf("Minecraft %s is not started on a world of %s; the status of the ServerGroup gives the remedy", e.Change.To, e.Change.From)
+	return fmt.Sprintf("Minecraft %s is not started on a world of %s; the status of the ServerGroup "+
+		"explains how to fix this", e.Change.To, e.Change.From)
 }
 
 // checkVersion runs before anything is written, so that the record of the last run stays as it is.

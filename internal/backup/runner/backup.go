@@ -115,7 +115,8 @@ func (b *backup) scan() (files, error) {
 	case err != nil:
 		return files{}, unreadable(err)
 	case isHalfImported(b.WorldDir):
-		return files{}, fail(job.WorldUnreadable, "An import of the world was interrupted. The next backup or start finishes it, so try again.")
+		return files{}, fail(job.WorldUnreadable, "An import of the world was interrupted. The next backup or server start finishes the import, "+
+			"so try again.")
 	case world.count == 0 && isEmpty(b.WorldDir):
 		return files{}, fail(job.WorldEmpty, "The claim has no files to back up. Start the server or restore its world.")
 	case world.count == 0:
@@ -133,7 +134,7 @@ func (b *backup) warnOfManyFiles(world files) {
 	}
 	warning := fmt.Sprintf("The folder %s holds %d of the %d files, and each file increases the backup's memory use and the time that autosave is paused.", directory, count, world.count)
 	if world.terrainBytes(directory) == 0 {
-		warning += fmt.Sprintf(" If they can be generated again, as map tiles can, add /%s to backup.exclude.", patternFor(directory))
+		warning += fmt.Sprintf(" If these files can be generated again (for example, map tiles), add /%s to backup.exclude.", patternFor(directory))
 	}
 	b.progress.step(warning)
 	b.warn("%s", warning)

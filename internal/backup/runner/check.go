@@ -39,7 +39,7 @@ func (b *backup) noticeLost(ctx context.Context) {
 // because the owner may have removed old ones.
 func (r *run) checkGroup(ctx context.Context, all catalog) (job.Result, error) {
 	if world := r.Spec.World; len(all.goodInGroup(world)) == 0 {
-		return job.Result{}, fail(job.SnapshotNotFound, "No good snapshot of %s/%s is left. Find out what has removed them, "+
+		return job.Result{}, fail(job.SnapshotNotFound, "No good snapshot of %s/%s is left. Find out what has removed the snapshots, "+
 			"and whether RESTIC_REPOSITORY has changed. %s", world.Namespace, world.Group, all.overview())
 	}
 	if start := r.Spec.SeriesStart; start.IsZero() || !all.hasCheck(start, r.Clock.Now()) {

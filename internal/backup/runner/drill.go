@@ -28,8 +28,8 @@ func Drill(ctx context.Context, cfg Config) job.Result {
 func (r *run) drill(ctx context.Context) (job.Result, error) {
 	switch err := r.open(ctx); {
 	case failureOf(err) == job.RepositoryNotFound:
-		return job.Result{}, fail(job.RepositoryNotFound, "There is no repository at this location. If no world has been backed up yet, make a backup, "+
-			"which creates it. Otherwise check RESTIC_REPOSITORY in the Secret, or repository.claimName. Details: %v", err)
+		return job.Result{}, fail(job.RepositoryNotFound, "There is no repository at this location. If no world has been backed up yet, make a "+
+			"backup to create the repository. Otherwise check RESTIC_REPOSITORY in the Secret, or repository.claimName. Details: %v", err)
 	case err != nil:
 		return job.Result{}, err
 	}
@@ -114,12 +114,12 @@ func (r *run) readBack(ctx context.Context, all catalog) (job.Result, error) {
 	}
 	read := listed.SizeBytes
 	if recorded := chosen.sizes()[bytesKey]; read < recorded {
-		return job.Result{}, fail(job.VerificationFailed, "Snapshot %s has %d bytes, but its backup recorded %d, so it was repaired or rewritten. "+
-			"Back up the world, and run the drill again.", chosen, read, recorded)
+		return job.Result{}, fail(job.VerificationFailed, "Snapshot %s has %d bytes, but its backup recorded %d, so the snapshot was repaired or "+
+			"rewritten. Back up the world, and run the drill again.", chosen, read, recorded)
 	}
 	if room := r.Spec.CapacityBytes; room > 0 && read > room {
 		return job.Result{}, fail(job.ClaimTooSmall, "Snapshot %s is intact, but it has %s, and a Restore would create a claim of %s. "+
-			"Raise the group's storage.size, or the drill's spec.size if it has one.", chosen, formatBytes(read), formatBytes(room))
+			"Raise the group's storage.size, or the drill's spec.size if that field is set.", chosen, formatBytes(read), formatBytes(room))
 	}
 	return listed, nil
 }
@@ -165,6 +165,7 @@ func (r *run) checkNewest(all catalog) error {
 	case recorded.IsZero():
 		return fail(job.SnapshotNotFound, "There is no snapshot of %s yet. Back up the world, and run the drill again. %s", nameOf(host, r.Spec.World.Title), all.overview())
 	}
-	return fail(job.VerificationFailed, "The snapshot of the last backup, from %s, is no longer in the repository. Find out what has removed it, "+
-		"and whether RESTIC_REPOSITORY has changed. Then back up the world, and run the drill again. %s", recorded.UTC().Format(time.RFC3339), all.overview())
+	return fail(job.VerificationFailed, "The snapshot of the last backup, from %s, is no longer in the repository. Find out what has removed the "+
+		"snapshot, and whether RESTIC_REPOSITORY has changed. Then back up the world, and "+
+		"run the drill again. %s", recorded.UTC().Format(time.RFC3339), all.overview())
 }

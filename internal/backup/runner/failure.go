@@ -42,10 +42,10 @@ var remedies = map[job.Failure]string{
 	job.RepositoryNotFound: "There is no repository at this location. Check RESTIC_REPOSITORY in the Secret, or repository.claimName.",
 	job.RepositoryFull:     "The repository's storage is full. Enlarge it, and then lower backup.keep, keepDaily, keepWeekly or keepMonthly, or extend backup.exclude.",
 	job.RepositoryLocked: "Another process has locked the repository. " +
-		"Try again when it has ended. If nothing uses the repository, run restic unlock --remove-all.",
-	job.RepositoryDamaged: "The repository has lost data, so its snapshots may not be restorable. Nothing was removed. " +
-		"Find out what deletes its files, such as a lifecycle rule of the bucket. Then run restic repair index, back up again, " +
-		"and run restic repair snapshots --forget if that fails too. Or switch to a new repository.",
+		"Try again when that process has ended. If nothing uses the repository, run restic unlock --remove-all.",
+	job.RepositoryDamaged: "The repository has lost data, so its snapshots may not be restorable. Nothing was removed. Find out what deletes the " +
+		"repository's files, such as a lifecycle rule of the bucket. Then run restic repair index, and back up again. If that backup " +
+		"fails too, run restic repair snapshots --forget. Or switch to a new repository.",
 }
 
 // describe returns the result of a run that ended with err.

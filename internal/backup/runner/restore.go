@@ -70,7 +70,8 @@ func (r *run) checkContent(chosen snapshot, restored files) {
 	}
 	// restic repair snapshots drops what the repository has lost, and keeps the tags (cmd/restic/cmd_rewrite.go).
 	if has, had := restored.bytes, chosen.sizes()[bytesKey]; has < had {
-		r.warn("The snapshot has lost %s since its backup, so it was repaired or rewritten. Check the world, or restore another snapshot.", formatBytes(had-has))
+		r.warn("The snapshot has lost %s since its backup, so the snapshot was repaired or rewritten. Check the world, or restore another "+
+			"snapshot.", formatBytes(had-has))
 	}
 }
 

@@ -134,7 +134,7 @@ func (a answer) refusal() error {
 	case http.StatusForbidden:
 		return notPaused("The agent refused the token, because the server's pod was replaced. Try again.")
 	}
-	return notPaused("Autosave cannot be paused: %s. Try again when that is solved, or copy the world while it is stopped.", a.text)
+	return notPaused("Autosave cannot be paused: %s. Try again after you fix the cause, or copy the world while it is stopped.", a.text)
 }
 
 // RepeatableError wraps the NotPausedError of a copy that may succeed in a new pause.

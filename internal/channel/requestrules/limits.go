@@ -123,15 +123,17 @@ func (b Boost) Admit(group Group, now time.Time) (time.Time, *Denial) {
 	floor := group.Min + group.Boosted + b.Replicas
 	switch {
 	case b.Replicas < 1:
-		return time.Time{}, deny(Malformed, "replicas is %d and has to be at least 1", b.Replicas)
+		return time.Time{}, deny(Malformed, "replicas is %d but must be at least 1", b.Replicas)
 	case duration < time.Second || duration > MaxDuration:
 		return time.Time{}, denyDuration(duration)
 	case group.Size == Fixed:
 		return time.Time{}, denyPersistent(group)
 	case group.CreatedByRequester >= MaxBoostsPerServer:
-		return time.Time{}, deny(TooMany, "%s already has %d active boosts, which is the limit for a server; end one first", b.Server, group.CreatedByRequester)
+		return time.Time{}, deny(TooMany, "%s already has %d active boosts, which is the limit for a "+
+			"server; end a boost first", b.Server, group.CreatedByRequester)
 	case group.CreatedByServers >= MaxBoostsPerGroup:
-		return time.Time{}, deny(TooMany, "the servers of %s already have %d active boosts, which is the limit for a group; end one first", group.Name, group.CreatedByServers)
+		return time.Time{}, deny(TooMany, "the servers of %s already have %d active boosts, which is the limit for a "+
+			"group; end a boost first", group.Name, group.CreatedByServers)
 	case b.Server == "" && group.CreatedByStaff >= MaxStaffBoosts:
 		return time.Time{}, denyTooManyByStaff(group)
 	case floor > group.Max:
@@ -150,7 +152,8 @@ func denyPersistent(group Group) *Denial {
 }
 
 func denyTooManyByStaff(group Group) *Denial {
-	return deny(TooMany, "%d boosts of %s that were created with /cloud are active, which is the limit; /cloud stop %s ends them", group.CreatedByStaff, group.Name, group.Name)
+	return deny(TooMany, "%d boosts of %s that were created with /cloud are active, which is the limit; to end "+
+		"them, run /cloud stop %s", group.CreatedByStaff, group.Name, group.Name)
 }
 
 // Pin is a request from staff to fix a group at one size.

@@ -28,7 +28,7 @@ func TestAdmitBoost(t *testing.T) {
 		"up to maxReplicas":  {Boost{Replicas: 3, Duration: 2 * time.Hour}, hub, 2 * time.Hour, 0, ""},
 		"seven days":         {Boost{Replicas: 1, Duration: 168 * time.Hour}, hub, 168 * time.Hour, 0, ""},
 		"above maxReplicas":  {Boost{Replicas: 4}, hub, 0, AboveMaxReplicas, "the boost would raise the floor to 9 (minReplicas 2 + active boosts 3 + requested 4), but maxReplicas of hub is 8"},
-		"zero replicas":      {Boost{}, hub, 0, Malformed, "replicas is 0 and has to be at least 1"},
+		"zero replicas":      {Boost{}, hub, 0, Malformed, "replicas is 0 but must be at least 1"},
 		"negative replicas":  {Boost{Replicas: -1}, hub, 0, Malformed, "replicas is -1"},
 		"longer than a week": {Boost{Replicas: 1, Duration: 169 * time.Hour}, hub, 0, Malformed, "at most seven days, not 169h0m0s"},
 		"negative duration":  {Boost{Replicas: 1, Duration: -time.Hour}, hub, 0, Malformed, "at least a second"},
@@ -74,7 +74,7 @@ func TestAdmitPin(t *testing.T) {
 		"negative duration":  {Pin{Duration: -time.Second}, hub, 0, Malformed, "at least a second"},
 		"a persistent group": {Pin{}, Group{Name: "survival", Size: Fixed}, 0, Unsupported, "survival is persistent"},
 		"too many boosts": {
-			Pin{}, Group{Name: "hub", CreatedByStaff: MaxStaffBoosts}, 0, TooMany, "32 boosts of hub that were created with /cloud are active, which is the limit; /cloud stop hub ends them",
+			Pin{}, Group{Name: "hub", CreatedByStaff: MaxStaffBoosts}, 0, TooMany, "32 boosts of hub that were created with /cloud are active, which is the limit; to end them, run /cloud stop hub",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -9,7 +9,7 @@ const MaxPartySize = 32
 // CheckPartySize returns the reason why a party cannot have this many players, or nil.
 func CheckPartySize(players int) *Denial {
 	if players < 1 || players > MaxPartySize {
-		return deny(Malformed, "the party has %d players and has to have 1 to %d", players, MaxPartySize)
+		return deny(Malformed, "the party has %d players but must have 1 to %d", players, MaxPartySize)
 	}
 	return nil
 }

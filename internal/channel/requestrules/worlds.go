@@ -23,7 +23,7 @@ var (
 // CheckTitle returns an error if a text cannot be the title of a private world.
 func CheckTitle(title string) error {
 	if !validTitle.MatchString(title) {
-		return fmt.Errorf("the title is %.*q and has to be 1 to 40 lower case letters, digits, underscores and dashes, without a dash at the start",
+		return fmt.Errorf("the title is %.*q but must be 1 to 40 lower case letters, digits, underscores and dashes, without a dash at the start",
 			maxQuoted, title)
 	}
 	return nil
@@ -32,14 +32,14 @@ func CheckTitle(title string) error {
 // CheckAssignment returns an error if a request for a private world is malformed.
 func CheckAssignment(group, title string, players []string) error {
 	if !validGroup.MatchString(group) {
-		return fmt.Errorf("the group is %.*q and has to be the name of a ServerGroup", maxQuoted, group)
+		return fmt.Errorf("the group is %.*q but must be the name of a ServerGroup", maxQuoted, group)
 	}
 	if len(players) < 1 || len(players) > MaxMembers {
 		return fmt.Errorf("a world has 1 to %d players, not %d", MaxMembers, len(players))
 	}
 	for _, player := range players {
 		if !validMember.MatchString(player) {
-			return fmt.Errorf("the player %.*q has to be a name or a UUID with hyphens", maxQuoted, player)
+			return fmt.Errorf("the player %.*q must be a name or a UUID with hyphens", maxQuoted, player)
 		}
 	}
 	return CheckTitle(title)

@@ -14,7 +14,7 @@ import (
 )
 
 // ErrMismatch means that a delta was not made for the list.
-var ErrMismatch = errors.New("a delta of the JoinRules does not fit the previous list")
+var ErrMismatch = errors.New("an incremental update of the JoinRules does not match the previous list of rules")
 
 // item is a pointer to a rule or a world.
 type item interface {

@@ -15,7 +15,7 @@ import (
 const PartyPath = "/v1/party-seats"
 
 // ErrUnknownRoute means that the agent is too old for the request.
-var ErrUnknownRoute = errors.New("the agent does not know the request")
+var ErrUnknownRoute = errors.New("the agent does not support the request")
 
 // PartyRequest asks for a playable seat for each of the players, or for none.
 type PartyRequest struct {

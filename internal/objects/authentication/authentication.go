@@ -25,7 +25,8 @@ func problemOf(group *v1alpha1.ServerGroup) string {
 	case ptr.Deref(group.Spec.Replicas, 0) > 1:
 		return needs + "allows only one world, because its players cannot choose among several. Set replicas to 1, and give each other world its own group"
 	case group.Spec.JoinPermission.Mode != "":
-		return needs + "does not work with joinPermission, because the proxies do not learn the players' UUIDs. Remove it, and use the game's whitelist"
+		return needs + "does not work with joinPermission, because the proxies do not learn the players' UUIDs. Remove joinPermission, and use " +
+			"the game's whitelist"
 	}
 	return ""
 }

@@ -32,8 +32,8 @@ func Describe(crash v1alpha1.Crash) string {
 
 var remedies = map[v1alpha1.CrashCause]string{
 	v1alpha1.CrashOutOfMemory: "The game has too little memory. Raise spec.resources.limits.memory. If you set Java's heap yourself, use about 75% of that limit.",
-	v1alpha1.CrashWrongJava: "The image's Java does not fit the game or a mod. Set spec.image to one with the Java that the error names. " +
-		"Old versions of Forge need Java 8.",
+	v1alpha1.CrashWrongJava: "The image's Java version is incompatible with the game or a mod. Set spec.image to an image with the Java version " +
+		"that the error names. Old versions of Forge need Java 8.",
 	v1alpha1.CrashBrokenMod:       "A mod is missing or broken. Add, update or remove the mod that the error names.",
 	v1alpha1.CrashDownloadFailed:  "A download or installation failed. Check the versions, URLs and API keys in spec.env, and that the pod can reach the internet.",
 	v1alpha1.CrashDiskFull:        "A disk is full. Expand the world's claim (spec.storage.size), or delete files from it with the plugin's files command.",
@@ -41,11 +41,12 @@ var remedies = map[v1alpha1.CrashCause]string{
 	v1alpha1.CrashBrokenDataPack: "The game cannot load the world's data packs or settings. Update or remove the pack that the error names. " +
 		"If you removed a mod or changed the version, undo that, or restore a backup.",
 	v1alpha1.CrashPortUnavailable: "The game cannot open its port. Check that server-ip is empty, and that no sidecar uses the port.",
-	v1alpha1.CrashWatchdog: "One tick took so long that the game's watchdog ended it. A mod or plugin in the error is a suspect. " +
+	v1alpha1.CrashWatchdog: "One tick took so long that the game's watchdog stopped the game. A mod or plugin named in the error may be the cause. " +
 		"Otherwise, check the CPU and memory limits, and pregenerate the world.",
-	v1alpha1.CrashTickingEntity: "The game crashed while it updated an entity or a block. A mod or plugin in the error is a suspect, so update it. " +
-		"If the crash repeats, remove the entity or block at the reported position, or restore a backup.",
-	v1alpha1.CrashSuspectedMod: "The error names a mod or plugin whose code was running. It is only a suspect. Update it, or try a copy of the world without it.",
+	v1alpha1.CrashTickingEntity: "The game crashed while it updated an entity or a block. A mod or plugin named in the error may be the cause, so " +
+		"update that mod or plugin. If the crash repeats, remove the entity or block at the reported position, or restore a backup.",
+	v1alpha1.CrashSuspectedMod: "The error names a mod or plugin whose code was running. That code may be the cause. Update the mod or plugin, or " +
+		"try a copy of the world without it.",
 }
 
 // Remedy explains a cause and says what to do about it. It returns "" for an unknown cause.

@@ -226,8 +226,8 @@ func (s *State) guardReach(subject Subject) Plan {
 		return Plan{}
 	}
 	if closed := s.Reach.groups(func(w world) bool { return w.open && !w.openWithAllowlist }); len(closed) > 0 && !s.AllowlistIsOn() {
-		return refuse(nil, "the allowlist would close spec.expose of %s to everyone, because only a proxy can check it; use the game's own whitelist there, "+
-			"and set spec.expose.confirmBypass if other groups need the allowlist", shorten.Join(closed, maxListed))
+		return refuse(nil, "the allowlist would close spec.expose of %s to everyone, because only a proxy can check the allowlist; use the game's "+
+			"own whitelist there, and set spec.expose.confirmBypass if other groups need the allowlist", shorten.Join(closed, maxListed))
 	}
 	if !AllowsAnyone(s.Rules) {
 		return refuse([]string{"allowlist", "add", "PLAYER"}, "the allowlist is empty, so no player could join; to add a player")

@@ -140,7 +140,7 @@ func TestClientFollowsSecret(t *testing.T) {
 		f.expect("a", granted)
 
 		for _, row := range []struct{ url, key, state, cause string }{
-			{"", "", "secret_invalid", "it does not exist"},
+			{"", "", "secret_invalid", "the Secret does not exist"},
 			{apiURL, "", "key_refused", "401"},
 			{"luckperms:8080/" + apiKey, "second", "secret_invalid", "must be an address"},
 			{"http://%zz" + apiKey, "second", "secret_invalid", "must be an address"},

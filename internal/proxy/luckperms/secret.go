@@ -58,7 +58,7 @@ func checkURL(address string) error {
 	parsed, err := url.Parse(address)
 	switch {
 	case address == "":
-		return secretError(`it does not exist, or it has no "url"`)
+		return secretError(`the Secret does not exist, or has no "url"`)
 	case err != nil || parsed.Scheme != "http" && parsed.Scheme != "https" || parsed.Hostname() == "":
 		return secretError(`"url" must be an address such as http://luckperms:8080`)
 	case parsed.User != nil || strings.ContainsAny(address, "?#"):

@@ -127,7 +127,7 @@ var reasonTexts = map[Reason]string{
 	NoServers:         "no server is available",
 	NoSeats:           "no server has a free seat",
 	AgentsUnreachable: "no agent responded",
-	NotPermitted:      "the player may not join any group",
+	NotPermitted:      "the player is not allowed to join any group",
 	Unchecked:         "the player's permission could not be checked",
 	PinnedToZero:      "every group is pinned to 0",
 	NotMember:         "the world is private",

@@ -110,7 +110,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case request.Verb == admin.SendParty:
 		response.Players, err = s.sendParty(r.Context(), request)
 	default:
-		err = fmt.Errorf("this proxy does not support the command %q; restart its group to update it", request.Verb)
+		err = fmt.Errorf("this proxy does not support the command %q; restart the ProxyGroup to update the proxy", request.Verb)
 	}
 	if err != nil {
 		response.Error = err.Error()
@@ -184,7 +184,7 @@ func (s *Server) sendPlayer(ctx context.Context, request admin.Request) error {
 	}
 	current := p.Server()
 	if current == "" {
-		return errors.New("the player is not on a server yet; try again when they are")
+		return errors.New("the player is not on a server yet; try again after the player has joined a server")
 	}
 	if view := s.Store.View(); view.Resolve(request.To) == current || request.To == view.Server(current).GetGroup() {
 		return nil
