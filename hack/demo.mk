@@ -35,7 +35,7 @@ test-images: image ## Build the images of the game servers that run on test clus
 
 .PHONY: demo
 demo: ## Run the demo on a local cluster (KUBECONFIG=... LOAD=...: on an existing cluster).
-	@echo 'Preparing the cluster and the images. On two cores, the first run takes about eight minutes, and later runs about one.'
+	@echo 'Preparing the cluster and the images. On two cores, the first player joins after about seven minutes. Later runs are much faster.'
 	@hack/progress.sh 'preparing the cluster and the images' $(MAKE) --no-print-directory --jobs=4 demo-parts
 	@$(DEMO) -build-plugin 'nice -n 19 $(DEMO_BUILD) ./cmd/kubectl-spawnery'
 

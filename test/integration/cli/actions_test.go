@@ -144,14 +144,14 @@ var _ = Describe("boost, pin and unboost", func() {
 
 	It("refuse what /cloud refuses, and a viewer", func(ctx SpecContext) {
 		for want, args := range map[string][]string{
-			"is persistent":         {"boost", "survival", "1"},
-			"has to be at least 1":  {"boost", "hub", "0"},
-			"at most seven days":    {"boost", "hub", "1", "--for", "8d"},
-			`--for is "soon"`:       {"boost", "hub", "1", "--for", "soon"},
-			`SERVERS is "two"`:      {"pin", "hub", "two"},
-			"cannot pin at 9":       {"pin", "hub", "9"},
-			"no ServerGroup named ": {"pin", "absent", "1"},
-			"that is a ProxyGroup":  {"pin", "edge", "1"},
+			"is persistent":           {"boost", "survival", "1"},
+			"but must be at least 1":  {"boost", "hub", "0"},
+			"at most seven days":      {"boost", "hub", "1", "--for", "8d"},
+			`--for is "soon"`:         {"boost", "hub", "1", "--for", "soon"},
+			`SERVERS is "two"`:        {"pin", "hub", "two"},
+			"cannot pin at 9":         {"pin", "hub", "9"},
+			"no ServerGroup named ":   {"pin", "absent", "1"},
+			"belongs to a ProxyGroup": {"pin", "edge", "1"},
 		} {
 			Expect(n.refusal(ctx, "booster", args...)).To(ContainSubstring(want))
 		}
@@ -219,7 +219,7 @@ var _ = Describe("retire, drain and restart", func() {
 
 		Expect(n.hubA(ctx).DeletionTimestamp).To(BeNil())
 		n.addServer(ctx, "hub", "hub-b", 7)
-		Expect(n.refusal(ctx, "admin", "drain", "hub-a", "--timeout", "50ms")).To(ContainSubstring("the drain of hub-a starts when it does"))
+		Expect(n.refusal(ctx, "admin", "drain", "hub-a", "--timeout", "50ms")).To(ContainSubstring("the drain of hub-a starts when the manager responds"))
 		Expect(n.hubA(ctx).DeletionTimestamp).NotTo(BeNil())
 	})
 
@@ -262,7 +262,7 @@ var _ = Describe("retire, drain and restart", func() {
 		}
 		Expect(n.refusal(ctx, "admin", "send", "Ben", "absent-external")).To(ContainSubstring("has no Server or ServerGroup or ExternalServer"))
 		Expect(n.as(ctx, "viewer", "why", "modded-external")).To(ContainSubstring("Pod modded-external grants its 4 seats"))
-		Expect(n.refusal(ctx, "admin", "drain", "modded-external")).To(ContainSubstring("that is an ExternalServer"))
+		Expect(n.refusal(ctx, "admin", "drain", "modded-external")).To(ContainSubstring("belongs to an ExternalServer"))
 	})
 
 	It("go on after Ctrl-C, and say so", func(ctx SpecContext) {

@@ -197,7 +197,7 @@ var _ = Describe("status of a group with backups", func() {
 		Expect(n.as(ctx, "viewer", "status", "-o", "json")).To(ContainSubstring(`"lastSuccessfulTime": %q`, last))
 		Expect(n.as(ctx, "viewer", "status", "hub")).NotTo(ContainSubstring("backups"))
 		setRunStatus(ctx, group, `"worlds":[{"ordinal":0,"state":"Asleep"}]`)
-		Expect(n.as(ctx, "viewer", "status")).To(ContainSubstring("T04:00:00Z for the worlds that have run since their last one\n"))
+		Expect(n.as(ctx, "viewer", "status")).To(ContainSubstring("T04:00:00Z for the worlds that have run since their last backup\n"))
 
 		setRunStatus(ctx, group, `"conditions":[{"type":"BackedUp","status":"False","reason":"BackupFailed","message":"the repository is full",`+
 			`"lastTransitionTime":"2026-01-01T00:00:00Z"}]`)

@@ -41,7 +41,7 @@ var _ = Describe("status and why", func() {
 	It("say how to find a network, and find it with -A", func(ctx SpecContext) {
 		empty, namespace := env.Namespace(GinkgoTB()), statusNetwork(GinkgoTB(), env, 2, 1)
 		_, err := spawnery(ctx, empty, "status")
-		Expect(err).To(MatchError(ContainSubstring("has no Network; kubectl spawnery status --kubeconfig=%s -A", kubeconfig)))
+		Expect(err).To(MatchError(ContainSubstring("list all networks with: kubectl spawnery status --kubeconfig=%s -A", kubeconfig)))
 		Expect(spawnery(ctx, empty, "status", "-A")).To(ContainSubstring("Network production in namespace " + namespace + ": 100 players"))
 
 		By("selecting a group")

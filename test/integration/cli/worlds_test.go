@@ -74,7 +74,7 @@ var _ = Describe("wake, stop and start", func() {
 			{"hub is an Ephemeral group", "stop", "hub-a"},
 			{"name one of its worlds", "stop", "survival"},
 			{"spec.replicas of survival is 3, and must be at least 4", "start", "survival-3"},
-			{"nothing wakes a stopped world", "wake", "survival-2"},
+			{"a stopped world cannot be woken", "wake", "survival-2"},
 			{"one second to seven days", "wake", "survival-0", "--for", "8d"},
 			{`--for is "soon"`, "wake", "survival-0", "--for", "soon"},
 			{"survival-0 is asleep, so it has no server; to wake it", "exec", "survival-0", "--", "list"},
@@ -129,7 +129,7 @@ var _ = Describe("wake, stop and start", func() {
 		n.addServer(ctx, "hub", "hub-a", 0)
 		out, err := n.as(ctx, "admin", "stop", "survival-0", "--timeout", "50ms")
 		Expect(out).To(HavePrefix("Stopping survival-0. 3 players will be moved"))
-		Expect(err).To(MatchError(ContainSubstring("the stop of survival-0 starts when it does")))
+		Expect(err).To(MatchError(ContainSubstring("the stop of survival-0 starts when the manager responds")))
 
 		n.patch(ctx, n.survival(ctx), `{"spec":{"replicas":11,"stoppedOrdinals":null}}`)
 		n.observeWorlds(ctx, slices.Repeat([]v1alpha1.WorldState{asleep}, 11)...)

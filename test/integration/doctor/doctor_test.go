@@ -95,19 +95,19 @@ var _ = Describe("doctor", func() {
 		Entry("a missing CRD", func(ctx context.Context) { remove(ctx, crd("scaleboosts")) },
 			"failed crds CustomResourceDefinition scaleboosts.spawnery.cloud: It is missing"),
 		Entry("a CRD of the previous release", downgradeProxyGroups,
-			"failed crds CustomResourceDefinition proxygroups.spawnery.cloud: It is older than the manager .* lacks .*spec"),
+			"failed crds CustomResourceDefinition proxygroups.spawnery.cloud: The CRD is older than the manager .* lacks .*spec"),
 		Entry("a missing RoleBinding", func(ctx context.Context) {
 			remove(ctx, ref("rbac.authorization.k8s.io/v1", "RoleBinding", system, "spawnery-manager"))
-		}, "failed roles "+account+": It is not allowed to get secrets spawnery-manager-tls in namespace spawnery-system"),
+		}, "failed roles "+account+": The manager is not allowed to get secrets spawnery-manager-tls in namespace spawnery-system"),
 		Entry("a manager that may delete claims", func(ctx context.Context) {
 			add(ctx, `{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: cleaner},
   rules: [{apiGroups: [""], resources: [persistentvolumeclaims], verbs: [delete]}]}`)
 			grant(ctx, testenv.ServiceAccountUser(system, "spawnery-manager"), "cleaner", minecraft)
-		}, "failed roles "+account+": It may delete persistentvolumeclaims in namespace minecraft"),
+		}, "failed roles "+account+": The manager is allowed to delete persistentvolumeclaims in namespace minecraft"),
 		Entry("no manager", func(ctx context.Context) { remove(ctx, deployment(system)) },
 			"failed manager "+manager+": No namespace has a manager", "skipped roles .*no manager is installed", "skipped versions .*no manager is installed"),
 		Entry("a manager that is scaled to zero", func(ctx context.Context) { patch(ctx, deployment(system), `{"spec":{"replicas":0}}`) },
-			"failed manager "+manager+": It is scaled to zero"),
+			"failed manager "+manager+": The manager is scaled to zero"),
 		Entry("a manager that runs out of memory", func(ctx context.Context) {
 			setStatus(ctx, deployment(system), `{"readyReplicas":0}`)
 			createManagerPod(ctx, `"lastState":{"terminated":{"exitCode":137,"reason":"OOMKilled"}}`)
@@ -119,9 +119,9 @@ var _ = Describe("doctor", func() {
 			patch(ctx, lease(system), `{"spec":{"renewTime":"2020-01-01T00:00:00.000000Z"}}`)
 		}, "failed manager Lease spawnery-system/spawnery-manager: .*manager-a has not renewed"),
 		Entry("a missing Service of the manager", func(ctx context.Context) { remove(ctx, ref("v1", "Service", system, "spawnery-agent")) },
-			"failed manager Service spawnery-system/spawnery-agent: It is missing"),
+			"failed manager Service spawnery-system/spawnery-agent: The Service is missing"),
 		Entry("two managers for one namespace", func(ctx context.Context) { installTenant(ctx, "team-a", minecraft) },
-			"failed manager Namespace minecraft: Several managers watch it"),
+			"failed manager Namespace minecraft: Several managers watch this namespace"),
 		Entry("a namespace that no manager watches", func(ctx context.Context) {
 			remove(ctx, deployment(system))
 			installTenant(ctx, "team-a", "default")
@@ -154,10 +154,10 @@ var _ = Describe("doctor", func() {
 			namespace := ref("v1", "Namespace", "", minecraft)
 			DeferCleanup(patch, namespace, `{"metadata":{"labels":{"pod-security.kubernetes.io/enforce":"restricted"}}}`)
 			patch(ctx, namespace, `{"metadata":{"labels":{"pod-security.kubernetes.io/enforce":null}}}`)
-		}, "warning pod-security Namespace minecraft: It has no Pod Security level"),
+		}, "warning pod-security Namespace minecraft: The namespace has no Pod Security level"),
 		Entry("a load balancer without an address", func(ctx context.Context) {
 			setStatus(ctx, core("Service", naming.ProxyServiceName("edge")), `{"loadBalancer":{"ingress":null}}`)
-		}, "failed addresses Service minecraft/edge.*: Its load balancer has no address"),
+		}, "failed addresses Service minecraft/edge.*: The Service's load balancer has no address"),
 		Entry("a server outside the cluster that is down", func(ctx context.Context) {
 			addExternal(ctx, condition("Reachable", "False", "Unreachable", "it does not answer pings"))
 		}, "failed addresses ExternalServer minecraft/modded: .*does not answer pings"),

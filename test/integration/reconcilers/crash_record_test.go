@@ -265,7 +265,7 @@ var _ = Describe("The record of a group's crashes", Label("server"), func() {
 		Expect(blocked).To(ContainSubstring("before it was ready. " + want))
 		Expect(blocked + f.get.serverCondition(world, "Ready") + f.takeEvents()).NotTo(ContainSubstring("EULA"))
 	},
-		Entry("for old Java", "java.lang.UnsupportedClassVersionError", "The image's Java does not fit"),
+		Entry("for old Java", "java.lang.UnsupportedClassVersionError", "The image's Java version is incompatible"),
 		Entry("for an unknown error", line, "Read the log"),
 	)
 

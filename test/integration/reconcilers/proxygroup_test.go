@@ -181,7 +181,7 @@ var _ = Describe("A ProxyGroup", Label("proxygroup"), func() {
 		f.create(foreign)
 		f.startProxies(1)
 		Expect(f.get.proxyGroupCondition("Accepted")).To(HavePrefix(
-			"False BudgetRefused: poddisruptionbudget front-proxy exists and does not belong to this group; delete it"))
+			"False BudgetRefused: poddisruptionbudget front-proxy exists and does not belong to this group; delete that budget"))
 		f.delete(foreign)
 		f.reconcileAndExpect(proxyGroupKind, "front", "Accepted", "True")
 	})

@@ -64,7 +64,7 @@ var _ = Describe("A Restore", Label("backup"), func() {
 		before := get[corev1.PersistentVolumeClaim]("rescued")
 		f.delete(r.object)
 		again := createRestore("rescued")
-		Expect(again.succeeded()).To(And(HavePrefix("False ClaimExists"), ContainSubstring("An earlier Restore has filled it")))
+		Expect(again.succeeded()).To(And(HavePrefix("False ClaimExists"), ContainSubstring("An earlier Restore has already written to the claim")))
 		Expect(again.hasPod()).To(BeFalse())
 		Expect(get[corev1.PersistentVolumeClaim]("rescued")).To(Equal(before))
 	})

@@ -54,7 +54,7 @@ var _ = Describe("A change of the forwarding secret", Label("network", "rollout"
 	It("replaces the servers when the proxies have the new value, and keeps the proxies", func() {
 		f.takeEvents()
 		reportServerSecrets(old, 7, firstDigest, secondDigest)
-		Expect(rotationCondition()).To(And(HavePrefix("True WaitingForProxies: "+old), ContainSubstring("Proxy "+proxy+" does not have it yet")))
+		Expect(rotationCondition()).To(And(HavePrefix("True WaitingForProxies: "+old), ContainSubstring("Proxy "+proxy+" does not have the new value yet")))
 		Expect(f.reconcile(serverKind, old).RequeueAfter).To(And(BeNumerically(">", 0), BeNumerically("<=", 5*time.Second)))
 		Expect(f.get.activeServers()).To(ConsistOf(old))
 

@@ -79,7 +79,7 @@ var _ = Describe("The claim of a Server", coreRules, Label("server", "storage"),
 		f.reconcileAfter(24*time.Hour, serverKind, "survival-0")
 		Expect(f.get.serverCondition("survival-0", "Accepted")).To(And(
 			HavePrefix("False ClaimTerminating: claim survival-0-data is being deleted"),
-			ContainSubstring("an empty claim replaces it"), ContainSubstring("kubernetes.io/pvc-protection")))
+			ContainSubstring("an empty claim is created"), ContainSubstring("kubernetes.io/pvc-protection")))
 		Expect(f.get.pods(naming.RoleServer)).To(BeEmpty(), "a pod would block the deletion of the claim")
 		Expect(f.get.serverStatus("survival-0").Phase).To(Equal(v1alpha1.ServerPending), "a waiting server does not fail")
 		removeClaimFinalizers()

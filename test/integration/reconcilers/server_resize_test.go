@@ -200,7 +200,7 @@ var _ = Describe("Resizing a claim", Label("server", "storage"), func() {
 			f.reportAndReconcile("survival-0", 0)
 			Expect(f.get.serverStatus("survival-0").StorageResizePending).To(BeNil())
 			Expect(f.get.serverStatus("survival-0").StorageResizeError).To(HavePrefix(
-				"the file system on claim survival-0-data was not resized, although it was mounted again. What to do: "))
+				"the file system on claim survival-0-data was not resized, although the volume was mounted again. What to do: "))
 			f.storage.setClaimStatus(func(status *corev1.PersistentVolumeClaimStatus) { status.Conditions = nil })
 			f.reportAndReconcile("survival-0", 0)
 			Expect(f.get.serverStatus("survival-0").StorageResizeError).To(BeEmpty())

@@ -119,7 +119,7 @@ var _ = Describe("The NetworkPolicy of a ServerGroup", Label("servergroup", "net
 		before := hubPolicy().ResourceVersion
 		result := f.reconcileUntilStable(serverGroupKind, "hub")
 		Expect(f.get.groupCondition("hub", "Accepted")).To(Equal(
-			"False PolicyRefused: networkpolicy hub-server exists and does not belong to this group; delete it: the name is taken"))
+			"False PolicyRefused: networkpolicy hub-server exists and does not belong to this group; delete the NetworkPolicy: the name is taken"))
 		Expect(result.RequeueAfter).To(BeNumerically(">", 0))
 		Expect(f.get.servers()).To(HaveLen(1), "servers are created without the policy")
 		setPolicyMode(v1alpha1.PolicyDisabled)

@@ -363,6 +363,6 @@ var _ = Describe("A request for a private world", Label("requests", "private"), 
 		Expect(get[v1alpha1.WorldAssignment]("survival-5").Annotations).To(HaveKeyWithValue(v1alpha1.AnnotationRequestedBy, "Mod"))
 
 		edit("survival", func(group *v1alpha1.ServerGroup) { group.Spec.PrivateWorlds.AssignedBy = nil })
-		Expect(f.sendRequest(hub, askForWorld("7", "ada", "Ada")).GetDetail()).To(HavePrefix("plugins of group hub may not assign worlds of survival"))
+		Expect(f.sendRequest(hub, askForWorld("7", "ada", "Ada")).GetDetail()).To(HavePrefix("plugins of group hub are not allowed to assign worlds of survival"))
 	})
 })
