@@ -53,18 +53,18 @@ or apply anything. It omits the passwords that it recognizes by name or form.`,
 	}
 	flags := cmd.Flags()
 	flags.SortFlags = false
-	flags.StringVar(&o.onlineMode, "online-mode", "", "true if players have the UUIDs of their accounts, otherwise false")
+	flags.StringVar(&o.onlineMode, "online-mode", "", "true if players have the UUIDs of their Minecraft accounts, otherwise false")
 	flags.StringSliceVar(&o.input.Only, "only", nil, "services or workloads to convert; the default is all that use itzg's image")
 	flags.StringVar(&o.input.EnvFile, "env-file", "", "file with variables for the Compose file; the default is the .env file in the same directory")
 	flags.StringVar(&o.translation.Network, "network", "", "existing Network to join; the default is a new one")
-	flags.StringVar(&o.expose, "expose", "", "LoadBalancer, NodePort or ClusterIP; the default is the old type")
+	flags.StringVar(&o.expose, "expose", "", "LoadBalancer, NodePort or ClusterIP; the default is the old Service's type")
 	flags.StringVar(&o.translation.Version, "version", "", "fixed Minecraft version to set")
-	flags.StringVar(&o.translation.Image, "image", "", "image to use instead of the old one")
+	flags.StringVar(&o.translation.Image, "image", "", "image to use instead of the old server's image")
 	flags.StringVar(&o.translation.User, "user-id", "", "UID:GID of the game")
 	flags.StringVar(&o.translation.SubPath, "sub-path", "", "directory of the world on its existing claim")
 	flags.StringVar(&o.size, "size", "", "size of the world's claim; the default is the old size, or twice the files' size")
 	flags.StringVar(&o.translation.StorageClass, "storage-class", "", "StorageClass of new claims")
-	flags.BoolVar(&o.widerAccess, string(setup.Opens), false, "continue even if more clients could reach the server")
+	flags.BoolVar(&o.widerAccess, string(setup.Opens), false, "continue even if the migration could expose the server to more clients")
 	flags.BoolVar(&o.noBackups, string(setup.EndsBackups), false, "continue even if the existing backups would stop")
 	cobra.CheckErr(errors.Join(
 		cmd.RegisterFlagCompletionFunc("online-mode", cobra.FixedCompletions([]string{"true", "false"}, cobra.ShellCompDirectiveNoFileComp)),

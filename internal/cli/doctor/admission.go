@@ -146,10 +146,10 @@ func checkAdmission(_ *Facts, namespace *Namespace, found *findings) {
 		case found.skip(trial.gap), trial.refusal == "", quotaIsFull(trial.refusal), quotaRefusesAll(trial.refusal):
 		case violatesPodSecurity(trial.refusal):
 			found.fail(trial.group, "Its next pod "+trial.refusal,
-				"Change the group, or the label "+naming.LabelPodSecurity+" of namespace "+namespace.Name+".")
+				"Change the group's settings, or change the label "+naming.LabelPodSecurity+" of namespace "+namespace.Name+".")
 		default:
 			// Such a rule may treat the manager differently from the caller.
-			found.warn(trial.group, "An admission rule refuses the group's pod in a dry run with your credentials: "+trial.refusal, "Change the group or the rule that the message names.")
+			found.warn(trial.group, "An admission rule refuses the group's pod in a dry run with your credentials: "+trial.refusal, "Change the group so that its pods meet the admission rule, or change the rule.")
 		}
 	}
 }

@@ -20,20 +20,20 @@ var checks = []struct {
 	run    func(*Facts, *findings)
 	passed string
 }{
-	{"crds", checkCRDs, "The CRDs are established and have every field that the plugin knows."},
+	{"crds", checkCRDs, "The CRDs are established and have every field that this kubectl plugin knows."},
 	{"roles", checkRoles, "The manager has the permissions that it needs, and cannot delete claims."},
 	{"manager", checkManagers, "The manager runs."},
 	{"certificates", perNamespace(checkCertificates), "The pods have a valid CA certificate for the manager."},
 	{"images", perNamespace(checkImages), "No server or proxy has a failed image pull."},
 	{"storage", perNamespace(checkStorage), "Every world has the storage class and the volume that it needs."},
 	{"backups", perNamespace(checkBackups), "No group reports a failed or missed backup."},
-	{"quotas", perNamespace(checkQuotas), "No quota refuses the next pod of a group."},
+	{"quotas", perNamespace(checkQuotas), "The quotas allow one more pod for each group."},
 	{"pod-security", perNamespace(checkPodSecurity), "The API server admits the pods of every group."},
 	{"addresses", perNamespace(checkAddresses), "Every ProxyGroup and every exposed world has a Service and an address."},
 	{"games", perNamespace(checkGames), "Game versions are fixed. Java heaps fit the memory limits. No game is reported as unsupported or unreachable."},
 	{"platform", perNamespace(checkPlatform), "The check found no missing settings for this Kubernetes platform."},
 	{"velocity", checkVelocity, "velocity.toml routes to the proxies and to each of spec.upstream.entries."},
-	{"versions", checkVersions, "Kubernetes, the manager, the plugin, agents and proxies are compatible."},
+	{"versions", checkVersions, "Kubernetes, the manager, the kubectl plugin, agents and proxies are compatible."},
 	{healthCheck, perNamespace(checkHealth), "No other Network, group or server has an Error."},
 }
 

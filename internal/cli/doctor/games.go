@@ -57,10 +57,10 @@ func checkSoftware(group *v1alpha1.ServerGroup, game itzg.Container, found *find
 	const seeModpacks = `See "Run a modpack or an old version" in the manual.`
 	object := describe("ServerGroup", group)
 	if pin := game.Unpinned(); pin == itzg.VersionVariable {
-		found.warn(object, "Each start installs the newest Minecraft, without a backup and even if no proxy supports that version. That converts a world irreversibly.",
+		found.warn(object, "Each start installs the newest Minecraft, without a backup and even if no proxy supports that version. A newer Minecraft version converts the world data irreversibly.",
 			"Set VERSION in spec.env to "+cmp.Or(group.Status.Game.Version, "the version that the servers run now")+".")
 	} else if pin != "" {
-		found.warn(object, "Each start installs the newest release of its modpack or server, without a backup. That can remove mods from a world.",
+		found.warn(object, "Each start installs the newest release of the group's modpack or server software, without a backup. That can remove mods from a world.",
 			"Set "+pin+" in spec.env to the release that runs now. "+seeModpacks)
 	}
 	if problem := game.HeapProblem(); problem != "" {

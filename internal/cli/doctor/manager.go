@@ -98,7 +98,7 @@ func checkReplicas(manager *Manager, found *findings) bool {
 func podProblem(manager *Manager) (string, string) {
 	for _, condition := range manager.Status.Conditions {
 		if condition.Type == appsv1.DeploymentReplicaFailure && condition.Status == corev1.ConditionTrue {
-			return " The API server refuses a pod: " + sentence(condition.Message), "Correct the quota, the policy or the account that the message names."
+			return " The API server refuses a pod: " + sentence(condition.Message), "Correct the quota, the policy or the ServiceAccount that the API server's error names."
 		}
 	}
 	for i := range manager.Pods.Items {

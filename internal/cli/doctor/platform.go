@@ -107,9 +107,9 @@ func checkAWSLoadBalancer(group *v1alpha1.ProxyGroup, service *corev1.Service, p
 		applies, fine   bool
 		message, remedy string
 	}{
-		{attributes != "", isNLB, "The group's Service does not belong to the AWS Load Balancer Controller, so the Service's annotations may be ignored.", "Create a group with loadBalancerClass."},
+		{attributes != "", isNLB, "The group's Service is not managed by the AWS Load Balancer Controller, so the Service's annotations may be ignored.", "Create a group with loadBalancerClass."},
 		{isNLB, setting("scheme") != "", "The group's load balancer has no scheme annotation, and is private by default.", "Set the load balancer's scheme annotation."},
-		{isNLB, strings.Contains(attributes, "connection_termination.enabled=false"), "The group's load balancer disconnects the players of a proxy that is replaced.", "Turn connection termination off."},
+		{isNLB, strings.Contains(attributes, "connection_termination.enabled=false"), "The group's load balancer disconnects the players on a proxy when that proxy is replaced.", "Turn connection termination off."},
 		{ipTargets, keepsAddresses, "The load balancer uses IP targets, which hide the players' addresses.", "Preserve client addresses."},
 		{ipTargets, waits, "A rollout can transfer players before the load balancer has added the new proxy.", "Set update.minReadySeconds."},
 	} {

@@ -114,7 +114,7 @@ func checkRoles(facts *Facts, found *findings) {
 			found.warn(account, fmt.Sprintf("The manager is not allowed to %s. Version %s needs this access, but the manager may be older.", some(missing), facts.Client),
 				"Apply the roles and bindings of the manager's version again.")
 		}
-		const remove = "Remove the rule or the binding that grants this."
+		const remove = "Remove the rule or the binding that grants this permission."
 		if len(onClaims) > 0 {
 			found.fail(account, "The manager is allowed to "+some(onClaims)+". Only a user should be able to destroy a world.", remove)
 		}

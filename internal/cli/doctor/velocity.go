@@ -76,7 +76,7 @@ func checkVelocity(facts *Facts, found *findings) {
 	}
 	targets := facts.velocityTargets()
 	if len(targets) == 0 {
-		found.fail("", "No ProxyGroup has spec.upstream, so the proxies refuse Velocity.", "Create a ProxyGroup with that field, or select another namespace.")
+		found.fail("", "No ProxyGroup has spec.upstream, so the proxies refuse Velocity.", "Create a ProxyGroup with spec.upstream, or select another namespace.")
 		return
 	}
 	if len(targets) > 1 {

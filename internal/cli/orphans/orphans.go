@@ -42,7 +42,7 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 	flags := cmd.Flags()
 	flags.BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "list claims in all namespaces")
 	flags.StringVarP(&o.format, "output", "o", "", "output format: json, yaml, or name (orphans only); the default is a table")
-	flags.BoolVar(&o.commands, "commands", false, "print the commands that remove each orphan, instead of the table")
+	flags.BoolVar(&o.commands, "commands", false, "print the commands that remove each orphaned claim, instead of the table")
 	return cmd
 }
 

@@ -66,7 +66,7 @@ func (c *collection) chooseLogs(pods []corev1.Pod) []*containerLog {
 	if c.gameLogs {
 		containers = slices.Concat(containers, naming.PreparingContainers(), []string{naming.ContainerServer})
 	} else {
-		c.leaveOut("the logs of games and of the containers that prepare their files", "they can contain chat and configuration; --game-logs adds them")
+		c.leaveOut("the logs of games and of the containers that prepare their files", "these logs can contain chat and configuration; to include them, use --game-logs")
 	}
 	var logs []*containerLog
 	for i := range pods {

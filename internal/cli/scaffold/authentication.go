@@ -19,7 +19,7 @@ func (n *network) chooseAuthentication(flag string) (string, error) {
 	var obstacle, note string
 	switch {
 	case !supported.Has(n.Version):
-		obstacle = fmt.Sprintf("the proxy authenticates players only for the releases from %s to %s", supported[0], supported[len(supported)-1])
+		obstacle = fmt.Sprintf("the proxy authenticates players only for the Minecraft releases from %s to %s", supported[0], supported[len(supported)-1])
 	case !n.Software.forwards:
 		obstacle = "init cannot configure forwarding for the type " + strings.ToLower(n.Software.Type)
 	}

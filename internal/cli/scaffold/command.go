@@ -42,7 +42,7 @@ func NewCommand() *cobra.Command {
 		Long: `Writes a Network with a proxy, a lobby and a survival world. It does not need a cluster or apply anything.
 The namespace is minecraft, unless you set -n.
 
-With --authentication game, it writes one server that authenticates players itself, and no proxy. That works with any
+With --authentication game, it writes one server that authenticates players itself, and no proxy. This mode works with any
 type and version, and is the default where the proxy cannot forward a player's identity.
 
 The manifest has no Namespace, so that deleting the manifest's objects does not delete the world.`,
@@ -57,14 +57,14 @@ The manifest has no Namespace, so that deleting the manifest's objects does not 
 	flags.BoolVar(&o.acceptEULA, "accept-eula", false, "accept the Minecraft EULA, https://aka.ms/MinecraftEULA")
 	flags.StringVarP(&o.file, "filename", "f", "", "new file to write; the default is stdout")
 	flags.StringVar(&o.serverType, "type", "paper", "server software: paper, purpur, folia, fabric, vanilla, or another TYPE of itzg/minecraft-server")
-	flags.StringVar(&o.Version, "version", defaultVersion, "Minecraft version of the servers and their players")
-	flags.StringVar(&o.authentication, "authentication", "", "who authenticates players: proxy for a network, or game for one server; the default is proxy where it works")
+	flags.StringVar(&o.Version, "version", defaultVersion, "Minecraft version of the servers and of the players' clients")
+	flags.StringVar(&o.authentication, "authentication", "", "who authenticates players: proxy for a network, or game for one server; the default is proxy if the type and version support it")
 	flags.StringVar(&o.Image, "image", "", "image of the servers; the default is itzg/minecraft-server with the Java release that the version needs")
 	flags.StringVar(&o.Name, "name", "production", "name of the Network")
 	flags.StringVar(&o.Memory, "memory", "4Gi", "memory limit of each server")
 	flags.StringVar(&o.WorldSize, "world-size", "10Gi", "size of the survival world's claim")
 	flags.IntVar(&o.NodePort, "node-port", 30565, "node port that players connect to")
-	flags.BoolVar(&o.LoadBalancer, "load-balancer", false, "give players a load balancer instead of a node port")
+	flags.BoolVar(&o.LoadBalancer, "load-balancer", false, "let players connect through a load balancer instead of a node port")
 	flags.BoolVar(&o.Offline, "offline", false, "do not check players' accounts; only for tests")
 	cmd.MarkFlagsMutuallyExclusive("node-port", "load-balancer")
 	cobra.CheckErr(errors.Join(

@@ -63,13 +63,13 @@ func (n network) warnings() []string {
 	var warnings []string
 	switch {
 	case !n.OneServer && n.Software.Forwarding == v1alpha1.ForwardingNone:
-		warnings = append(warnings, "vanilla has no forwarding: its servers accept any name, and players get offline UUIDs and no skins")
+		warnings = append(warnings, "vanilla has no forwarding of player identities: its servers accept any player name, and players get offline UUIDs and no skins")
 	case n.OneServer && n.Offline:
 		warnings = append(warnings, "everyone who reaches the server can join under any name, including a server operator's name")
 	}
 	warnings = append(warnings, n.Software.warnings(n.Version)...)
 	if n.NodePort < 30000 || n.NodePort > 32767 {
-		warnings = append(warnings, "most clusters allow only node ports from 30000 to 32767; --load-balancer gives players the port 25565")
+		warnings = append(warnings, "most clusters allow only node ports from 30000 to 32767; to let players connect on port 25565, use --load-balancer")
 	}
 	return warnings
 }

@@ -63,7 +63,7 @@ func (s software) warnings(version string) []string {
 	}
 	env := itzg.Env{"TYPE": {Text: s.Type}, itzg.VersionVariable: {Text: version}}
 	if pin := env.Unpinned(); pin != "" && !slices.Contains(s.image.Needs, pin) {
-		warnings = append(warnings, "any restart may upgrade the world without a backup, until you set "+pin+" in spec.env to one release")
+		warnings = append(warnings, "any restart may upgrade the world without a backup, until you set "+pin+" in spec.env to a fixed release")
 	}
 	if s.image.Modpack {
 		warnings = append(warnings, "a modpack may turn the whitelist on; if it does, type whitelist add NAME in kubectl spawnery console")

@@ -42,7 +42,7 @@ func decide(s *survey) (plan, error) {
 		p.stays = append(p.stays, "the CRDs, the ClusterRoles and the admission policy, because "+s.sharedWith)
 	}
 	if len(s.unseen) > 0 {
-		p.stays = append(p.stays, "objects of these kinds that you are not allowed to read: "+strings.Join(s.unseen, ", "))
+		p.stays = append(p.stays, "objects that you are not allowed to read, of the following kinds: "+strings.Join(s.unseen, ", "))
 	}
 	p.stays = append(p.stays, "every namespace, including "+s.namespace+", and every other claim, Secret and ConfigMap")
 	return p, nil
@@ -122,7 +122,7 @@ func (p *plan) summary() Summary {
 }
 
 func (s Summary) text() string {
-	text := section("Drains and deletes, which disconnects all players:", s.Networks) + section("Stops the manager and deletes:", s.Operator)
+	text := section("Drains and deletes the following, which disconnects all players:", s.Networks) + section("Stops the manager and deletes:", s.Operator)
 	text = cmp.Or(text, "There is nothing to delete.\n")
 	return text + section("Stays:", s.Stays) + section("Left for you to do afterwards:", s.Next)
 }

@@ -157,5 +157,5 @@ func deploymentOf(manager *installation.Manager) object {
 	return o
 }
 
-var errUnknownNamespaces = errors.New("the manager takes --watch-namespaces from a ConfigMap or a Secret, so its networks are unknown; " +
+var errUnknownNamespaces = errors.New("the manager takes --watch-namespaces from a ConfigMap or a Secret, so this command cannot find the manager's networks; " +
 	"list the namespaces directly in the manager's Deployment first")

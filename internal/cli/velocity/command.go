@@ -42,7 +42,7 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 			}
 			group, ok := found.(*v1alpha1.ProxyGroup)
 			if !ok || !HasUpstream(group) {
-				return fmt.Errorf("ProxyGroup %s has no spec.upstream, so it refuses Velocity; create a second ProxyGroup with that field", found.GetName())
+				return fmt.Errorf("ProxyGroup %s has no spec.upstream, so it refuses Velocity; create a second ProxyGroup with spec.upstream", found.GetName())
 			}
 			c.WarnIfStale(cmd, c.Namespace)
 			target := Target{Group: group}

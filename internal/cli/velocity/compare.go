@@ -66,19 +66,19 @@ func (k *comparison) warn(message, remedy string) {
 func (k *comparison) checkSettings() {
 	c := k.config
 	if !strings.EqualFold(c.forwardingMode, "modern") {
-		k.fail("Velocity does not use modern forwarding, so the proxies refuse its players.", `Set player-info-forwarding-mode = "modern".`)
+		k.fail("Velocity does not use modern forwarding, so the proxies refuse the players that Velocity sends.", `Set player-info-forwarding-mode = "modern".`)
 	}
 	if k.OnlineMode != nil && *k.OnlineMode != c.onlineMode {
 		k.fail(fmt.Sprintf("Velocity has online-mode = %t, but the Network has onlineMode: %t.", c.onlineMode, *k.OnlineMode), "Set both to the same value.")
 	}
 	if !c.obeysConnect && len(k.entries()) > 0 {
-		k.fail("Velocity ignores the proxies' requests to move a player to another entry.", "Set bungee-plugin-message-channel = true in [advanced].")
+		k.fail("Velocity ignores the proxies' requests to move a player to another server of spec.upstream.entries.", "Set bungee-plugin-message-channel = true in [advanced].")
 	}
 	if !c.failsOver {
-		k.warn("Velocity disconnects the players of a proxy that crashes.", "Set failover-on-unexpected-server-disconnect = true in [advanced].")
+		k.warn("Velocity disconnects the players on a Spawnery proxy if that proxy crashes.", "Set failover-on-unexpected-server-disconnect = true in [advanced].")
 	}
 	if c.forcedHosts == nil {
-		k.fail("Without the [forced-hosts] table, Velocity uses its built-in example hosts. Velocity does not start if [servers] lacks the servers of those examples.", "Add that table. It may be empty.")
+		k.fail("Without the [forced-hosts] table, Velocity uses its built-in example hosts. Velocity does not start if [servers] lacks the servers of those examples.", "Add a [forced-hosts] table. It may be empty.")
 	}
 }
 
@@ -151,7 +151,7 @@ func (k *comparison) checkList(list string, names []string) {
 	if len(distinct) < 2 {
 		k.fail(fmt.Sprintf("The server list of %s has no second server, so players are disconnected when a proxy is replaced.", list), k.copyTables)
 	} else if found := k.countFailovers(distinct); found < failoverServers {
-		k.warn(fmt.Sprintf("The server list of %s starts with %d of the %d network-* servers, so a waiting player can be disconnected when the proxies are replaced.",
+		k.warn(fmt.Sprintf("The server list of %s starts with only %d of the %d network-* servers, so a player who is waiting for a seat can be disconnected when the proxies are replaced.",
 			list, found, failoverServers), k.copyTables)
 	}
 }
@@ -179,7 +179,7 @@ func (k *comparison) checkForcedHosts() {
 			names = k.config.try
 		}
 		if !listed && len(names) == 0 {
-			k.warn(fmt.Sprintf("Velocity refuses the players of %s, because the try list is empty and [forced-hosts] lacks that name.", forced.Host),
+			k.warn(fmt.Sprintf("Velocity refuses the players who connect to %s, because the try list is empty and [forced-hosts] lacks that host name.", forced.Host),
 				"Add each host name to [forced-hosts], with the network-* servers.")
 		}
 		groups := k.Group.Spec.Routing.Allowed(forced.Groups)
@@ -187,7 +187,7 @@ func (k *comparison) checkForcedHosts() {
 			continue
 		}
 		if group, _ := k.leadsTo(names[0]); group != "" && group != groups[0] {
-			k.warn(fmt.Sprintf("Velocity sends the players of %s to %s, so spec.routing.forcedHosts does not apply to them.", forced.Host, names[0]), k.copyTables)
+			k.warn(fmt.Sprintf("Velocity sends the players who use the host name %s to %s, so spec.routing.forcedHosts does not apply to them.", forced.Host, names[0]), k.copyTables)
 		}
 	}
 }

@@ -79,7 +79,7 @@ func (r *composeReader) addBackup(backup types.ServiceConfig) bool {
 	server.Companions = append(server.Companions, backup.Name)
 	// The image's programs for a restore replace its entrypoint.
 	if strings.Contains(strings.Join(backup.Entrypoint, " "), "restore") {
-		r.Notef("The service %s is left out, because it does not run mc-backup's schedule.", backup.Name)
+		r.Notef("The service %s is left out, because it runs mc-backup's restore command instead of scheduled backups.", backup.Name)
 		return true
 	}
 	if len(backup.Entrypoint)+len(backup.Secrets)+len(backup.Configs) > 0 || slices.ContainsFunc(backup.Volumes, func(v types.ServiceVolumeConfig) bool {

@@ -50,13 +50,13 @@ func (r *composeReader) addDependency(game, other types.ServiceConfig) {
 	if len(names) > 0 {
 		r.Notef("%s: the address of %s is in %s.", game.Name, other.Name, strings.Join(names, ", "))
 	}
-	r.Before.Addf(`Publish the port of %s under the same number, as in ports: ["ADDRESS:PORT:PORT"], and start that service again. `+
+	r.Before.Addf(`Publish the port of %s on the Docker host with the same port number, as in ports: ["ADDRESS:PORT:PORT"], and start that service again. `+
 		"Choose an address of the host that only you and the cluster can reach.", other.Name)
 	for _, name := range addressesOf(other) {
 		if len(validation.IsDNS1035Label(name)) == 0 {
 			r.Dependencies = append(r.Dependencies, name)
 		} else if name != "" {
-			r.Before.Addf("%s is not a valid Service name. Where the manifest or the game's files use that name, enter the published address instead.", name)
+			r.Before.Addf("%s is not a valid Service name. Where the manifest or the game's files use that name, replace it with the address that the Docker host publishes for the service.", name)
 		}
 	}
 }

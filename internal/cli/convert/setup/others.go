@@ -38,7 +38,7 @@ func (r *objectReader) accountForOthers() {
 		names = append(names, kind+" "+object.GetName())
 	}
 	if len(names) > 0 {
-		r.Routine.Addf("These objects are unchanged, so update any that refer to the old workload: %s.", strings.Join(names, ", "))
+		r.Routine.Addf("The migration does not change the following objects, so update any that refer to the old workload: %s.", strings.Join(names, ", "))
 	}
 }
 

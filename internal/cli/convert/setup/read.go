@@ -88,10 +88,10 @@ func Read(ctx context.Context, in Input) (*Setup, error) {
 	case slices.ContainsFunc(documents, document.isFirstFormat):
 		return nil, errors.New("this Compose file uses the version 1 format, which docker compose no longer reads; indent its content below a line \"services:\"")
 	case has("minecraftServer"):
-		return nil, fmt.Errorf("these are the values of a chart; convert the installed release:\n  %s\nor render them:\n  %s | kubectl spawnery convert -",
+		return nil, fmt.Errorf("the input contains only the values of a chart; convert the installed release:\n  %s\nor render the chart with these values:\n  %s | kubectl spawnery convert -",
 			renderRelease("RELEASE", "NAMESPACE"), terminal.Shell("helm", "template", "RELEASE", "minecraft", "--repo", chartRepository, "-n", "NAMESPACE", "-f", in.File))
 	case has("controllers"):
-		return nil, fmt.Errorf("these are the values of a chart; convert the installed release:\n  %s", renderRelease("RELEASE", "NAMESPACE"))
+		return nil, fmt.Errorf("the input contains only the values of a chart; convert the installed release:\n  %s", renderRelease("RELEASE", "NAMESPACE"))
 	}
 	return nil, errors.New("the input has no server: it is neither a Compose file with services, nor Kubernetes objects")
 }
@@ -215,7 +215,7 @@ func (in Input) checkServers(found *Setup, names []string) error {
 
 func checkCount(workloads int) error {
 	if workloads > maxWorkloads {
-		return fmt.Errorf("the input has more than %d services or workloads; pass only those of the servers", maxWorkloads)
+		return fmt.Errorf("the input has more than %d services or workloads; pass only those that belong to the Minecraft servers", maxWorkloads)
 	}
 	return nil
 }

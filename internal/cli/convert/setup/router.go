@@ -28,7 +28,7 @@ func (s *Setup) addFront(in Input, workload Workload) bool {
 	if s.Front != nil || len(in.Only) > 0 {
 		return false
 	}
-	s.Notef("The steps stop %s. If it also serves other servers, select the servers to migrate with --only.", workload.Name)
+	s.Notef("The migration steps stop %s. If other servers still need it, select the servers to migrate with --only.", workload.Name)
 	s.Front = &workload
 	return true
 }
@@ -110,7 +110,7 @@ const noProxyProtocol = "The agent and the proxy do not use the PROXY protocol, 
 
 func (r router) noteProxyProtocol(found *Setup) {
 	if itzg.IsTrue(r.settings["USE_PROXY_PROTOCOL"]) {
-		found.Before.Addf("mc-router and its games use the PROXY protocol. %s", noProxyProtocol)
+		found.Before.Addf("mc-router and the servers behind it use the PROXY protocol. %s", noProxyProtocol)
 	}
 }
 

@@ -32,7 +32,7 @@ func (w writer) moveInCluster() List {
 	l.add("Point the Services at the new pods. The Services' addresses do not change, although kubectl spawnery status shows an internal address.", each(w.Services, func(service *corev1.Service) []string {
 		return []string{w.point(service.Name, service.Spec)}
 	})...)
-	l.add("Reset the Services that only your earlier attempt used.", each(w.abandonedServices(), w.restoreService)...)
+	l.add("Reset the Services that an earlier migration attempt changed and that this attempt does not use.", each(w.abandonedServices(), w.restoreService)...)
 	l.add("Apply the manifest.", w.anywhere("apply", "-f", manifestFile))
 	l.add("Back up the world to this machine. For a large world, a snapshot of the volume is faster.", each(w.Worlds, w.backUp)...)
 	w.addStart(&l)
@@ -58,7 +58,7 @@ func (w writer) addInputChecks(l *List) {
 	for _, name := range append(namesOf(w.Refs(setup.Service)), w.PolicyNames...) {
 		unseen = append(unseen, "-e", name)
 	}
-	l.add("Check that the input showed which tool manages the old server, and included every Service and network policy. If this prints anything, convert the output of the following command instead: "+
+	l.add("Check that the input of convert was complete: it must show which tool manages the old server, and include every Service and network policy. If this check prints anything, run convert on the output of the following command instead: "+
 		w.kubectl("get", "--show-managed-fields", "-o", "yaml")+` "deploy,sts,cronjob,svc,ing,pvc,cm,`+policyKinds+`"`,
 		append(commands, mustNotPrint(w.kubectl("get", "-l", "!"+naming.LabelManagedBy, "-o", "name")+` "service,`+policyKinds+`"`, unseen...))...)
 }
@@ -135,9 +135,9 @@ func (w writer) neededRefs() []setup.Ref {
 func (w writer) backInCluster() List {
 	var l List
 	w.addPackBack(&l, "Stop the game, and archive the world. The old server may start with an empty world, so mount the claim in the old server, or unpack this archive into that server's volume. "+
-		"If there is nothing to archive, use the archive from the migration.")
+		"If there is nothing to archive, use the archive that you created during the migration.")
 	if w.usesGit() {
-		l.ask("In Git, remove " + manifestFile + ". Push, and wait until that is applied.")
+		l.ask("In Git, remove " + manifestFile + ". Push, and wait until your GitOps tool has applied the commit.")
 	}
 	w.addStopNew(&l)
 	l.ask("These keys of server.properties keep Spawnery's values, unless the old server's variables set them: " + strings.Join(reservedNames(gameconfig.ReservedProperties()), ", ") +

@@ -40,7 +40,7 @@ func (w writer) moveFromCompose() List {
 	w.addChecks(&l, ifPrints(w.anywhere("get", "namespace", w.Namespace, "--ignore-not-found"), "true",
 		w.anywhere("create", "namespace", w.Namespace)+" && "+w.anywhere("label", "namespace", w.Namespace, naming.LabelPodSecurity+"=restricted")))
 	w.addNewObjects(&l)
-	l.add("Point the old service names at the Docker host. First set OLD_HOST to a DNS name of the published address.", each(w.Dependencies, func(name string) []string {
+	l.add("Point the old service names at the Docker host. First set OLD_HOST to a DNS name for the host address on which you published the services' ports.", each(w.Dependencies, func(name string) []string {
 		return []string{w.unlessCreated(setup.Ref{Kind: setup.Service, Name: name},
 			w.kubectl("create", "service", "externalname", name, asCreator)+` --external-name "${OLD_HOST:?}"`)}
 	})...)

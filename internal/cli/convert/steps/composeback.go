@@ -66,7 +66,7 @@ func (w writer) addCopyBack(l *List, world translate.World) {
 	// This takes the operator's keys from the old file, and all other lines from the new one.
 	merge := fmt.Sprintf(`lines=$(LC_ALL=C awk '($0 ~ /^(%s) *[=:]/) == old' old=0 %s old=1 %s) && printf '%%s\n' "$lines" > %[2]s`,
 		reservedPattern(gameconfig.ReservedProperties()), stage+"/server.properties", properties)
-	l.add("Copy the world back, with its old owner and the old values of Spawnery's keys in server.properties. The folder "+world.Group.Name+"-replaced.* receives the files that are replaced. "+
+	l.add("Copy the world back, with its old owner and the old values of Spawnery's keys in server.properties. The replaced files are saved in the folder "+world.Group.Name+"-replaced.*. "+
 		way.caveat+" To keep the old server's own world instead, first rename "+archive+".",
 		ifExists(archive, "rm -rf "+stage, "mkdir "+stage, unpack, way.saveProperties),
 		ifExists(archive, ifExists(properties, merge)),
@@ -110,6 +110,6 @@ func (w writer) throughDocker(world translate.World, properties string) returnPa
 			w.compose("cp", "-", data) + " < " + stage + ".tar",
 			terminal.Shell("rm", "-rf", stage, stage+".tar"),
 		}, " && "),
-		caveat: "Docker does not delete files, so outdated files can remain. If the old server has run since the migration, first move its worlds and mods to another folder. Do the same if you have removed, reset or upgraded a world or a mod.",
+		caveat: "Copying with Docker does not delete existing files, so outdated files can remain. If the old server has run since the migration, first move its worlds and mods to another folder. Do the same if you have removed, reset or upgraded a world or a mod.",
 	}
 }

@@ -70,7 +70,7 @@ func (w writer) leaving(old setup.Workload) []setup.Ref {
 
 // addLeaveGit makes the tools let go of the old server, which keeps running.
 func (w writer) addLeaveGit(l *List) {
-	l.add("Protect the old server, and everything that the new server needs, against pruning. If one of these objects already has this annotation in Git, add this value there.",
+	l.add("Protect the old server, and everything that the new server needs, against pruning. The commands below set an annotation on each object. If an object already has the same annotation key in Git, add the command's value in Git too.",
 		each(w.gitWorkloads(), func(old setup.Workload) []string {
 			protection := protectionOf(old.Installer.Tool)
 			return []string{w.annotate(w.neededRefs(), protection), w.annotate([]setup.Ref{old.Ref()}, protection)}
@@ -87,12 +87,12 @@ func (w writer) addLeaveGit(l *List) {
 			}
 		case in.Tool == setup.FluxKustomization:
 			inventory := w.onSource(in, "get", "-o", `jsonpath={range .status.inventory.entries[*]}{.id}{"\n"}{end}`)
-			l.ask(removal(refs)+" Push. The command fails until Flux has applied that.",
+			l.ask(removal(refs)+" Push. The command below fails until Flux has applied your commit.",
 				mustNotPrint(inventory, "-Fix", strings.Join([]string{w.Namespace, old.Name, "apps", old.Kind}, "_")))
 		case in.FromChart:
 			l.ask("In Git, turn off spec.syncPolicy.automated.prune in the Argo CD Application of " + old.Name + ", so that the chart's other objects stay. " +
 				"Push, and wait until the Application has that setting. Do not delete the Application.")
-			l.ask("In Git, remove the chart from that Application. If the chart is a source, replace it with a folder of your repository. If it is a dependency of your own chart, " +
+			l.ask("In Git, remove the chart from the Argo CD Application. If the chart is a source of the Application, replace it with a folder of your repository. If it is a dependency of your own chart, " +
 				"remove the dependency. Git must not define " + strings.Join(namesOf(refs), ", ") + " any more. " + argoWait(old))
 		default:
 			l.ask(removal(refs) + " " + argoWait(old))
@@ -112,13 +112,13 @@ func (w writer) addEnterGit(l *List) {
 	if !w.usesGit() {
 		return
 	}
-	text := "In Git, add " + manifestFile + " to one folder that your tool applies. List the file in the kustomization.yaml, or put it below templates/ in a chart. " +
-		"The file contains the values that your tool has substituted, so review it first. Keep everything else in Git: the Namespace, the claims, " +
+	text := "In Git, add " + manifestFile + " to one folder that your GitOps tool applies. List the file in the kustomization.yaml, or put it below templates/ in a chart. " +
+		"The file contains the values that your GitOps tool has substituted, so review it first. Keep everything else in Git: the Namespace, the claims, " +
 		"the Secrets and ConfigMaps, and whatever creates them or backs them up."
 	if secrets := each(w.Worlds, func(world translate.World) []string {
 		return each(world.NewSecrets, func(secret translate.NewSecret) []string { return []string{"secret/" + secret.Name} })
 	}); len(secrets) > 0 {
-		text += " Store these in Git as you do other Secrets: " + strings.Join(secrets, ", ") + "."
+		text += " Store the following Secrets in Git in the same way as your other Secrets: " + strings.Join(secrets, ", ") + "."
 	}
 	l.ask(text)
 }
@@ -130,7 +130,7 @@ func (w writer) addReturnToGit(l *List) {
 }
 
 func (w writer) addFinishGit(l *List) {
-	const rest = " The chart's other objects, such as claims, Secrets and routes, stay in the cluster. Add those that you use to Git"
+	const rest = " The chart's other objects, such as claims, Secrets and routes, stay in the cluster. If you still use any of these objects, add them to Git"
 	for _, old := range w.gitWorkloads() {
 		switch in := old.Installer; {
 		case in.Tool == setup.FluxHelmRelease:

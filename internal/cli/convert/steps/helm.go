@@ -83,7 +83,7 @@ func (w writer) annotateForHelm(annotation string) []string {
 
 func (w writer) addHideReleases(l *List) {
 	if slices.ContainsFunc(w.releasedWorkloads(), func(old setup.Workload) bool { return old.Installer.Tool == setup.NoTool }) {
-		l.ask("Stop whatever deploys the Helm release, such as a CI pipeline, helmfile or Terraform. After the next step, that tool fails with \"already exists\", " +
+		l.ask("Stop whatever deploys the Helm release, such as a CI pipeline, helmfile or Terraform. After the next step, that tool is expected to fail with \"already exists\", " +
 			"which protects the world. Do not delete the release's Secrets to fix that error.")
 	}
 	l.add("Hide the release from Helm, so that no install, upgrade or uninstall can delete the claim or the namespace. All objects of the release stay, and Helm no longer updates them.",
@@ -91,7 +91,7 @@ func (w writer) addHideReleases(l *List) {
 	for _, world := range w.Worlds {
 		ref := setup.Ref{Kind: setup.Claim, Name: world.Claim}
 		if claim := w.Objects[ref]; claim.Installer.InRelease && claim.Annotations[keepPolicy] != "keep" && !slices.Contains(w.keptFromHelm(), ref) {
-			l.ask("Make the chart of the release "+claim.Installer.Release+" give "+ref.String()+" the annotation "+keepPolicy+"=keep. Without that annotation, the new server does not start.",
+			l.ask("Configure the chart of the release "+claim.Installer.Release+" so that "+ref.String()+" has the annotation "+keepPolicy+"=keep. Without that annotation, the new server does not start.",
 				w.kubectl("get", ref.String(), "-o", "yaml")+" | "+terminal.Shell("grep", keepPolicy+": keep"))
 		}
 	}

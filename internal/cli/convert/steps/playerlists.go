@@ -13,8 +13,8 @@ func (w writer) addPlayerLists(l *List) {
 				"Use kubectl spawnery ban from now on. To keep the old bans, for the whole Network, run: " + w.importList(world, "banned-ips.json"))
 		}
 		if world.Group.Sleeps() {
-			l.ask("Strangers can wake " + world.Group.Name + ", even if the game's whitelist refuses them. The Network's allowlist prevents that, but you must then add new players to both lists. " +
-				"If the whitelist is on, and should apply to the whole Network, run: " +
+			l.ask("Strangers can wake " + world.Group.Name + ", even if the game's whitelist refuses them. The Network's allowlist prevents that, but you must then add new players to both the " +
+				"allowlist and the whitelist. If the whitelist is on, and should apply to the whole Network, run: " +
 				w.importList(world, "whitelist.json") + " && " + w.importList(world, "ops.json") + " && " + w.kubectl("spawnery", "allowlist", "on"))
 		}
 	}

@@ -19,13 +19,13 @@ import (
 
 // addChecks adds what must hold before anything changes. prepare makes the dry run possible.
 func (w writer) addChecks(l *List, prepare ...string) {
-	l.add("Check the online mode while the old server runs; wake the server if it is asleep. If the mode is not true, set ONLINE_MODE to false in the input and run convert again, or players get different UUIDs.",
+	l.add("Check the online mode while the old server runs; wake the server if it is asleep. The manifest assumes that online-mode is true. If it is not, set ONLINE_MODE to false in the input and run convert again, or players get different UUIDs.",
 		each(w.Worlds, w.checkOnlineMode)...)
 	l.add("Lock the image in "+manifestFile+" to the Java version of the running server. Otherwise the cluster would pull the newest Java, which can break mods. "+
 		"If this fails, run convert again with --image and a tag such as java21.", each(w.Worlds, w.pinJava)...)
 	l.add("Look for variables that envFrom must not set. If this prints a name, add the ConfigMap or Secret with that variable to the input and run convert again.",
 		each(w.Worlds, w.checkUnreadSources)...)
-	l.add("Check that the copy would not overwrite a world. If this prints a claim, the claim contains the world from an earlier migration. Delete the claim only if the old server has that world.",
+	l.add("Check that copying the world would not overwrite another world. If this command prints a claim, that claim contains the world from an earlier migration. Delete the claim only if the old server also has a copy of that world.",
 		each(w.copiedWorlds(), w.checkNotReturned)...)
 	for _, task := range w.Before {
 		l.ask(w.byHand(task))

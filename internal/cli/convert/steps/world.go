@@ -87,7 +87,7 @@ func (w writer) addStart(l *List) {
 	w.addPlayerLists(l)
 	for _, world := range w.copiedWorlds() {
 		if group := world.Group; group.Spec.Backup.Schedule == "" && len(world.NewClaims) == 1 {
-			l.ask("A job that backs up the old location of " + world.Old.Name + " no longer includes the current world. Set spec.backup, or let that job save two files. " +
+			l.ask("A job that backs up the old location of " + world.Old.Name + " no longer includes the current world. Set spec.backup, or make that job run the following two commands, which save a zip file and a tar file. " +
 				"The zip contains the world, with autosave paused. The tar also contains the settings, plugins and player lists: " +
 				w.kubectl("spawnery", "files", "export", group.Name, "FILE.zip") + " && " + w.kubectl("spawnery", "files", "get", group.Name, "--tar", "/", "FILE.tar"))
 		}
@@ -102,7 +102,7 @@ func (w writer) addUpstream(l *List) {
 	for _, proxy := range w.Proxies {
 		if secret := proxy.Spec.Upstream.SecretRef.Name; secret != "" {
 			l.add(w.byHand("Connect "+w.Upstream+", and restart it. Configure that proxy with the servers that this command prints in Velocity's format, and with the modern forwarding mode, which Gate calls velocity. "+
-				"The proxy's new forwarding secret is the key "+translate.UpstreamKey+" of the Secret "+secret+". Servers that have not moved need that mode and secret too."),
+				"The proxy's new forwarding secret is the key "+translate.UpstreamKey+" of the Secret "+secret+". Servers that you have not migrated need the same forwarding mode and secret."),
 				w.kubectl("spawnery", "velocity", proxy.Name))
 		}
 	}
@@ -138,7 +138,7 @@ func (w writer) addStopNew(l *List) {
 
 func (w writer) addStartOld(l *List, commands ...string) {
 	if len(w.Before)+len(w.After) > 0 {
-		l.ask("Undo your manual changes for the migration, in the game's files and in other programs.")
+		l.ask("Undo the changes that you made by hand for the migration, in the game's files and in other programs.")
 	}
 	text := "Start the old server."
 	if slices.ContainsFunc(w.Worlds, func(world translate.World) bool { return world.WasProxied }) {

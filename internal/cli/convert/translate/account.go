@@ -44,7 +44,7 @@ func (t *translation) noteUnused() {
 		}
 	}
 	if len(names) > 0 {
-		t.Routine.Addf("Kept, but not used by the new server: %s.", strings.Join(names, ", "))
+		t.Routine.Addf("The following objects are kept, but the new server does not use them: %s.", strings.Join(names, ", "))
 	}
 }
 
@@ -72,7 +72,7 @@ func (g *group) checkPolicies() {
 	for _, policy := range g.old.Policies {
 		switch {
 		case g.options.Network != "":
-			g.Losef(setup.Opens, "the group's own policy would admit clients that the %s blocks; set networkPolicy: Disabled in the Network", policy)
+			g.Losef(setup.Opens, "the group's own NetworkPolicy would admit clients that the %s blocks; set networkPolicy: Disabled in the Network", policy)
 		case len(g.proxies) > 0 || g.losesLabels:
 			g.Losef(setup.Opens, "the %s might not select the pods that players now connect to; unless the policy selects all pods, add a copy of the policy that selects the label %s=%s", policy, naming.LabelNetwork, g.network)
 		default:

@@ -58,7 +58,7 @@ func (g *group) addBackup(old corev1.Container) {
 	if !g.addContainer(&g.spec.Sidecars, g.asSidecar(old, variables)) {
 		return
 	}
-	g.notef("%s stays a sidecar, because spec.backup cannot make the same backups. Do not use both.", old.Name)
+	g.notef("%s stays a sidecar, because spec.backup cannot make the same backups. Do not use the sidecar and spec.backup together.", old.Name)
 	g.shareRCONPassword(&g.spec.Sidecars[len(g.spec.Sidecars)-1], variables)
 	if g.Compose != "" {
 		size := claimFor(max(2*g.old.ArchiveBytes, archivesOf(variables)*g.worldBytes()))
@@ -113,7 +113,7 @@ func (g *group) asSidecar(old corev1.Container, variables settings) corev1.Conta
 	})
 	old.Env = append(old.Env, corev1.EnvVar{Name: "RCON_RETRIES", Value: "-1"})
 	if _, scheduled := variables["CRON_SCHEDULE"]; scheduled {
-		g.notef("CRON_SCHEDULE of %s is left out, because it needs root. BACKUP_INTERVAL applies, which is %s.", old.Name, intervalOf(variables))
+		g.notef("CRON_SCHEDULE of %s is left out, because it needs root. Backups follow BACKUP_INTERVAL instead, which is %s.", old.Name, intervalOf(variables))
 	}
 	return old
 }

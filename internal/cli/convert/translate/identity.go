@@ -98,7 +98,7 @@ var installedPins = map[string]string{
 
 func (g *group) warnOfUpgrade() {
 	if pin := g.env().Unpinned(); pin == itzg.VersionVariable {
-		g.warnf("the input does not set a fixed VERSION, so a start may upgrade the world, and that cannot be undone. Set the world's version with --version.")
+		g.warnf("the input does not set a fixed VERSION, so a start may upgrade the world, and that cannot be undone. Specify the world's current Minecraft version with --version.")
 	} else if pin != "" {
 		g.warnf("the input does not set a fixed %s, so a start may upgrade the world, and that cannot be undone. A step below sets that variable.", pin)
 		g.Before.Addf("%s: add %s to the manifest's spec.env, or the first start may upgrade the world irreversibly. Use %s.",
@@ -199,9 +199,9 @@ func (g *group) findOnlineMode() (bool, error) {
 	case flag != nil:
 		return proxied || *flag && itzg.IsFalse(mode), g.checkOnlineFlag(mode)
 	case proxied:
-		return false, errors.New("the input has a proxy, whose settings determine the players' UUIDs; " + choice)
+		return false, errors.New("the input has a proxy, so convert cannot tell whether players have online or offline UUIDs; " + choice)
 	case itzg.IsFalse(mode):
-		return false, errors.New("online-mode is false, which does not determine the players' UUIDs; " + choice)
+		return false, errors.New("online-mode is false, so convert cannot tell whether players have online or offline UUIDs; " + choice)
 	case !itzg.IsTrue(mode) && g.hidesOnlineMode():
 		return false, errors.New("the input does not show the online mode; " + choice)
 	}
@@ -222,7 +222,7 @@ func (g *group) checkOnlineFlag(mode string) error {
 	case !g.online && itzg.IsTrue(mode) && !g.isBehindProxy(mode):
 		return errors.New("the server runs in online mode, so --online-mode=false would give its players different UUIDs; convert this server separately, with --only")
 	case g.online && isVanilla && itzg.IsFalse(mode):
-		return errors.New("vanilla has no forwarding, so its players have offline UUIDs even behind a proxy; use --online-mode=false")
+		return errors.New("vanilla has no forwarding of player identities, so its players have offline UUIDs even behind a proxy; use --online-mode=false")
 	}
 	g.assumesOnline = g.online && !itzg.IsTrue(mode) && (isVanilla || !g.HasProxy && !itzg.IsFalse(mode))
 	return nil

@@ -36,7 +36,7 @@ func render(ctx context.Context, objects []metav1.Object) (string, error) {
 			continue
 		}
 		if err := crdschema.Admit(ctx, written.Object); err != nil {
-			return "", fmt.Errorf("the input produces an invalid %s %s; correct the setting that it comes from: %w", written.GetKind(), written.GetName(), err)
+			return "", fmt.Errorf("the input produces an invalid %s %s; correct the input setting that causes this error: %w", written.GetKind(), written.GetName(), err)
 		}
 	}
 	return strings.Join(documents, "---\n"), nil

@@ -57,7 +57,7 @@ func (g *group) addPort(name string, number int32, protocol corev1.Protocol) *v1
 		return nil
 	}
 	if len(g.spec.Ports) == maxPorts {
-		g.notef("the ports after the first %d are left out.", maxPorts)
+		g.notef("only the first %d ports are converted, and the others are left out.", maxPorts)
 		return nil
 	}
 	if len(validation.IsValidPortName(name)) > 0 || name == "minecraft" || name == "agent" ||
@@ -109,7 +109,7 @@ func (g *group) offer(port *v1alpha1.ServerPort, old entrance, gameService *core
 		*service = v1alpha1.ServerService{Type: unless(kind, v1alpha1.ServiceClusterIP), Ports: []v1alpha1.ServicePort{offered}}
 		g.noteService()
 	case !isPublic && service.Type != "":
-		g.notef("port %d has no Service, because %s-server is public and the port's old Service was not public.", port.Port, g.name)
+		g.notef("port %d has no Service, because the port was not public before, and the Service %s-server would make it public.", port.Port, g.name)
 	default:
 		service.Ports = append(service.Ports, offered)
 	}

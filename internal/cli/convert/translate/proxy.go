@@ -56,7 +56,7 @@ func (t *translation) replaceFront(routed []*group) error {
 	}
 	old := entranceOf(front.Services, frontPorts...)
 	if t.options.Expose == "" && !t.keepsAddress(old.service) && reach(old.service) <= 0 {
-		shown := "shows no public port of a router or proxy that the steps replace"
+		shown := "does not include an old router or proxy whose public port the new proxy could take over"
 		if address := front.BoundTo[old.port.TargetPort.IntVal]; address != "" {
 			shown = "opens the port of " + front.Name + " only on " + address
 		}
@@ -76,7 +76,7 @@ func (t *translation) noteFurtherPorts(front setup.Workload, old entrance) {
 	for _, service := range front.Services {
 		for _, port := range service.Spec.Ports {
 			if !leadsTo(port, old.port.TargetPort.IntVal) {
-				t.Notef("Port %d of %s is left out, because a ProxyGroup has only the game's port. Run the service that used this port, such as Geyser or voice chat, in the game.",
+				t.Notef("Port %d of %s is left out, because a ProxyGroup has only the game's port. Run the service that used this port, such as Geyser or voice chat, on the game server instead.",
 					port.Port, front.Name)
 			}
 		}
@@ -92,7 +92,7 @@ func (t *translation) routingFor(routed []*group) (*group, v1alpha1.Routing) {
 		first = routed[at]
 	case slices.ContainsFunc(routed, func(g *group) bool { return len(g.old.Hosts) > 0 }):
 		routing.RefuseUnknownHosts = new(true)
-		t.Notef("Like a router without a default route, the proxy refuses host names that are not in routing.forcedHosts.")
+		t.Notef("The proxy refuses host names that are not in routing.forcedHosts, as a router without a default route does.")
 	default:
 		t.Notef("Players join %s first. To change that, edit routing.fallbackGroups.", first.name)
 	}

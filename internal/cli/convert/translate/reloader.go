@@ -24,7 +24,7 @@ func (g *group) keepReloads() {
 		watched = append(watched, used...)
 	}
 	if slices.Sort(watched); len(watched) > 0 {
-		g.After.Addf("Reloader cannot restart a group by itself. Add the manual's CronJob for the group %s and the Secrets %s. "+
+		g.After.Addf("Reloader cannot restart a group by itself. Add a CronJob that does the restart, for the group %s and the Secrets %s. "+
 			`See "Restart when a Secret changes" in the manual.`, g.name, strings.Join(slices.Compact(watched), ","))
 	}
 }

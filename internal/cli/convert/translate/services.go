@@ -120,7 +120,7 @@ func (g *group) keepService(old corev1.Service, ports []corev1.ServicePort, sele
 		for _, key := range RouterScaling {
 			service.Annotations[key] = "false"
 		}
-		g.notef("mc-router keeps its route, and no longer starts or stops the server. To stop the server while it has no players, use spec.sleep.")
+		g.notef("mc-router still routes players to the server, but no longer starts or stops the server. To stop the server while it has no players, use spec.sleep.")
 	}
 	g.services = append(g.services, service)
 	address := []string{"its address"}

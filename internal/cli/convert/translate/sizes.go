@@ -49,7 +49,7 @@ func (g *group) sizeNewClaim() error {
 		return fmt.Errorf("the server's files take %dMi, which is more than --size; omit that flag, or increase it", bytes>>20)
 	}
 	if g.options.Size == nil && (bytes == 0 || slices.ContainsFunc(g.old.Folders, func(f setup.Folder) bool { return f.Bytes == 0 })) {
-		g.notef("the new claim has %s, because convert cannot measure all of the files. Check their size before the migration, and set --size if they need more.", size)
+		g.notef("the new claim's size of %s is only an estimate, because convert cannot measure all of the files. Check their size before the migration, and set --size if they need more.", size)
 	}
 	g.spec.Storage.Size, g.newClaims = size, append(g.newClaims, NewClaim{g.world.claim, *size})
 	return nil

@@ -129,7 +129,7 @@ func (g *group) addVariables() {
 		}
 	}
 	if unread := g.unreadSources(); len(unread) > 0 {
-		g.notef("the input lacks %s, so the variables there are unknown. To convert them too, add the output of: %s",
+		g.notef("the input lacks %s, so convert cannot read the variables in that object. To convert them too, add the output of: %s",
 			strings.Join(unread, " and "), terminal.Shell(slices.Concat([]string{"kubectl", "get"}, unread, []string{"-o", "yaml", "-n", g.Namespace})...))
 	}
 }

@@ -78,7 +78,7 @@ func (g *group) claimSize() resource.Quantity {
 		return *size
 	}
 	if g.options.Size == nil {
-		g.notef("storage.size is 1Gi, because the input lacks the claim %s. Specify the claim's size with --size. A larger size expands the claim.", g.world.claim)
+		g.notef("storage.size is 1Gi, because the input lacks the claim %s. Specify the claim's size with --size. If you specify more than the current size, the claim is expanded.", g.world.claim)
 	}
 	return resource.MustParse("1Gi")
 }
@@ -199,7 +199,7 @@ func (g *group) worldMount(mount v1alpha1.VolumeMount) ([]v1alpha1.VolumeMount, 
 		// itzg's chart 5.1.2 mounts the whole claim in mc-backup, even if the world has a subPath.
 		subPath = root
 	case root != "/" && subPath != root && !isBelow(subPath, root):
-		return nil, errors.New("a group mounts only the world's directory, and no other part of that claim")
+		return nil, errors.New("a group mounts only the world's directory, and no other part of the world's claim")
 	}
 	mount.Name, mount.SubPath = v1alpha1.DataVolume, strings.TrimPrefix(strings.TrimPrefix(subPath, root), "/")
 	return []v1alpha1.VolumeMount{mount}, nil
