@@ -142,7 +142,7 @@ func (f *follower) eachWorld(spec v1alpha1.BackupSpec, group *v1alpha1.ServerGro
 		f.Say("These worlds have no claim yet, and are skipped: %s.", shorten.Join(unvisited, maxNamed))
 	}
 	if len(specs) == 0 {
-		return nil, fmt.Errorf("no world of %s has been visited, so there is nothing to back up", group.Name)
+		return nil, fmt.Errorf("no world of %s has been visited by a player, so there is nothing to back up", group.Name)
 	}
 	return specs, nil
 }

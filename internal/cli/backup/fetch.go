@@ -176,7 +176,7 @@ func (o *restoreOptions) reportFiles(ctx context.Context, restore *v1alpha1.Rest
 		world.isStopped = group != nil && cluster.World{Group: group, Ordinal: *ordinal}.IsStopped()
 	}
 	o.Say("Copied %s from snapshot %s%s to %s.", describeFiles(status.Files, status.SizeBytes), shortID(status.SnapshotID), madeAt(status.SnapshotTime), o.directory)
-	o.Say("The world is unchanged. To put the files back, which restarts a running server once:")
+	o.Say("The world is unchanged. To copy the fetched files into the world (a running server restarts once):")
 	for _, command := range world.commands(restore.Spec.Paths) {
 		o.Say("  %s", o.command("spawnery "+command))
 	}

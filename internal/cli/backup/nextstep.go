@@ -40,7 +40,7 @@ func (n nextStep) text() string {
 	case way == nil:
 		return n.claimOnly()
 	case n.user() != nil:
-		return way.notice() + n.claimOnly() + "If that server has started, rolling back requires another restore.\n"
+		return way.notice() + n.claimOnly() + "If the server has already started on the restored claim, rolling back requires another restore.\n"
 	case n.ordinal == nil || n.lacksTitle():
 		return way.notice() + n.claimOnly() + "\nTo roll back the server software for the whole group, change this in the same edit:\n\n" + way.manifest(nil)
 	case way.hasOtherWorlds(*n.ordinal):
@@ -64,7 +64,7 @@ func (n nextStep) claimOnly() string {
 		return fmt.Sprintf("ServerGroup %s already gives the claim to %s.\n", n.name, naming.PersistentServerName(n.name, *ordinal))
 	}
 	if n.lacksTitle() {
-		return "The claim has no title, so no private world can use it. To give the snapshot to a player, restore it again with --title.\n"
+		return "The restored claim has no world title, so no private world can use it. To give the snapshot to a player, restore it again with --title.\n"
 	}
 	if n.ordinal == nil {
 		return n.withoutOrdinal()

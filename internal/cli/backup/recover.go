@@ -90,7 +90,7 @@ func (o *recoverOptions) run(ctx context.Context, connection *cluster.Connection
 	if err := o.annotate(ctx, group, "null"); err != nil || !plan.isInVain() {
 		return err
 	}
-	return fmt.Errorf("nothing was restored, because the claims exist. If the group has started with an empty world, restore the old one with: %s",
+	return fmt.Errorf("nothing was restored, because the worlds already have claims. If the group has started with an empty world, restore the old one with: %s",
 		o.command("spawnery restore "+plan.occupied[0]))
 }
 
@@ -203,7 +203,7 @@ func (o *recoverOptions) plan(ctx context.Context, group *v1alpha1.ServerGroup) 
 		return recovery{}, err
 	}
 	for _, title := range unlistedTitles(survey, stored) {
-		o.Cmd.PrintErrf("Looking for %s among the earlier worlds of all ordinals.\n", title)
+		o.Cmd.PrintErrf("Looking for %s in the older snapshots of all ordinals.\n", title)
 		found, err := o.listPage(ctx, group, 0, title)
 		if err != nil {
 			return recovery{}, err

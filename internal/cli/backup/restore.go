@@ -59,8 +59,8 @@ func NewRestoreCommand(connection *cluster.Connection) *cobra.Command {
 		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd, connection, args[0]) },
 	}
 	flags := cmd.Flags()
-	flags.Var(&o.ordinal, "ordinal", "restore the newest snapshot of this ordinal of GROUP; with --snapshot, the ordinal that will use the claim")
-	flags.StringVar(&o.title, "title", "", "restore the private world of GROUP that has this title; the default is the title that the ordinal has now")
+	flags.Var(&o.ordinal, "ordinal", "restore the newest snapshot of this ordinal of GROUP; with --snapshot, this flag selects the ordinal that will use the restored world")
+	flags.StringVar(&o.title, "title", "", "restore the private world of GROUP that has this title; the default is the title of the world that currently has the ordinal")
 	flags.StringVar(&o.snapshot, "snapshot", "", "restore the snapshot with this ID for GROUP")
 	flags.StringVar(&o.before, "before", "", `ignore snapshots after this local time, such as "2026-10-09 17:00", or newer than an age, such as 3h or 2d`)
 	flags.StringVar(&o.sourceNamespace, "source-namespace", "", "the namespace in which the snapshot was made; the default is the current one")
@@ -71,7 +71,7 @@ func NewRestoreCommand(connection *cluster.Connection) *cobra.Command {
 	o.repository.addTo(cmd)
 	o.AddFlags(cmd)
 	flags.StringArrayVar(&o.paths, "file", nil, "copy only this file of the data directory to this machine; may be repeated")
-	flags.StringVar(&o.directory, "to", "restored", "with --file: the local directory, in which the files keep their paths")
+	flags.StringVar(&o.directory, "to", "restored", "with --file: the local directory to copy the files to; they keep their relative paths")
 	return cmd
 }
 
@@ -299,7 +299,7 @@ func (o *restoreOptions) report(ctx context.Context, restore *v1alpha1.Restore) 
 	o.Say("Restored snapshot %s%s to claim %s: %s.", shortID(status.SnapshotID), madeAt(status.SnapshotTime), status.ClaimName, describeFiles(status.Files, status.SizeBytes))
 	group, err := readGroup(ctx, o.Client, restore.Spec.GroupRef.Name)
 	if err != nil {
-		return fmt.Errorf("the restore is complete; to use the restored world, add the claim to storage.existingClaims. The entry cannot be shown: %w", err)
+		return fmt.Errorf("the restore is complete; to use the restored world, add the claim to storage.existingClaims. The exact entry to add cannot be shown: %w", err)
 	}
 	next := nextStep{
 		name: restore.Spec.GroupRef.Name, group: group, ordinal: o.targetOf(ctx, restore, group), claim: status.ClaimName,

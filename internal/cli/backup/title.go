@@ -30,7 +30,7 @@ func (f *follower) ordinalOfTitle(ctx context.Context, name string, group *v1alp
 		return nil, err
 	}
 	if group == nil {
-		return nil, fmt.Errorf("ServerGroup %s does not exist, so the ordinal of --title is unknown; set --ordinal", name)
+		return nil, fmt.Errorf("ServerGroup %s does not exist, so the ordinal of the world that --title names is unknown; set --ordinal", name)
 	}
 	world, unknown := cluster.WorldTitled(group, title)
 	if unknown == nil {

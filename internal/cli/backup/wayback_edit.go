@@ -18,13 +18,13 @@ import (
 func (w *wayBack) edit(entries []v1alpha1.ExistingClaim, command func(string) string) string {
 	text := w.manifest(entries) + "\n"
 	if w.then.Variables["TYPE"] != w.now.Variables["TYPE"] {
-		text += "TYPE changes, so check that server.flavor matches the new TYPE.\n"
+		text += "This edit changes the TYPE variable, so check that server.flavor matches the new TYPE.\n"
 	}
 	if len(w.unknown) > 0 {
 		return text + "In the same edit, set the values that the snapshot does not record: " + strings.Join(w.unknown, ", ") + ".\n\n"
 	}
 	return text + "Unless a tool such as Flux applies that manifest, you can use this command. Edit the manifest too,\n" +
-		"because applying the old manifest would update the world again.\n\n" +
+		"because applying the old manifest would upgrade the world to the newer software again.\n\n" +
 		command(fmt.Sprintf("patch servergroup %s --type json -p %s", w.group.Name, quoteJSON(w.patch(entries)))) + "\n\n"
 }
 

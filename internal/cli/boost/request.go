@@ -87,7 +87,7 @@ func (r *request) describe(boost *v1alpha1.ScaleBoost) string {
 	}
 	text := fmt.Sprintf("%s is pinned to %s until %s.\n", facts.Name, servers(r.replicas), until)
 	if int(ptr.Deref(r.group.Status.Replicas, 0)) > r.replicas {
-		text += "Empty servers above that size are deleted, and occupied ones are retired.\n"
+		text += "Empty servers above the pinned size are deleted, and occupied ones are retired.\n"
 	}
 	if r.replicas == 0 {
 		text += "No new player can join the group. If the group is the only fallback group, no player can join the network.\n"

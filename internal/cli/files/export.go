@@ -29,7 +29,7 @@ func exportCommand(in *invocation) (*cobra.Command, action) {
 		Example: "  kubectl spawnery files export survival survival.zip",
 		Args:    arguments(1, "TARGET"),
 	}
-	choice := cmd.Flags().String("world", "", "the folder of a world other than the main one")
+	choice := cmd.Flags().String("world", "", "export the world in this folder instead of the main world")
 	singlePlayer := cmd.Flags().Bool("single-player", false, "convert a world of Paper or Spigot to the layout of single-player, Fabric and Forge")
 	return cmd, func(ctx context.Context, args []string) error {
 		request, err := in.request(files.Export, *choice)

@@ -87,7 +87,7 @@ func (in *invocation) importWorld(ctx context.Context, request files.Request, wo
 			if err := in.send(stream, []source{{Entry: world.Total, pack: world.Pack}}, []string{files.ImportedWorld}); err != nil {
 				return err
 			}
-			outcome = "\nThe server has either the complete old world or the complete new one. To be sure, import again."
+			outcome = "\nThe server has either the complete old world or the complete new one. To make sure that it has the new world, import again."
 			if paths, err = receivePaths(stream, 2); err == nil {
 				in.say("Imported %s into %s/ of %s.", amount(world.Total), paths[0], in.target.Name)
 				in.sayReplaced(request, paths[1])

@@ -73,7 +73,7 @@ func (in *invocation) put(ctx context.Context, s *remote.Session, request files.
 			return err
 		}
 		if total.Files > 1 {
-			outcome = "\nThe copy may be incomplete, but each file and each world is either old or new. To finish the copy, repeat the command."
+			outcome = "\nThe copy may be incomplete, but each file and each world is either unchanged or completely copied. To finish the copy, repeat the command."
 		}
 		if err := in.send(stream, sources, targets); err != nil {
 			return err

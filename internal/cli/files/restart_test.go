@@ -53,7 +53,7 @@ func TestRestartFlagRefusesDuringAHold(t *testing.T) {
 	h.editGroup(func(g *v1alpha1.ServerGroup) {
 		g.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAccepted, Status: metav1.ConditionFalse, Message: "VERSION is held"}}
 	})
-	if h.fails("put survival a.jar plugins/ --restart --yes", "could not start again: VERSION is held"); !h.worldRuns() {
+	if h.fails("put survival a.jar plugins/ --restart --yes", "would not be able to start again: VERSION is held"); !h.worldRuns() {
 		t.Error("the world was stopped")
 	}
 }

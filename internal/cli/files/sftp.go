@@ -93,7 +93,7 @@ func (r *relay) session(ctx context.Context) (*remote.Session, error) {
 	case t.Server() != "":
 		r.in.note("The game is running, so the world folders are read-only.")
 	case t.World != nil:
-		r.in.note("The game is not running. The world starts only after Ctrl-C, or a minute after the last client has left.")
+		r.in.note("The game is not running. The world cannot start until you press Ctrl-C, or until a minute after the last SFTP client has disconnected.")
 	}
 	return opened, nil
 }

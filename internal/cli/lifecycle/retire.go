@@ -102,7 +102,7 @@ func (r *retirementChange) check(ctx context.Context) (progress, error) {
 	again := retirement.Decide(r.request, server, r.group)
 	switch {
 	case again.Next != retirement.StateOf(server):
-		return progress{undone, "another request has overridden this request for " + server.Name}, nil
+		return progress{undone, "another retire or unretire request has overridden your request for " + server.Name}, nil
 	case again.Denial != nil && r.note == "":
 		return progress{undone, again.Denial.Message}, nil
 	}

@@ -46,7 +46,7 @@ func NewWakeCommand(connection *cluster.Connection) *cobra.Command {
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&o.duration, "for", "1h", "how long the worlds stay awake, such as 90m, 3h or 2d; at most 7d")
-	flags.BoolVar(&o.end, "end", false, "end the request, so that the worlds can sleep again")
+	flags.BoolVar(&o.end, "end", false, "end the wake request, so that the worlds can sleep again")
 	flags.BoolVarP(&o.yes, "yes", "y", false, fmt.Sprintf("do not ask for confirmation before more than %d worlds start", manyWorlds))
 	cmd.MarkFlagsMutuallyExclusive("for", "end")
 	return o.bindWorlds(cmd, connection, o.run)

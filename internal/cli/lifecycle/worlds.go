@@ -156,6 +156,6 @@ func restProgress(world cluster.World) progress {
 // noteRestingWorlds says that a restart of a group wakes no world.
 func (o *operation) noteRestingWorlds(object client.Object) {
 	if group, ok := object.(*v1alpha1.ServerGroup); ok && restingWorlds(group) > 0 {
-		o.Say("Skipping %s. A world gets a new server at each start.", english.Plural(restingWorlds(group), "sleeping or stopped world", ""))
+		o.Say("Skipping %s. A restart is not needed, because a world gets a new server each time it starts.", english.Plural(restingWorlds(group), "sleeping or stopped world", ""))
 	}
 }

@@ -66,7 +66,7 @@ With --follow, the command also follows pods that start later and containers tha
 	}
 	flags := cmd.Flags()
 	flags.BoolVarP(&opts.follow, "follow", "f", false, "keep printing new lines, including those of pods that start later")
-	flags.Int64Var(&opts.tail, "tail", 100, "number of old lines of each pod; -1 prints all, which is the default with --since")
+	flags.Int64Var(&opts.tail, "tail", 100, "number of recent lines to print from each pod; -1 prints all, which is the default with --since")
 	flags.DurationVar(&opts.since, "since", 0, "print only lines that are newer than this duration, such as 10m")
 	flags.BoolVarP(&opts.previous, "previous", "p", false, "print the logs from before the last restart of each container")
 	flags.StringVarP(&opts.container, "container", "c", "", "container to read, such as agent or prepare; the default is the game or the proxy")
@@ -82,7 +82,7 @@ func (o options) logOptions() (corev1.PodLogOptions, error) {
 	result := corev1.PodLogOptions{Container: o.container, Follow: o.follow, Previous: o.previous}
 	switch {
 	case o.follow && o.previous:
-		return result, errors.New("--previous reads a log that has ended; leave out --follow")
+		return result, errors.New("--previous reads the log of a container that has exited; leave out --follow")
 	case o.tail < -1:
 		return result, errors.New("--tail must be a number of lines, or -1 for all")
 	case o.since < 0:

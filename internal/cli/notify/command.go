@@ -24,7 +24,7 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "notify [--test | --manifest]",
 		Short: "Post errors and crashes to Discord, Slack, ntfy or a webhook",
-		Long: `Watches a namespace, and posts a message when an Error in status appears or is resolved, or when a game crashes.
+		Long: `Watches a namespace, and posts a message when an error in the network's status appears or is resolved, or when a game crashes.
 While the network is healthy, it can call a heartbeat URL once a minute. It needs only the spawnery-viewer role.
 
 It reads its URLs from these variables, and never prints them:

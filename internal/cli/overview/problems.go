@@ -136,7 +136,8 @@ func ofDeletion(server *v1alpha1.Server, now time.Time) []Problem {
 	if !serving || server.DeletionTimestamp == nil || now.Sub(server.DeletionTimestamp.Time) < reactionTime {
 		return nil
 	}
-	return warning(ReasonDeletionPending, "The Server is deleted, but no manager has reacted. The Server is drained and stopped as soon as a manager runs.")
+	return warning(ReasonDeletionPending, "The Server is marked for deletion, but no manager has processed the deletion. "+
+		"The Server is drained and stopped as soon as a manager runs.")
 }
 
 // warning returns a list of one problem.

@@ -168,10 +168,10 @@ func (c *comparison) describeMode() string {
 
 func (c *comparison) compareTerms(e *entry) {
 	if strings.Contains(e.address, "/") {
-		c.note(e, "the game ignores a range, but the rule bans all of %s", e.address)
+		c.note(e, "Minecraft ignores address ranges, but the imported rule bans all of %s", e.address)
 	}
 	if e.lacksName && e.kind == v1alpha1.JoinRuleAllow {
-		c.note(e, "the game ignores an entry without a name, but the rule admits the UUID %s", e.id)
+		c.note(e, "Minecraft ignores an entry without a name, but the imported rule admits the UUID %s", e.id)
 	}
 	if string(e.BypassesPlayerLimit) == "true" {
 		c.note(e, "this server operator is allowed to join a full server; in a network, that needs the spawnery.join.full.<group> permission")
@@ -188,7 +188,7 @@ func (c *comparison) totals() []string {
 		notes = append(notes, "skipped "+english.Plural(c.expired, "expired ban", ""))
 	}
 	if c.otherMode > 0 {
-		notes = append(notes, fmt.Sprintf("%s, and %s a UUID from the other authentication mode; the rule for each such entry applies to anyone who logs in with that name",
+		notes = append(notes, fmt.Sprintf("%s, and %s a UUID from the other authentication mode; the rule for each such entry applies to anyone who logs in with the entry's name",
 			c.describeMode(), english.Plural(c.otherMode, "entry has", "entries have")))
 	}
 	if c.namesBesideUUIDs > 0 {

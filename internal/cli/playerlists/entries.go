@@ -90,7 +90,7 @@ func entryOf(r *record, listType string) (entry, error) {
 	case listType == typeWhitelist:
 		e.kind = v1alpha1.JoinRuleAllow
 	case r.Level != nil:
-		return e, errors.New("this is an operator, but the file is read as bans; use --type whitelist")
+		return e, errors.New("this entry is a server operator, but the file is read as a ban list; use --type whitelist")
 	case r.IP != "":
 		e.kind, identify = v1alpha1.JoinRuleBanAddress, e.setAddress
 	}

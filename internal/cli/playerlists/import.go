@@ -57,7 +57,7 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&o.network, "network", "", "the Network that gets the rules; the default is the only one in the namespace")
-	flags.StringVar(&o.listType, "type", "", "bans or whitelist; needed for a file with another name, and for - (stdin)")
+	flags.StringVar(&o.listType, "type", "", "the type of the list: bans or whitelist; required for a file with a non-standard name, and for - (stdin)")
 	flags.BoolVar(&o.uuidOnly, "uuid-only", false, "omit the name of an entry that has a UUID")
 	flags.BoolVar(&o.dryRun, "dry-run", false, "compare the files with the cluster, without creating anything")
 	flags.BoolVar(&o.print, "print", false, "print the manifests and do not contact the cluster; needs --network")
@@ -161,7 +161,7 @@ func (o *options) printManifests(cmd *cobra.Command, lists *serverLists) error {
 	}
 	if lists.has(v1alpha1.JoinRuleAllow) {
 		cmd.PrintErrln("note: the manifests do not switch the allowlist on; that needs a JoinRule of type AllowlistOnly, " +
-			"which also closes each spec.expose that lacks confirmBypass")
+			"and that rule also closes direct access (spec.expose) to each group that does not set confirmBypass")
 	}
 	format := terminal.YAML
 	for i := range plan.Create {

@@ -143,7 +143,7 @@ func TestListsBecomeRules(t *testing.T) {
 			want: []string{"Ban [" + evesID + "] forever", "Ban [" + ownersID + "] forever"}, note: `the name "EVE" also belongs to another UUID`,
 		},
 		"a name without a UUID": {file: "whitelist.json", content: `[{"uuid": "", "name": "Ada"}]`, want: []string{"Allow [Ada] forever"}, note: "any player with the name Ada"},
-		"a UUID without a name": {file: "whitelist.json", content: `[{"uuid": "` + evesID + `"}]`, want: []string{"Allow [" + evesID + "] forever"}, note: "the game ignores an entry without a name"},
+		"a UUID without a name": {file: "whitelist.json", content: `[{"uuid": "` + evesID + `"}]`, want: []string{"Allow [" + evesID + "] forever"}, note: "Minecraft ignores an entry without a name"},
 		"addresses that ban nobody": {
 			file: "banned-ips.json", content: `[{"ip": "", "created": "2020-01-02 03:04:05 +0000", "source": "Server", "expires": "forever"},` + "\n" +
 				`{"ip": null}, {"ip": " "}, {"ip": "<unknown>"}, {"ip": "198.51.100.*"}, {"ip": "198.51.100.4"}]`,
@@ -154,7 +154,7 @@ func TestListsBecomeRules(t *testing.T) {
 			want: []string{"Ban [Eve] forever"}, note: `matches no player: name "two words" cannot log in`,
 		},
 		"an old ban of a mistyped name": {file: "banned-players.txt", content: "a_name_that_is_too_long|\neve", want: []string{"Ban [eve] forever"}, note: "txt:1: skipped"},
-		"a range":                       {file: "banned-ips.json", content: `[{"ip": "203.0.113.0/24"}]`, want: []string{"BanAddress [203.0.113.0/24] forever"}, note: "the game ignores a range"},
+		"a range":                       {file: "banned-ips.json", content: `[{"ip": "203.0.113.0/24"}]`, want: []string{"BanAddress [203.0.113.0/24] forever"}, note: "Minecraft ignores address ranges"},
 		"a range that ban-ip refuses":   {file: "banned-ips.json", content: `[{"ip": "203.0.0.0/12"}]`, note: "skipped a ban, because 203.0.0.0/12 is wider than /16"},
 		"addresses without a cluster":   {file: "banned-ips.txt", content: "203.0.113.7", want: []string{"BanAddress [203.0.113.7] forever"}, note: "were not compared with the nodes"},
 		"old addresses":                 {file: "banned-ips.txt", content: "203.0.113.7\n", want: []string{"BanAddress [203.0.113.7] forever"}},
@@ -188,7 +188,7 @@ func TestBadInputIsNamedAndNothingIsImported(t *testing.T) {
 		"json:2: this is a ban, but the file is read as a whitelist": {file: "whitelist.json", content: banOfEve},
 		"devops.json is not named banned-players.json":               {file: "devops.json", content: "[]"},
 		"the name of ops.json contradicts --type bans":               {file: "ops.json", content: "[]", flags: "--type bans"},
-		"-:1: this is an operator":                                   {file: "-", content: operators, flags: "--type bans"},
+		"-:1: this entry is a server operator":                       {file: "-", content: operators, flags: "--type bans"},
 		"contradicts --type bans":                                    {file: "whitelist.json", content: "[]", flags: "--type bans"},
 		"1 of the 20001 rules would exceed the limit":                {file: "banned-players.txt", content: strings.Join(many, "\n")},
 	} {

@@ -84,7 +84,7 @@ func (f field) Required() bool { return !strings.HasPrefix(f.Name, "--") }
 var (
 	lasting = field{Name: "--for", Label: "For how long", Default: "1h", Hint: "Such as 90m, 3h or 2d."}
 	terms   = []field{
-		{Name: "--for", Label: "For how long", Hint: "Such as 90m, 3h or 7d. Leave it empty for no end."},
+		{Name: "--for", Label: "For how long", Hint: "A duration, such as 90m, 3h or 7d. Leave it empty for no time limit."},
 		{Name: "--reason", Label: "Reason", Hint: "Refused players see it."},
 	}
 	ofNetwork = field{Name: "--network", Type: "hidden"}
@@ -102,7 +102,7 @@ func gameCommand(verb string) []field {
 	return []field{{Name: "verb", Default: verb, Type: "hidden"}, {Name: "player", Label: "Player", Hint: "The name in the game."}}
 }
 
-const movedUnlessPermitted = "They are moved to a fallback group, unless they have the bypass permission."
+const movedUnlessPermitted = "The players are moved to a fallback group, unless they have the bypass permission."
 
 var actions = map[string]action{
 	"boost": {
@@ -112,7 +112,7 @@ var actions = map[string]action{
 	"pin": {
 		Label: "Pin", Help: "Holds the group at an exact size for a while.", command: boost.NewPinCommand, words: "pin", needs: mayBoost, preview: previewBoost(v1alpha1.BoostExact),
 		Fields: []field{{Name: "servers", Label: "Servers", Default: "1", Type: "number"}, lasting},
-		effect: "They keep playing, but servers above that size take no new players.",
+		effect: "The players stay connected, but servers above the pinned size do not accept new players.",
 	},
 	"unboost": {
 		Label: "End", Help: "Ends the boost or pin. The group then scales as usual.",
@@ -127,7 +127,7 @@ var actions = map[string]action{
 		command: lifecycle.NewUnretireCommand, words: "unretire", needs: []permission{may("patch", "servers")},
 	},
 	"restart-server": {
-		Label: "Restart", Help: "Drains the server and stops it. Its group replaces it.", Disrupts: true,
+		Label: "Restart", Help: "Drains the server and stops it. The group then starts a replacement.", Disrupts: true,
 		command: lifecycle.NewRestartCommand, words: "restart", needs: []permission{may("delete", "servers")}, drains: true,
 	},
 	"restart-group": {
@@ -160,7 +160,7 @@ var actions = map[string]action{
 		command: backup.NewRestoreCommand, words: "restore", needs: mayRestore,
 		Steps: []string{
 			"The snapshot is copied to a new claim, and its files are verified. The world keeps running.",
-			"You give the new claim to the world, in the group's storage.existingClaims. The world's page then shows the exact change.",
+			"You assign the new claim to the world, in the group's storage.existingClaims. The world's page then shows the exact change.",
 			"The world is drained, and restarts on the new claim. The old claim is kept, so you can roll back.",
 		},
 	},
@@ -197,7 +197,7 @@ var actions = map[string]action{
 	"allowlist-on": {
 		Label: "Switch on", rule: v1alpha1.JoinRuleAllowlistOnly, title: "Switch the allowlist on", Help: "Lets only the players on the allowlist join.", Disrupts: true,
 		command: playerlists.NewAllowlistCommand, words: "allowlist on", needs: mayAddRules, Fields: append([]field{ofNetwork}, terms...),
-		effect: "They are warned and then disconnected, unless they are on the allowlist.",
+		effect: "The players are warned and then disconnected, unless they are on the allowlist.",
 	},
 	"allowlist-off": {
 		Label: "Switch off", title: "Switch the allowlist off", Help: "Lets all players join who are not banned. The entries of the allowlist are kept.",
@@ -206,7 +206,7 @@ var actions = map[string]action{
 	"close-network": {
 		Label: "Maintenance", rule: v1alpha1.JoinRuleMaintenance, Help: "Closes the network to players without the bypass permission.", Disrupts: true,
 		command: playerlists.NewMaintenanceCommand, words: "maintenance on", needs: mayAddRules, Fields: append([]field{ofNetwork}, terms...),
-		effect: "They are warned and then disconnected, unless they have the bypass permission.",
+		effect: "The players are warned and then disconnected, unless they have the bypass permission.",
 	},
 	"close-group": {
 		Label: "Maintenance", rule: v1alpha1.JoinRuleMaintenance, Help: "Closes the group to players without the bypass permission.", Disrupts: true,

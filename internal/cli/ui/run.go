@@ -69,7 +69,7 @@ func (c *console) serveDialog(w http.ResponseWriter, r *http.Request, wanted req
 	d.previewRule(s, c.hints)
 	// The other actions go straight to a pod.
 	if s.view.Silence() != nil && !slices.Equal(wanted.needs, mayAskPods) {
-		d.Warnings = append(d.Warnings, "the manager is silent, and this action has no effect without it")
+		d.Warnings = append(d.Warnings, "the manager is not responding, and this action has no effect without it")
 	}
 	respond(w, "dialog", d)
 }
@@ -137,7 +137,7 @@ func withRequest(serve func(http.ResponseWriter, *http.Request, request)) http.H
 		err := r.ParseForm()
 		wanted, known := parseRequest(r.PostForm)
 		if err != nil || !known {
-			http.Error(w, "The form is too large, or names no action.", http.StatusBadRequest)
+			http.Error(w, "The form is too large, or does not specify an action.", http.StatusBadRequest)
 			return
 		}
 		serve(w, r, wanted)

@@ -70,9 +70,9 @@ func ReadCrashLines(ctx context.Context, reader client.Reader, namespace string)
 // AddCrashLines adds the result of ReadCrashLines.
 func (e *explanation) AddCrashLines(lines map[string]string, err error) {
 	if apierrors.IsForbidden(err) {
-		e.Omitted = append(e.Omitted, "The games' error lines are left out, because you are not allowed to read ConfigMap "+crashes.ConfigMap+".")
+		e.Omitted = append(e.Omitted, "The log excerpts of the crashes are not shown, because you are not allowed to read ConfigMap "+crashes.ConfigMap+".")
 	} else if err != nil {
-		e.Omitted = append(e.Omitted, fmt.Sprintf("The games' error lines are left out: %v", err))
+		e.Omitted = append(e.Omitted, fmt.Sprintf("The log excerpts of the crashes are not shown: %v", err))
 	}
 	for i := range e.Crashes {
 		e.Crashes[i].Line = gamelog.CleanExcerpt(lines[e.Crashes[i].key])

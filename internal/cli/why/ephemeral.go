@@ -37,7 +37,8 @@ func (g groupExplainer) explainBounds() {
 	}
 	g.explainBoosts()
 	if others := int(ptr.Deref(g.object.Status.Replicas, 0)) - d.Alive; others > 0 {
-		g.reason("The size is %s. This leaves out %s failed, leaving, on a leaving node or on standby.", servers(d.Alive), english.Plural(others, "server that is", "servers that are"))
+		g.reason("The size is %s. This does not include %s failed, being removed, on a draining node or on standby.",
+			servers(d.Alive), english.Plural(others, "server that is", "servers that are"))
 	} else {
 		g.reason("The size is %s.", servers(d.Alive))
 	}
@@ -61,7 +62,7 @@ func (g groupExplainer) explainBoosts() {
 		g.reason("The group has %s.", english.Plural(more, "more boost", ""))
 	}
 	if added != g.boosted() || !ptr.Equal(pin, g.object.Status.PinnedReplicas) {
-		g.reason("The boosts have changed since this decision. If the decision is not updated within seconds, check the manager.")
+		g.reason("The boosts have changed since the manager's last scaling decision. If the decision is not updated within seconds, check the manager.")
 	}
 }
 
@@ -75,7 +76,7 @@ func (g groupExplainer) explainDemand() {
 			parts = append(parts, fmt.Sprintf("%d for players who wait at the proxies", d.Waiting))
 		}
 		if d.Displaced > 0 {
-			parts = append(parts, fmt.Sprintf("%d for players who must move off a leaving node", d.Displaced))
+			parts = append(parts, fmt.Sprintf("%d for players who must move off a draining node", d.Displaced))
 		}
 		g.reason("The group needs %s: %s.", freeSeats(d.MinFree()), english.OxfordWordSeries(parts, "and"))
 	}
@@ -85,7 +86,7 @@ func (g groupExplainer) explainDemand() {
 	}
 	switch {
 	case d.PartiesWithoutRoom > 0:
-		g.reason("%s. Of %s, %d %s on no server, so the group needs %s.", has, english.Plural(d.Parties, "waiting party", "waiting parties"),
+		g.reason("%s. Of %s, %d %s on none of the current servers, so the group needs %s.", has, english.Plural(d.Parties, "waiting party", "waiting parties"),
 			d.PartiesWithoutRoom, english.PluralWord(d.PartiesWithoutRoom, "fits", "fit"), serversForParties(d.Wanted))
 	case d.Wanted > 0:
 		g.reason("%s, so the group needs %s.", has, english.Plural(d.Wanted, "more server", ""))
@@ -95,7 +96,7 @@ func (g groupExplainer) explainDemand() {
 		g.reason("%s, so the group needs no more servers.", has)
 	}
 	if d.Parties > 0 && d.PartiesWithoutRoom == 0 {
-		g.reason("%s for seats on one server. No further server is needed for that.", english.Plural(d.Parties, "party waits", "parties wait"))
+		g.reason("%s for seats on one server. The group does not need an additional server for these players.", english.Plural(d.Parties, "party waits", "parties wait"))
 	}
 }
 
@@ -117,7 +118,7 @@ func (g groupExplainer) suggestSizes() {
 
 func (g groupExplainer) suggestUnpin() {
 	if int(*g.object.Status.PinnedReplicas) > g.Decision.Ceiling {
-		g.change("Raise spec.scaling.maxReplicas to give the pin its full size.")
+		g.change("Raise spec.scaling.maxReplicas to give the pin all the servers that it requests.")
 	}
 	i := slices.IndexFunc(g.group.Boosts, func(boost overview.Boost) bool { return boost.InEffect && boost.Mode == v1alpha1.BoostExact })
 	if i < 0 {
@@ -160,9 +161,9 @@ func (g groupExplainer) suggestShrinking() {
 			"if no server is starting and the others have %s.", ptr.Deref(spec.ScaleDownStabilizationSeconds, 0), freeSeats(d.MinFree()))
 		g.suggestConsolidation()
 	case g.boosted() > 0:
-		g.suggest("The group does not shrink below its floor. The floor drops when a boost ends. You can end the boosts now.", "spawnery unboost "+g.Name)
+		g.suggest("The group does not shrink below its minimum size. The minimum drops when a boost ends. You can end the boosts now.", "spawnery unboost "+g.Name)
 	case d.Floor > 0:
-		g.change("The group does not shrink below its floor. Lower spec.scaling.minReplicas to allow fewer servers.")
+		g.change("The group does not shrink below its minimum size. Lower spec.scaling.minReplicas to allow fewer servers.")
 	}
 }
 
@@ -173,7 +174,7 @@ func (g groupExplainer) suggestConsolidation() {
 	}
 	switch g.object.Spec.Scaling.Consolidation {
 	case v1alpha1.ConsolidationEnabled, v1alpha1.ConsolidationReversible:
-		g.change("An occupied server is retired when the other servers have had room for its players for the same period (spec.scaling.consolidation).")
+		g.change("An occupied server is retired when the other servers have had room for its players for scaleDownStabilizationSeconds (spec.scaling.consolidation).")
 	case v1alpha1.ConsolidationDisabled:
 		capacity := model.Capacity(int(g.object.Spec.PlayableSlots), int(g.object.Spec.MaxPlayers))
 		if g.Decision.Headroom() >= capacity {

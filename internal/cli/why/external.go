@@ -23,7 +23,8 @@ func (e *explainer) explainExternal() {
 	e.addProblemsOf(overview.KindExternalServer, e.Name)
 
 	pod := naming.ExternalName(e.Name)
-	e.reason("The server runs outside the cluster. Pod %s grants its %d seats (spec.maxPlayers) and relays its players.", pod, object.Spec.MaxPlayers)
+	e.reason("The server runs outside the cluster. Pod %s manages the server's %d seats (spec.maxPlayers) and relays player connections to the server.",
+		pod, object.Spec.MaxPlayers)
 	for _, kind := range []string{v1alpha1.ConditionReachable, v1alpha1.ConditionForwardingActive} {
 		if condition := conditionOf(object.Status.Conditions, kind); condition.Message != "" {
 			e.reason("%s: %s", kind, sentence(condition.Message))
@@ -33,6 +34,6 @@ func (e *explainer) explainExternal() {
 		e.reason("Anyone who can reach the server directly can join under any player name (spec.forwarding).")
 	}
 	e.change("The operator never starts or stops the server. Players can join whenever it responds and its forwarding is configured correctly.")
-	e.suggest("The agent logs each change, and each login that fails.", "logs "+pod)
+	e.suggest("The agent logs each change of the server's state, and each failed login.", "logs "+pod)
 	e.change("Deleting the ExternalServer moves its players to the fallback groups within %d s.", podspec.ExternalDrainSeconds)
 }

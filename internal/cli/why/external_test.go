@@ -13,7 +13,7 @@ func TestExternalServer(t *testing.T) {
 	check(t, target{overview.KindExternalServer, "mc", "modded"}, map[string]situation{
 		"it is down": {
 			others:  start + "}, status: {observedGeneration: 0, conditions: [{type: Reachable, status: 'False', reason: Unreachable, message: no answer}]}}]}",
-			want:    []string{"modded: not ready, Unreachable", "Reachable: no answer.", "grants its 40 seats", "kubectl logs modded-external -n mc"},
+			want:    []string{"modded: not ready, Unreachable", "Reachable: no answer.", "manages the server's 40 seats", "kubectl logs modded-external -n mc"},
 			wantNot: []string{"any name"},
 		},
 		"it has no forwarding": {

@@ -133,22 +133,23 @@ func (e *explainer) describeKept(group *v1alpha1.ServerGroup, kept v1alpha1.Kept
 		rollout += ", and " + english.Plural(int(least), "joinable server", "") + " (spec.update.minAvailable)"
 	}
 	if group.Status.CrashSeries.Crashes > 0 || ptr.Deref(group.Spec.Update.MinReadySeconds, 0) > 0 {
-		rollout += ", and enough old servers until a new server has run without crashing"
+		rollout += ", and enough old servers to serve players until a new server has run without crashing"
 	}
 	texts := map[v1alpha1.KeepReason]keptText{
 		v1alpha1.KeepChannelDegraded: {because: "most agents are unreachable"},
-		v1alpha1.KeepLeaderSyncing:   {"a new manager waits for the player counts", "That takes a minute at most."},
-		v1alpha1.KeepAboveCeiling:    {because: "only empty servers are deleted above the ceiling"},
+		v1alpha1.KeepLeaderSyncing:   {"a manager has just taken over and is waiting for the player counts", "That takes a minute at most."},
+		v1alpha1.KeepAboveCeiling:    {because: "a group above its maximum size deletes only empty servers"},
 		v1alpha1.KeepPinned:          {because: "a pin sets the group's size"},
-		v1alpha1.KeepAtFloor:         {because: "the group is not larger than minReplicas"},
+		v1alpha1.KeepAtFloor:         {because: "the group is already at or below minReplicas"},
 		v1alpha1.KeepBoosted:         {because: "boosts have raised the floor"},
 		v1alpha1.KeepServerStarting:  {"another server is starting", "The scale-down continues when the starting servers are Ready or have failed."},
 		v1alpha1.KeepCountUnknown:    {"the player count is unknown", "A server with an unknown player count stays until its agent reports again, or until it fails."},
-		v1alpha1.KeepRollout:         {rollout, "The rollout needs a server until another one can take its place, or until no old server is left."},
+		v1alpha1.KeepRollout:         {rollout, "The rollout keeps a server until another server can replace it, or until no old server is left."},
 		v1alpha1.KeepSeatsNeeded:     seats,
-		v1alpha1.KeepOccupied:        {"a server with players is not deleted", "A server with players stays until they have left."},
+		v1alpha1.KeepOccupied:        {"a server with players is not deleted", "A server with players keeps running until the players have left."},
 		v1alpha1.KeepConsolidating: {
-			"the other servers must first have had room for the players for " + wait, from + ", the emptiest such server may be retired, if no server is empty.",
+			"consolidation waits until the other servers have had enough free seats for " + wait,
+			from + ", the server with the fewest players among these may be retired, unless the group has an empty server.",
 		},
 		v1alpha1.KeepStabilizing: {"a server must first be empty for " + wait, from + ", a scale-down may delete an empty server, one every five seconds."},
 	}
@@ -198,7 +199,7 @@ func (s serverExplainer) explainKept() {
 	if kept := s.keptAs(s.group, s.object); kept.Reason != "" {
 		text := s.describeKept(s.group, kept)
 		s.reason("A scale-down keeps it, because %s.", text.because)
-		s.suggest(cmp.Or(text.next, "Check the group to see when the group can shrink."), askGroup)
+		s.suggest(cmp.Or(text.next, "To see when the group can scale down, check the group."), askGroup)
 	} else if since := s.object.Status.EmptySince; since != nil && s.in.Phase == v1alpha1.ServerReady {
 		s.suggest("From "+s.at(since.Add(stabilization(s.group)))+", a scale-down may delete the server, if the group does not need its seats.", askGroup)
 	}

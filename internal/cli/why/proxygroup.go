@@ -24,7 +24,7 @@ func (e *explainer) explainProxyGroup(object *v1alpha1.ProxyGroup) {
 
 	progressing := conditionOf(object.Status.Conditions, v1alpha1.ConditionProgressing)
 	if progressing.Message == "" {
-		e.reason("The manager has not made a decision yet.")
+		e.reason("The manager has not made a scaling decision yet.")
 	} else {
 		e.reason("Last decision: %s", sentence(progressing.Message))
 	}
@@ -48,15 +48,15 @@ func (e *explainer) explainProxyGroup(object *v1alpha1.ProxyGroup) {
 	object = podspec.WithDrainFor(object, e.objects.ServerGroups.Items)
 	if object.Scales() {
 		e.change("Change spec.scaling to run more or fewer proxies.")
-		e.change("A proxy that is being removed is cordoned first, and is deleted when it is empty. After %d s (spec.drain.timeoutSeconds), "+
-			"a surplus proxy returns to service, and a replaced one is deleted.", podspec.ProxyDrainSeconds(object))
+		e.change("A proxy that is being removed is cordoned first, and is deleted when it is empty. If it still has players after %d s (spec.drain.timeoutSeconds), "+
+			"a surplus proxy returns to service, and a proxy that was replaced is deleted anyway.", podspec.ProxyDrainSeconds(object))
 	} else {
 		e.change("Change spec.replicas to run more or fewer proxies.")
 		e.change("A proxy that is being removed is cordoned first. It is deleted when it is empty, or after %d s (spec.drain.timeoutSeconds).",
 			podspec.ProxyDrainSeconds(object))
 	}
 	if group.RollingOut && podspec.ProxyTransfer(object) == v1alpha1.TransferDisabled {
-		e.change("The rollout waits for players to leave. With spec.update.transfer Enabled, the players are transferred to another proxy.")
+		e.change("The rollout waits for players to leave. To transfer the players to another proxy instead, set spec.update.transfer to Enabled.")
 	}
 }
 

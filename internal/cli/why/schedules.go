@@ -10,12 +10,12 @@ func (g groupExplainer) explainSchedules() {
 		switch {
 		case schedule.OpenUntil == nil:
 		case schedule.Boost == "":
-			text += " Its boost was ended early, and is not created again in this window."
+			text += " The schedule's boost was ended early, and is not created again during the current time window."
 		default:
-			text += " Its window is open until " + g.at(schedule.OpenUntil.Time) + ", with the boost " + schedule.Boost + "."
+			text += " The schedule's time window is open until " + g.at(schedule.OpenUntil.Time) + ", with the boost " + schedule.Boost + "."
 		}
 		if schedule.NextScheduleTime == nil {
-			g.reason("%s The manager has not scheduled a next window.", text)
+			g.reason("%s The manager has not scheduled another time window.", text)
 			continue
 		}
 		g.reason("%s The next window opens at %s.", text, g.at(schedule.NextScheduleTime.Time))

@@ -21,9 +21,9 @@ func TestSchedules(t *testing.T) {
 		},
 		"in a window": {
 			group: group(next + open + ", boostName: hub-friday-x"),
-			want:  []string{"Its window is open until 2026-10-09T21:30:00Z (in 3h30m), with the boost hub-friday-x. The next window opens"},
+			want:  []string{"The schedule's time window is open until 2026-10-09T21:30:00Z (in 3h30m), with the boost hub-friday-x. The next window opens"},
 		},
 		"after staff have ended the boost": {group: group(next + open), want: []string{"ended early"}, wantNot: []string{"is open"}},
-		"an invalid entry":                 {group: group(""), want: []string{"has not scheduled a next window"}},
+		"an invalid entry":                 {group: group(""), want: []string{"has not scheduled another time window"}},
 	})
 }

@@ -60,7 +60,7 @@ func (e *explainer) explainServer(object *v1alpha1.Server) {
 		return
 	}
 	if server.Problem == overview.ReasonDeletionPending {
-		e.reason("The status was written before the Server was deleted.")
+		e.reason("The Server's status is out of date, because it was written before the deletion was requested.")
 		e.suggest("The deletion cannot be undone. Check the manager.", "spawnery doctor")
 		return
 	}
@@ -103,7 +103,7 @@ func (s serverExplainer) explainState(server overview.Server) {
 		s.reason("%s since it started, so its group replaces it.", configMaps.Message)
 	}
 	if ready.Reason == v1alpha1.ReasonSurplusOrdinal {
-		s.reason("Its ordinal is not below the group's spec.replicas. Its claim is kept.")
+		s.reason("The group no longer needs this server, because its ordinal is equal to or higher than spec.replicas. The server's claim is kept.")
 	}
 	if s.group == nil {
 		s.reason("Its group %s does not exist.", s.object.Spec.GroupRef.Name)
@@ -127,10 +127,10 @@ func (s serverExplainer) deadline() string {
 func (s serverExplainer) explainStart() {
 	switch {
 	case s.in.StartedAt.IsZero():
-		s.change("The server becomes Ready when its pod runs and the game accepts players. Its startup deadline does not run during this wait.")
+		s.change("The server becomes Ready when its pod runs and the game accepts players. The current wait does not count towards its startup deadline.")
 	case s.in.Limits.Startup == 0:
 		s.change("The server becomes Ready when the game accepts players. It fails if that takes longer than the manager's --startup-deadline, "+
-			"counted from %s. The group's spec.startupDeadlineSeconds overrides that.", s.at(s.in.StartedAt))
+			"counted from %s. The group's spec.startupDeadlineSeconds overrides that flag.", s.at(s.in.StartedAt))
 	default:
 		s.change("The server becomes Ready when the game accepts players. Otherwise it fails at %s. "+
 			"Raise the group's spec.startupDeadlineSeconds to wait longer.", s.deadline())
@@ -157,7 +157,7 @@ func (s serverExplainer) explainReady() {
 		s.reason("It has been Ready since %s.", s.at(s.in.ReadySince))
 	}
 	if !ptr.Deref(status.JoinsOpen, true) {
-		s.reason("A plugin has closed the server's door, so the proxies do not select it, and none of its seats count as free.")
+		s.reason("A plugin has closed the server to new players (its door is closed), so the proxies do not select the server, and none of its seats count as free.")
 	}
 	if status.EmptySince != nil {
 		s.reason("It has been empty since %s.", s.at(status.EmptySince.Time))
@@ -195,12 +195,12 @@ func (s serverExplainer) explainRetiring() {
 	}
 	switch deadline := s.deadline(); {
 	case s.in.Retire == v1alpha1.RetireSleep:
-		s.change("The server stops when its agent has confirmed that no player is connecting. Otherwise it stays awake.")
+		s.change("The server stops when its agent has confirmed that no player is connecting. If a player is connecting, the server stays awake.")
 		return
 	case deadline != "":
-		s.change("The server stops when its last player leaves. At %s, its players are %s (the group's spec.update.maxStaleSeconds).", deadline, s.drainEffect())
+		s.change("The server stops when its last player leaves. At %s, any remaining players are %s (the group's spec.update.maxStaleSeconds).", deadline, s.drainEffect())
 	case s.in.Retire == v1alpha1.RetireNodeDraining:
-		s.change("The server stops when its last player leaves. Its players are moved when servers on other nodes have room for them.")
+		s.change("The server stops when its last player leaves. If servers on other nodes have room before then, the players are moved there.")
 	default:
 		s.change("The server stops when its last player leaves. There is no deadline.")
 	}
@@ -242,12 +242,12 @@ func (s serverExplainer) explainFailed() {
 	if s.in.Kind == phase.World {
 		s.change("The server can still become Ready, as soon as its game accepts players.")
 	} else if s.in.Failure == phase.FailureDeadline && s.in.Retire == v1alpha1.RetireNone {
-		s.change("The server only missed a deadline, so it can still become Ready if the game accepts players.")
+		s.change("The server failed only because it missed a deadline, so it can still become Ready if the game accepts players.")
 	}
 	s.suggestLog()
 	if s.object.Spec.Ordinal == nil {
-		s.change("The server does not count towards its group's size. It is deleted earlier if another server of the group fails.")
+		s.change("The server does not count towards its group's size. This failed Server is deleted early if another server of the group fails.")
 	} else {
-		s.suggestStop("The world is not restarted while this Server is kept. You can delete the Server now. Its claim is kept.", "delete server/"+s.Name)
+		s.suggestStop("The world is not restarted while this failed Server exists. You can delete the Server now. The world's claim is kept.", "delete server/"+s.Name)
 	}
 }

@@ -59,7 +59,7 @@ func (g groupExplainer) explainDecision() {
 	summary, hasNumbers := decisionOf(&g.object.Status)
 	switch {
 	case last == "":
-		g.reason("The manager has not made a decision yet.")
+		g.reason("The manager has not made a scaling decision yet.")
 	case hasNumbers:
 		g.Decision = &summary
 		g.reason("Last decision: %s", sentence(summary.Outcome))
@@ -76,7 +76,7 @@ func (g groupExplainer) explainDecision() {
 // explainSeats says what players meet, because a decision that changes nothing can hide it.
 func (g groupExplainer) explainSeats() {
 	if g.hasOnlyFutureSeats() {
-		g.reason("No server is Ready, so no player can take those seats yet. The decision is only about the number of servers.")
+		g.reason("No server is Ready, so no player can take those seats yet. The scaling decision covers only the number of servers.")
 	}
 	list := g.hints.Command(g.Namespace, "spawnery players servergroup/"+g.Name)
 	full := ptr.Equal(g.group.FreeSeats, new(int32(0))) && ptr.Deref(g.group.Players, 0) > 0
@@ -125,9 +125,9 @@ func (g groupExplainer) explainProgress() {
 	}
 	switch g.object.Status.PreferredServers {
 	case v1alpha1.PreferCurrent:
-		g.reason("New players get the up-to-date servers first.")
+		g.reason("New players are sent to the up-to-date servers first.")
 	case v1alpha1.PreferOutdated:
-		g.reason("New players get the old servers first, because a new one has crashed.")
+		g.reason("New players are sent to the old servers first, because a new server has crashed.")
 	}
 	if failures := ptr.Deref(g.object.Status.ConsecutiveFailures, 0); failures > 0 && g.object.Status.LastFailureAt != nil {
 		g.reason("%s failed in a row, the last at %s.",
@@ -176,9 +176,10 @@ func (g groupExplainer) suggestRetry() {
 	retry := fmt.Sprintf(`annotate servergroup/%s --overwrite %s="$(date +%%s)"`, g.object.Name, v1alpha1.AnnotationRetry)
 	switch {
 	case !g.mayCreate() && conditionOf(g.object.Status.Conditions, v1alpha1.ConditionBackingOff).Reason != v1alpha1.ReasonRepeatedCrashes:
-		g.suggest("Failed starts delay new servers. Fix the cause. A change of the spec then ends the wait, and so does this command.", retry)
+		g.suggest("Failed starts delay new servers. Fix the cause. To end the delay, change the spec or run this command.", retry)
 	case g.object.IsEphemeral() && apimeta.IsStatusConditionTrue(g.object.Status.Conditions, v1alpha1.ConditionCrashing):
-		g.suggest("Repeated crashes delay new servers and pause a rollout. Fix the cause, or roll back the last change. This command ends the wait without a change.", retry)
+		g.suggest("Repeated crashes delay new servers and pause a rollout. Fix the cause, or roll back the last change. "+
+			"This command ends the delay without a change to the spec.", retry)
 	}
 }
 
@@ -203,9 +204,9 @@ func (g groupExplainer) suggestRollout() {
 	case !g.object.IsEphemeral():
 		g.change("The rollout recreates one server at a time, from the highest ordinal down.")
 	case update.Strategy == v1alpha1.UpdateWhenEmpty:
-		g.change("The rollout replaces only empty servers. With spec.update.strategy RollingUpdate, it also retires occupied ones.")
+		g.change("The rollout replaces only empty servers. To also retire servers with players, set spec.update.strategy to RollingUpdate.")
 	case ptr.Deref(update.MaxStaleSeconds, 0) == 0:
-		g.change("Players may stay on a retired server indefinitely. Set spec.update.maxStaleSeconds to move them.")
+		g.change("Players may stay on a retired server indefinitely. To move them after a time limit, set spec.update.maxStaleSeconds.")
 		fallthrough
 	default:
 		g.change("The rollout retires up to %s at a time. Raise spec.update.maxUnavailable to retire more.", servers(int(max(1, update.MaxUnavailable))))

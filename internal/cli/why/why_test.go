@@ -111,11 +111,11 @@ func TestServerGroup(t *testing.T) {
 		},
 		"a party fits nowhere": {
 			group: `status: {decision: {provisional: 6, spare: 2, waiting: 4, parties: 1, partiesWithoutRoom: 1, wanted: 1, alive: 3, ceiling: 7, outcome: create 1}}`,
-			want:  []string{"Of 1 waiting party, 1 fits on no server, so the group needs 1 more server."},
+			want:  []string{"Of 1 waiting party, 1 fits on none of the current servers, so the group needs 1 more server."},
 		},
 		"a party waits for a starting server": {
 			group: `status: {decision: {provisional: 56, spare: 2, waiting: 4, parties: 1, alive: 4, ceiling: 7, outcome: no change needed}}`,
-			want:  []string{"1 party waits for seats on one server. No further server is needed"},
+			want:  []string{"1 party waits for seats on one server. The group does not need an additional server"},
 		},
 		"players are spread thinly": {
 			group: `status: {lastDecision: "provisional 80, spare 30, waiting 0, wanted 0, alive 3, floor 2, ceiling 8: no change needed"}`,
@@ -126,7 +126,7 @@ func TestServerGroup(t *testing.T) {
 				conditions: [{type: NodeDraining, status: "True", reason: NodeDraining, message: "hub-a: on leaving nodes (n1)"}]}`,
 			want: []string{
 				"needs 47 free seats: 30 for spareSlots, 12 for players who wait at the proxies, and 5 for players who must move",
-				"the group needs 1 more server", "leaves out 1 server that is", "on leaving nodes (n1)", "uncordoned", "Lower spec.scaling.minReplicas",
+				"the group needs 1 more server", "does not include 1 server that is", "on leaving nodes (n1)", "uncordoned", "Lower spec.scaling.minReplicas",
 			},
 			wantNot: []string{grows},
 		},
@@ -165,7 +165,7 @@ func TestServerGroup(t *testing.T) {
 		},
 		"a rollout": {
 			group: `status: {updatedReplicas: 1, conditions: [{type: Progressing, status: "True", reason: RollingOut, message: "1 of 3 servers are up to date; waiting"}]}`,
-			want:  []string{"rolling out", "in progress: 1 of 3 servers are up to date.", "Set spec.update.maxStaleSeconds", "up to 1 server at a time"},
+			want:  []string{"rolling out", "in progress: 1 of 3 servers are up to date.", "set spec.update.maxStaleSeconds", "up to 1 server at a time"},
 		},
 		"the channel is degraded": {
 			others: `networks: {items: [{metadata: {name: production, namespace: mc},
@@ -223,7 +223,7 @@ func TestKeptServer(t *testing.T) {
 		},
 		"it waits for a consolidation": {
 			group: kept(`{reason: Consolidating, count: 1, servers: [hub-a], notBefore: "2026-10-09T18:02:00Z"}`),
-			want:  []string{"From 2026-10-09T18:02:00Z (in 2m), the emptiest such server may be retired"},
+			want:  []string{"From 2026-10-09T18:02:00Z (in 2m), the server with the fewest players among these may be retired"},
 		},
 		"its count has returned behind a closed door": {
 			group: kept(`{reason: CountUnknown, count: 1, servers: [hub-a]}`), server: `status: {joinsOpen: false}`,
@@ -240,7 +240,7 @@ func TestProxyGroup(t *testing.T) {
 	check(t, target{overview.KindProxyGroup, "mc", "edge"}, map[string]situation{
 		"a rollout without transfers": {
 			proxies: `status: {conditions: [{type: Progressing, status: "True", reason: RollingOut, message: "edge-a is cordoned"}]}`,
-			want:    []string{"Last decision: edge-a is cordoned.", "needs 2 proxies", "after 3600 s", "With spec.update.transfer Enabled"},
+			want:    []string{"Last decision: edge-a is cordoned.", "needs 2 proxies", "after 3600 s", "set spec.update.transfer to Enabled"},
 		},
 		"a group that scales": {
 			proxies: `spec: {scaling: {minReplicas: 1, maxReplicas: 4, playersPerProxy: 100}},
@@ -260,7 +260,7 @@ func TestServer(t *testing.T) {
 		"no status": {server: `status: {phase: ""}`, want: []string{"has not written a status"}},
 		"it waits for a claim": {
 			server: `status: {phase: Pending, conditions: [{type: Accepted, status: "False", reason: ClaimNotOurs, message: label the claim}]}`,
-			want:   []string{"label the claim", "deadline does not run"}, wantNot: []string{"describe pod"},
+			want:   []string{"label the claim", "does not count towards its startup deadline"}, wantNot: []string{"describe pod"},
 		},
 		"it starts with the group's deadline": {
 			group: `spec: {startupDeadlineSeconds: 120}`, server: `status: {phase: Starting, podUID: a, startedAt: "2026-10-09T17:59:00Z"}`,
@@ -272,13 +272,13 @@ func TestServer(t *testing.T) {
 		},
 		"it is empty, with a closed door": {
 			server: `status: {players: 0, joinsOpen: false, emptySince: "2026-10-09T17:59:00Z"}`,
-			want:   []string{"closed the server's door", "From 2026-10-09T18:04:00Z (in 4m), a scale-down may delete the server"},
+			want:   []string{"its door is closed", "From 2026-10-09T18:04:00Z (in 4m), a scale-down may delete the server"},
 		},
 		"its count is unknown": {server: `status: {players: null}`, want: []string{"Ready, players unknown", "The server may have players"}},
 		"a rollout has retired it": {
 			group:  `spec: {update: {maxStaleSeconds: 600}}`,
 			server: `spec: {retireReason: Changeover}, status: {phase: Retiring, retiringSince: "2026-10-09T17:55:00Z"}`,
-			want:   []string{"a rollout replaces it", "At 2026-10-09T18:05:00Z (in 5m), its players are moved"},
+			want:   []string{"a rollout replaces it", "At 2026-10-09T18:05:00Z (in 5m), any remaining players are moved"},
 		},
 		"maxStaleSeconds does not limit a consolidation": {
 			group:  `spec: {update: {maxStaleSeconds: 600}}`,
@@ -307,7 +307,7 @@ func TestServer(t *testing.T) {
 		},
 		"its game has crashed": {
 			server: `status: {phase: Failed, failedAt: "2026-10-09T17:30:00Z", conditions: [{type: Ready, status: "False", reason: GameExited, message: code 1}]}`,
-			want:   []string{"deleted earlier if another server"}, wantNot: []string{"can still become Ready"},
+			want:   []string{"deleted early if another server"}, wantNot: []string{"can still become Ready"},
 		},
 	})
 }

@@ -45,11 +45,11 @@ func describeWorld(world cluster.World) string {
 	case status.State == v1alpha1.WorldStopped:
 		return "stopped, because of spec.stoppedOrdinals"
 	case status.State == v1alpha1.WorldAsleep:
-		return "asleep, because no player, window or request needs a server"
+		return "asleep, because no player, time window or wake request needs a server"
 	case status.State == v1alpha1.WorldStopping && world.IsStopped():
 		return "stopping, because of spec.stoppedOrdinals"
 	case status.State == v1alpha1.WorldFailed, status.State == v1alpha1.WorldStopping && status.FailedAt != nil:
-		return "not needed now, and still has its failed server"
+		return "not needed now, but its failed Server object still exists"
 	case status.State == v1alpha1.WorldStopping:
 		return "going to sleep"
 	case status.Delay != "":
@@ -186,7 +186,7 @@ func (e *explainer) explainWorld(world cluster.World) {
 func (e *explainer) suggestForWorld(world cluster.World) {
 	switch name, status := world.Name(), world.Status(); {
 	case status.Claim == v1alpha1.WorldClaimUnusable:
-		e.suggest("The world cannot start on its next claim. The group reports the cause.", "spawnery why servergroup/"+world.Group.Name)
+		e.suggest("The world cannot start on the new claim that is assigned to it. The group reports the cause.", "spawnery why servergroup/"+world.Group.Name)
 	case status.Claim == v1alpha1.WorldClaimLost:
 		e.suggest("The world's claim no longer exists, so the next start creates a new world. You can restore its last backup.", "spawnery recover "+world.Group.Name)
 	case world.IsStopped():

@@ -39,6 +39,6 @@ func CheckStop(ctx context.Context, c client.Reader, server *v1alpha1.Server, wh
 		return fmt.Errorf("%s was not stopped, because %s. %s\nTo stop the server and lose the world, add --force-stop",
 			server.Name, obstacle, claims.Rescue(server.Namespace, server.Name))
 	default:
-		return fmt.Errorf("%s was not stopped, because it could not start again: %s\nTo continue anyway, add --force-stop", server.Name, obstacle)
+		return fmt.Errorf("%s was not stopped, because it would not be able to start again: %s\nTo continue anyway, add --force-stop", server.Name, obstacle)
 	}
 }

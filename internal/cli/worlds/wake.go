@@ -34,7 +34,7 @@ func (r Request) Check(s Selection) error {
 	name := s.Group.Name
 	switch one := s.Ordinal != nil; {
 	case r.For < time.Second || r.For > MaxWake:
-		return fmt.Errorf("a world can be woken for one second to seven days, not for %s; for longer, use a window of spec.sleep.awake", r.For)
+		return fmt.Errorf("a world can be kept awake for any duration from one second to seven days, but not for %s; for longer, use a window of spec.sleep.awake", r.For)
 	case one && !s.Worlds()[0].Exists():
 		return checkExists(s.Worlds()[0])
 	case one && s.Worlds()[0].IsStopped():

@@ -72,7 +72,7 @@ func (t *Target) place(access Access) files.Place {
 	}
 	switch {
 	case t.Server() != "":
-		place.InUse = "Add --restart to put, rm, edit or import. Or stop the game, and then connect or try again: kubectl spawnery stop " + t.Server()
+		place.InUse = "Add --restart to the put, rm, edit or import command. Or stop the game, and then connect or try again: kubectl spawnery stop " + t.Server()
 	case t.writer != nil:
 		place.InUse = "The " + t.mount.InUseBy(t.writer).Message
 	}

@@ -88,7 +88,7 @@ func (c Connector) findNetwork(ctx context.Context, group *v1alpha1.ServerGroup)
 		return nil, err
 	}
 	if len(networks.Items) == 0 {
-		return nil, fmt.Errorf("namespace %s has no Network, from which the pod gets its user and its image; apply the Network first", c.Client.Namespace)
+		return nil, fmt.Errorf("namespace %s has no Network, which provides the user and the image of the file access pod; apply the Network first", c.Client.Namespace)
 	}
 	name := cmp.Or(group, &v1alpha1.ServerGroup{}).Spec.NetworkRef.Name
 	return &networks.Items[max(0, slices.IndexFunc(networks.Items, func(network v1alpha1.Network) bool { return network.Name == name }))], nil
@@ -102,7 +102,7 @@ func (c Connector) findImage(ctx context.Context) (string, error) {
 		return config.Data[naming.ChannelImageKey] != "", client.IgnoreNotFound(err)
 	})
 	if wait.Interrupted(err) && ctx.Err() == nil {
-		return "", fmt.Errorf("the ConfigMap %s does not specify an image, so the operator is older than this plugin or does not watch the namespace; "+
+		return "", fmt.Errorf("the ConfigMap %s does not specify an image, so the operator is older than this kubectl plugin or does not watch the namespace; "+
 			"to check the operator: kubectl spawnery doctor", naming.ChannelConfigMap)
 	}
 	return config.Data[naming.ChannelImageKey], err

@@ -81,7 +81,7 @@ func (t *Target) findServer(ctx context.Context, c *cluster.Client) error {
 		return err
 	}
 	if group, ok := object.(*v1alpha1.ServerGroup); ok && group.IsEphemeral() {
-		return fmt.Errorf("%s is an Ephemeral group; specify one of its servers, or its template as pvc/NAME", group.Name)
+		return fmt.Errorf("%s is an Ephemeral group; specify one of its servers, or its template claim as pvc/NAME", group.Name)
 	}
 	if server, ok := object.(*v1alpha1.Server); ok && server.Spec.Ordinal == nil {
 		t.inputs.Server, err = getPod(ctx, c, server.Name)
@@ -104,7 +104,7 @@ func (t *Target) findWorld(ctx context.Context, c *cluster.Client) error {
 		return err
 	}
 	if mounted := podspec.WorldClaim(pod); mounted != "" && mounted != t.mount.Claim && !podstatus.Finished(pod) {
-		return fmt.Errorf("%s is about to change its claim; specify pvc/%s for the old claim, or pvc/%s for the new claim", world.Name(), mounted, t.mount.Claim)
+		return fmt.Errorf("%s is about to switch to another claim; specify pvc/%s for the old claim, or pvc/%s for the new claim", world.Name(), mounted, t.mount.Claim)
 	}
 	if t.claim, err = live.Claim(ctx, c, c.Namespace, t.mount.Claim); err == nil && t.claim == nil {
 		return fmt.Errorf("%s has no files, because its claim %s does not exist yet; to see when the world starts, run: kubectl spawnery why %[1]s", world.Name(), t.mount.Claim)
