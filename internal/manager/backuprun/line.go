@@ -82,7 +82,7 @@ func (d *Driver) observeQueue(ctx context.Context, reader client.Reader, observe
 	}
 	roles, err := labels.NewRequirement(naming.LabelRole, selection.In, []string{naming.RunRoleBackup, naming.RunRoleRestore, naming.RunRoleDrill})
 	if err != nil {
-		return fmt.Errorf("build the selector for the pods of runs: %w", err)
+		return fmt.Errorf("build the selector for the pods of backups and restores: %w", err)
 	}
 	var pods corev1.PodList
 	if err := list(ctx, reader, observed.Run, &pods, client.MatchingLabelsSelector{Selector: labels.NewSelector().Add(*roles)}); err != nil {

@@ -75,7 +75,7 @@ func (i *Inventory) Commands(scope string, now time.Time) string {
 			continue
 		}
 		if claim.Ordinal < 0 {
-			text.WriteString("# This claim may hold a world whose entry in storage.existingClaims was lost. Check that, and then run:\n# ")
+			text.WriteString("# This claim may hold a world whose entry in storage.existingClaims was lost. If you are sure that the world is not needed, run:\n# ")
 		}
 		fmt.Fprintf(&text, "kubectl delete pvc %s -n %s\n", claim.Name, claim.Namespace)
 	}

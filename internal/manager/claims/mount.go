@@ -102,7 +102,7 @@ func CheckVolume(claim *corev1.PersistentVolumeClaim) Problem {
 	case claim == nil:
 		return Problem{}
 	case claim.Spec.VolumeMode != nil && *claim.Spec.VolumeMode == corev1.PersistentVolumeBlock:
-		detail = "has volumeMode Block, and a world needs a file system. Specify a claim with volumeMode Filesystem"
+		detail = "has volumeMode Block, but a world needs a file system. Specify a claim with volumeMode Filesystem"
 	case claim.Status.Phase == corev1.ClaimLost:
 		detail = fmt.Sprintf("has lost its volume %q. Restore that PersistentVolume, or specify another claim", claim.Spec.VolumeName)
 	case claim.Status.Phase == corev1.ClaimPending && claim.Spec.VolumeName != "":
@@ -226,8 +226,7 @@ func (m Mount) InUseBy(pod *corev1.Pod) Problem {
 		detail = fmt.Sprintf(", which is still terminating on node %q. Wait until the pod is gone. Force its deletion only "+
 			"if that node is permanently off, because the pod may still be writing to the world", pod.Spec.NodeName)
 	case naming.IsFilesPod(pod):
-		detail = ", because someone is working on its files with the plugin's files command. That pod ends with the command, " +
-			"or a minute after its last connection. To free the claim now, delete the pod"
+		detail = ", because someone is working on its files with the files command of kubectl-spawnery. That pod stops when the command ends, or a minute after the last connection to the pod. To free the claim now, delete the pod"
 	case m.isWorldOf(pod):
 		detail = fmt.Sprintf(" of ServerGroup %s, and only one server can use a world. Give that ordinal another claim and wait "+
 			"until its server has stopped, or delete its Server", pod.Labels[naming.LabelGroup])

@@ -41,11 +41,11 @@ func CheckTitle(claim *corev1.PersistentVolumeClaim, title string) Problem {
 	case claim == nil || TitleOf(claim) == title:
 		return Problem{}
 	case title == "":
-		remedy = "holds a private world, and the group has no spec.privateWorlds. Set that field, or open the world to all players by removing the claim's annotation "
+		remedy = "holds a private world, but the group has no spec.privateWorlds. Set that field, or open the world to all players by removing the claim's annotation "
 	case TitleOf(claim) == "":
-		remedy = "holds a world without a title. Use another ordinal, or hand the world over by putting the assignment's title into the claim's annotation "
+		remedy = "holds a world without a title. Use another ordinal, or assign this world by writing the WorldAssignment's title to the claim's annotation "
 	default:
-		remedy = "holds a world with another title. Use another ordinal, or recreate the WorldAssignment with the title in the claim's annotation "
+		remedy = "holds a world with another title. Use another ordinal, or recreate the WorldAssignment with the title that is stored in the claim's annotation "
 	}
 	return Problem{v1alpha1.ReasonClaimOfAnotherWorld, "claim " + claim.Name + " " + remedy + v1alpha1.AnnotationWorldTitle}
 }
@@ -117,7 +117,7 @@ func (s *Survey) checkAssignment(w *World, holder string) Problem {
 	case !s.group.HasPrivateWorlds():
 		return Problem{v1alpha1.ReasonNoPrivateWorlds, "the group has no spec.privateWorlds, so the group does not create servers. Set that field, or delete the assignment"}
 	case !w.Wanted:
-		return Problem{v1alpha1.ReasonOrdinalOutOfRange, fmt.Sprintf("the assignment's ordinal is not below spec.replicas, which is %d. Raise replicas", replicas(s.group))}
+		return Problem{v1alpha1.ReasonOrdinalOutOfRange, fmt.Sprintf("the assignment's ordinal must be less than spec.replicas, which is %d. Raise replicas", replicas(s.group))}
 	case holder != "" && !mismatch.Found():
 		return Problem{v1alpha1.ReasonDuplicateTitle, "WorldAssignment " + holder + " has the same title. Delete one of the two assignments"}
 	case w.Mounted != "", w.Next.Existing && w.NextClaim == nil:

@@ -86,7 +86,7 @@ func (m Mount) CheckSource(claim *corev1.PersistentVolumeClaim) Problem {
 	case !m.Existing && isBlank(claim):
 		detail = "is not bound to a volume, so it does not hold a world"
 	case claim.Spec.VolumeMode != nil && *claim.Spec.VolumeMode == corev1.PersistentVolumeBlock:
-		detail = "has volumeMode Block, and a world needs a file system"
+		detail = "has volumeMode Block, but a world needs a file system"
 	default:
 		return Problem{}
 	}

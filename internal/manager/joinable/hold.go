@@ -111,7 +111,7 @@ func ApplyHolds(wanted *v1alpha1.ServerGroup) (authentication.Group, claims.Prob
 		return group, claims.Problem{Reason: v1alpha1.ReasonAuthenticationUnsupported, Message: group.Refusal}
 	}
 	return group, claims.Problem{Reason: v1alpha1.ReasonVersionHeld, Message: "ServerGroup " + group.Name +
-		" has not allowed its new VERSION yet; if this persists, see the group's Progressing condition"}
+		" has a new VERSION that is not approved yet; if this persists, see the group's Progressing condition"}
 }
 
 // MayStart reports whether a world may start with the authentication and the VERSION of a group.

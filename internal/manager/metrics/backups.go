@@ -24,15 +24,15 @@ var (
 	ordinalLabel = Label{Name: "ordinal"}
 
 	backupSuccessMetric = perGroup(Gauge, "spawnery_world_backup_last_success_timestamp_seconds",
-		"Unix time at which the last successful backup of a world ended, or 0. Only groups with spec.backup have this metric.", ordinalLabel)
+		"Unix time at which the last successful backup of a world ended, or 0 if there is none. Only groups with spec.backup have this metric.", ordinalLabel)
 	backupFailureMetric = perGroup(Gauge, "spawnery_world_backup_last_failure_timestamp_seconds",
-		"Unix time at which a backup of a world last failed, or 0.", ordinalLabel)
+		"Unix time at which a backup of a world last failed, or 0 if none has failed.", ordinalLabel)
 	backupDueMetric = perGroup(Gauge, "spawnery_world_backup_due_timestamp_seconds",
 		"Unix time at which a world's scheduled backup became due, if that backup has not succeeded yet. Otherwise 0.", ordinalLabel)
 	drillSuccessMetric = perGroup(Gauge, "spawnery_world_drill_last_success_timestamp_seconds",
-		"Unix time at which a drill of a world last passed, or 0. Only groups with spec.backup have this metric.", ordinalLabel)
+		"Unix time at which a drill of a world last passed, or 0 if none has passed. Only groups with spec.backup have this metric.", ordinalLabel)
 	drillFailedMetric = perGroup(Gauge, "spawnery_world_drill_failed",
-		"1 if the last drill of a world failed, otherwise 0. A drill before the world's first backup does not fail.", ordinalLabel)
+		"1 if the last drill of a world failed, otherwise 0. A drill before the world's first backup does not count as failed.", ordinalLabel)
 	drillDueMetric = perGroup(Gauge, "spawnery_world_drill_due_timestamp_seconds",
 		"Unix time at which a world's scheduled drill became due, if that drill has no result yet. Otherwise 0.", ordinalLabel)
 	invalidScheduleMetric = perGroup(Gauge, "spawnery_servergroup_invalid_schedule",

@@ -83,7 +83,7 @@ var (
 	leaderMetric = define(Gauge, "spawnery_manager_leader",
 		"1 if this manager is the leader, and 0 if it is a standby.", Label{Name: "version"})
 	certificateMetric = define(Gauge, "spawnery_certificate_expiration_timestamp_seconds",
-		"Unix time at which a certificate of the manager's gRPC channel expires. The manager replaces the certificate 30 days earlier.",
+		"Unix time at which a certificate of the manager's gRPC channel expires. The manager replaces the certificate 30 days before it expires.",
 		enum("certificate", certificateCA, certificateServing))
 
 	networkPlayersMetric = define(Gauge, "spawnery_network_players",
@@ -93,11 +93,9 @@ var (
 	rulesEnforcedMetric = define(Gauge, "spawnery_network_join_rules_enforced",
 		"0 while the Network's JoinRulesEnforced condition is False, otherwise 1.", namespaceLabel, networkLabel)
 	peersMetric = perGroup(Gauge, "spawnery_channel_peers",
-		"Number of peers: running proxies, and the agents of Ready, Retiring and Draining servers. A silent peer is connected, "+
-			"but its player count is more than ten seconds old.", roleLabel, stateLabel)
+		"Number of the manager's peers, which are the running proxies, and the agents of Ready, Retiring and Draining servers. A peer counts as silent if it is connected but its player count is more than ten seconds old.", roleLabel, stateLabel)
 	drainsMetric = perGroup(Counter, "spawnery_drains_total",
-		"Finished drains of servers and proxies, including drains without players. A drain has timed out if players may have "+
-			"remained at its deadline. A drain is interrupted if the pod stopped first.", roleLabel, outcomeLabel)
+		"Finished drains of servers and proxies, including drains without players. A drain counts as timed out if players may still have been connected at its deadline, and as interrupted if the pod stopped first.", roleLabel, outcomeLabel)
 
 	laggingMetric = perGroup(Gauge, "spawnery_servergroup_lagging_servers", "Servers that have the Lagging condition.")
 	lagMetric     = perGroup(Gauge, "spawnery_servergroup_lag_seconds",
@@ -108,7 +106,7 @@ var (
 
 	externalJoinableMetric = perGroup(Gauge, "spawnery_externalserver_joinable",
 		"1 if the ExternalServer is Ready and its Joinable condition is not False, otherwise 0. The metric is absent if a group, a world or a server already uses the ExternalServer's name.")
-	externalPlayersMetric = perGroup(Gauge, "spawnery_externalserver_players", "Players on the server, including those who did not come through the Network.")
+	externalPlayersMetric = perGroup(Gauge, "spawnery_externalserver_players", "Players on the external server, including those who did not join through the Network.")
 	externalSeatsMetric   = perGroup(Gauge, "spawnery_externalserver_seats", "The ExternalServer's spec.maxPlayers.")
 
 	proxyPlayersMetric = perGroup(Gauge, "spawnery_proxygroup_players", "Players who are connected to the group's proxies.")
@@ -118,8 +116,8 @@ var (
 	playersMetric        = perGroup(Gauge, "spawnery_servergroup_players", "Players on the group's servers.")
 	waitingPlayersMetric = perGroup(Gauge, "spawnery_servergroup_waiting_players", "Players who wait at the proxies for a seat in the group.")
 	queueLengthMetric    = perGroup(Gauge, "spawnery_servergroup_queue_length", "Players in the group's queue, on all proxies. It is 0 if the group has no queue.")
-	freeSeatsMetric      = perGroup(Gauge, "spawnery_servergroup_free_seats", "Seats that the proxies can send players to.")
-	playableSeatsMetric  = perGroup(Gauge, "spawnery_servergroup_playable_seats", "Playable seats of the Ready servers, free or taken.")
+	freeSeatsMetric      = perGroup(Gauge, "spawnery_servergroup_free_seats", "Number of free seats that the proxies can send players to.")
+	playableSeatsMetric  = perGroup(Gauge, "spawnery_servergroup_playable_seats", "Total player capacity of the Ready servers (playable seats), both free and occupied.")
 	spareSeatsMetric     = perGroup(Gauge, "spawnery_servergroup_spare_seats",
 		"Seats that the group keeps free: scaling.spareSlots, or 0 for a Persistent group.")
 	serversMetric = perGroup(Gauge, "spawnery_servergroup_servers", "Servers, by phase.", phaseLabel)
@@ -128,14 +126,14 @@ var (
 	ceilingMetric = perGroup(Gauge, "spawnery_servergroup_ceiling_servers",
 		"Maximum number of servers: maxReplicas, or the size of an Exact boost if that is lower. For a Persistent group, spec.replicas.")
 	withheldMetric = perGroup(Gauge, "spawnery_servergroup_withheld_servers",
-		"Servers that the group needs above its maximum size. The cause label is pin if an Exact boost sets the maximum. Otherwise the label says why the servers are needed.", causeLabel)
-	boostedMetric = perGroup(Gauge, "spawnery_servergroup_boosted_servers", "Servers that the active Add boosts request. The value is 0 while an Exact boost fixes the group's size.")
+		"Number of servers that the group needs beyond its maximum size. The cause label has the value pin if an Exact boost sets the maximum. Otherwise the label says why the servers are needed.", causeLabel)
+	boostedMetric = perGroup(Gauge, "spawnery_servergroup_boosted_servers", "Number of extra servers requested by active ScaleBoosts in Add mode. The value is 0 while an Exact boost fixes the group's size.")
 	pinnedMetric  = perGroup(Gauge, "spawnery_servergroup_pinned", "1 while an Exact boost fixes the group's size, otherwise 0.")
 	overdueMetric = perGroup(Gauge, "spawnery_servergroup_overdue_drains", "Servers that are still Draining although their drain deadline has passed.")
 	readyMetric   = perGroup(Histogram, "spawnery_servergroup_time_to_ready_seconds",
 		"Time from the creation of a Server until it is Ready for the first time.")
 	failedServersMetric = perGroup(Counter, "spawnery_servergroup_server_failures_total",
-		"Servers that have entered the Failed phase, and frozen or dead worlds that were restarted, by the reason of their Ready condition.", reasonLabel)
+		"Servers that have entered the Failed phase, and Persistent servers restarted after a freeze or a crash, by the reason of their Ready condition.", reasonLabel)
 	failuresMetric = perGroup(Gauge, "spawnery_servergroup_consecutive_failures",
 		"Number of failed starts since the group's last successful start, from its status.", typeLabel)
 	degradedMetric = perGroup(Gauge, "spawnery_servergroup_degraded",
@@ -149,7 +147,7 @@ var (
 	waitingOrdinalsMetric = perGroup(Gauge, "spawnery_waiting_ordinals",
 		"Number of ordinals that a Persistent group requires but that have no Server. Sleeping and stopped worlds do not count.")
 	orphansMetric = perGroup(Gauge, "spawnery_orphaned_claims",
-		"Number of managed claims that have no Server and whose ordinal no group requires. The group label "+
+		"Number of managed claims that have no Server and are not required by any group. The group label "+
 			"comes from the claim's name and may name a deleted group.")
 	orphanBytesMetric = perGroup(Gauge, "spawnery_orphaned_claims_capacity_bytes",
 		"Total capacity of the orphaned claims. An unbound claim counts as 0.")

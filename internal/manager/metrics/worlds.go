@@ -19,11 +19,11 @@ var (
 	worldsMetric = perGroup(Gauge, "spawnery_servergroup_worlds",
 		"Worlds, by their state in status.worlds. Only groups with spec.sleep, spec.privateWorlds or spec.stoppedOrdinals have this metric and the metrics about waking.",
 		enum("state", v1alpha1.WorldAwake, v1alpha1.WorldWaking, v1alpha1.WorldStopping, v1alpha1.WorldFailed, v1alpha1.WorldAsleep, v1alpha1.WorldStopped, v1alpha1.WorldUnassigned))
-	wakesMetric       = perGroup(Counter, "spawnery_servergroup_wakes_total", "Times that a sleeping world has begun to wake.")
+	wakesMetric       = perGroup(Counter, "spawnery_servergroup_wakes_total", "Number of times that a sleeping world has begun to wake.")
 	longestWakeMetric = perGroup(Gauge, "spawnery_servergroup_longest_wake_seconds",
-		"Duration of the longest wake in progress among the group's worlds, or 0 if no world is Waking. The timer restarts when another manager becomes the leader.")
+		"Longest time that any world of the group has spent in its current Waking state, or 0 if no world is Waking. The timer restarts when another manager becomes the leader.")
 	diskMetric = perGroup(Gauge, "spawnery_servergroup_disk_used_percent",
-		"Percentage used of the fullest disk among the running and sleeping worlds of a Persistent group, or 0 if none is known. Below 90, the value changes in steps of 5.")
+		"Usage in percent of the fullest disk among the running and sleeping worlds of a Persistent group, or 0 if none is known. Below 90, the value changes in steps of 5.")
 )
 
 // beforeWake has the states that a world leaves by a wake.

@@ -70,15 +70,15 @@ var rules = []Rule{
 		deletionRequested, staticNote("Deletion was requested, and the server has no players."),
 	},
 	{
-		"the server is a world that is able to start again, and its game was Ready and has crashed without exiting", afterReady, terminating, 0, v1alpha1.ReasonGameCrashed,
+		"the server is Persistent and was Ready, its game has crashed without exiting, and a new pod could start", afterReady, terminating, 0, v1alpha1.ReasonGameCrashed,
 		deadWorld, staticNote(deadSentence + " The server's pod is replaced, and the claim is kept."),
 	},
 	{
-		"the server is a world that is able to start again, and its game has been frozen for startupDeadlineSeconds", afterReady, terminating, 0, v1alpha1.ReasonUnresponsive,
+		"the server is Persistent, its game has been frozen for startupDeadlineSeconds, and a new pod could start", afterReady, terminating, 0, v1alpha1.ReasonUnresponsive,
 		frozenWorld, limitNote("The game has not responded for %s (startupDeadlineSeconds). The server's pod is replaced, and the claim is kept.", startupLimit),
 	},
 	{
-		"the server is a world that is able to start again, its game was stopped, and the kubelet delays a fourth or later restart", serving, terminating, 0, v1alpha1.ReasonGameNotReady,
+		"a Persistent server's game was stopped, the kubelet delays the restart (the fourth or later), and a new pod could start", serving, terminating, 0, v1alpha1.ReasonGameNotReady,
 		all(isWorld, podIs(PodFinished)), staticNote("The game was stopped. The pod is replaced, because the kubelet would delay the restart of the container."),
 	},
 	{
@@ -110,7 +110,7 @@ var rules = []Rule{
 		all(unresponsive, wasReady), limitNote("The game has not responded to its agent for %s.", startupLimit),
 	},
 	{
-		"the server's startup deadline has passed after a readiness loss", beforeReady, failed, 0, v1alpha1.ReasonRecoveryTimeout,
+		"the server lost readiness and did not recover before its startup deadline", beforeReady, failed, 0, v1alpha1.ReasonRecoveryTimeout,
 		all(startupExpired, wasReady), limitNote("The server did not become Ready again within %s of losing readiness.", startupLimit),
 	},
 	{
@@ -136,7 +136,7 @@ var rules = []Rule{
 	},
 	{
 		"the server's claim cannot be mounted", from(pending), pending, 0, v1alpha1.ReasonGameNotReady,
-		podIs(PodClaimUnavailable), staticNote("The claim that stores the world cannot be mounted. Waiting until it is available."),
+		podIs(PodClaimUnavailable), staticNote("The claim that stores the world cannot be mounted. Waiting until the claim is available."),
 	},
 	{
 		"the server's pod is not running yet", from(pending), pending, 0, v1alpha1.ReasonGameNotReady,
@@ -152,7 +152,7 @@ var rules = []Rule{
 		inOutage, outageNote,
 	},
 	{
-		"the server's game has announced a save", from(starting), starting, 0, v1alpha1.ReasonSavingWorld,
+		"the server's game has reported that it is saving the world", from(starting), starting, 0, v1alpha1.ReasonSavingWorld,
 		saving, staticNote("The game is saving its world. The startup deadline is paused for up to 15 minutes."),
 	},
 	{
@@ -210,11 +210,11 @@ var rules = []Rule{
 		retirementExpired, limitNote("The server has been retiring for %s (maxStaleSeconds).", staleLimit),
 	},
 	{
-		"the server was unretired, and its pod and its agent are ready", from(retiring), ready, 0, v1alpha1.ReasonGameReady,
+		"the server's retirement was canceled, and its pod and its agent are ready", from(retiring), ready, 0, v1alpha1.ReasonGameReady,
 		all(not(retireRequested), podAndAgentReady), staticNote("The retirement was canceled. The server accepts players again."),
 	},
 	{
-		"the server is a world that was unretired, and is not ready", from(retiring), starting, 0, v1alpha1.ReasonGameNotReady,
+		"the server is Persistent and not ready, and its retirement was canceled", from(retiring), starting, 0, v1alpha1.ReasonGameNotReady,
 		unretiredWorld, staticNote("The retirement was canceled, but the game does not accept players."),
 	},
 	{
@@ -240,27 +240,27 @@ var rules = []Rule{
 	},
 
 	{
-		"the server is a world, its pod and its agent are now ready, and it is not deleted", from(failed), ready, 0, v1alpha1.ReasonGameReady,
+		"the server is Persistent and is not being deleted, and its pod and its agent are now ready", from(failed), ready, 0, v1alpha1.ReasonGameReady,
 		all(isWorld, podAndAgentReady, not(deletionRequested)), staticNote("The game had failed, but it accepts players now."),
 	},
 	{
-		"the server is a world that is being saved or upgraded, and it is not deleted", from(failed), starting, 0, v1alpha1.ReasonGameNotReady,
+		"the server is Persistent and is not being deleted, and its game is saving or upgrading the world", from(failed), starting, 0, v1alpha1.ReasonGameNotReady,
 		all(isWorld, writesAfterFailure, not(deletionRequested)), staticNote("The game is writing its world, so the server gets more time to become Ready."),
 	},
 	{
-		"the server is a world whose first start is still in progress, and its startup deadline was raised", from(failed), starting, 0, v1alpha1.ReasonGameNotReady,
-		all(isWorld, deadlineRaised, not(deletionRequested)), staticNote("The startup deadline was raised, so the start continues."),
+		"the server is Persistent, its first start is still in progress, and its startup deadline was raised", from(failed), starting, 0, v1alpha1.ReasonGameNotReady,
+		all(isWorld, deadlineRaised, not(deletionRequested)), staticNote("The startup deadline was raised, so the server gets more time to start."),
 	},
 	{
-		"the server missed a deadline or crashed without exiting, its pod and its agent are now ready, and it is neither deleted nor retired", from(failed), ready, 0, v1alpha1.ReasonGameReady,
+		"the server missed a deadline or crashed without exiting, but its pod and agent are now ready, and the server is neither deleted nor retired", from(failed), ready, 0, v1alpha1.ReasonGameReady,
 		recovered, staticNote("The game had failed, but it accepts players now."),
 	},
 	{
-		"the server is a world or missed a deadline, and its pod was deleted or evicted", from(failed), terminating, 0, keepReason,
+		"the pod was deleted or evicted, and the server either is Persistent or failed by missing a deadline", from(failed), terminating, 0, keepReason,
 		all(either(isWorld, missedDeadline), podRemoved), staticNote("The pod was deleted or evicted, so the failed server is no longer kept."),
 	},
 	{
-		"the server is empty or past its drain deadline, and either (a) deletion is requested, or (b) retention has ended, the claim is not being deleted and no recent report shows players", from(failed), terminating, 0, keepReason,
+		"the server is empty or past its drain deadline, and either (a) deletion is requested, or (b) failedRetentionSeconds has passed, the claim is not being deleted and no recent report shows players", from(failed), terminating, 0, keepReason,
 		all(either(retentionExpired, deletionRequested), either(not(playersAtRisk), drainExpired)), staticNote("The failed server is no longer kept for diagnosis."),
 	},
 	{

@@ -57,7 +57,7 @@ func TestServersOnLeavingNodesAreReplacedThenDeleted(t *testing.T) {
 		t.Errorf("NodeWait = %q, Retire = %v, want a wait for ready servers and no retirement", got.NodeWait, got.Retire)
 	}
 	got = Decide(drained(playing("a", 5, onLeavingNode), playing("b", 0, onLeavingNode), playing("c", 0)))
-	if diff := cmp.Diff([]model.Action{{Name: "b", Note: "b is empty and on a leaving node"}}, got.Remove); diff != "" {
+	if diff := cmp.Diff([]model.Action{{Name: "b", Note: "b is empty and on a node that is being drained"}}, got.Remove); diff != "" {
 		t.Errorf("removals (-want +got):\n%s", diff)
 	}
 	if len(got.Retire) > 0 {

@@ -220,7 +220,7 @@ func (p *Plan) planPersistent(in Input) {
 	})
 	for _, ordinal := range sizePlan.CreateOrdinals {
 		p.Create = append(p.Create, Creation{Ordinal: new(int32(ordinal))})
-		p.CreateNote = fmt.Sprintf("replicas is %d, and each ordinal below that needs a server", replicas)
+		p.CreateNote = fmt.Sprintf("replicas is %d, and each replica needs a server", replicas)
 	}
 	if removal := sizePlan.Removal; removal != nil {
 		p.Remove = append(p.Remove, *removal)

@@ -449,7 +449,7 @@ func TestSlowConsumerIsTerminated(t *testing.T) {
 	for err == nil {
 		_, err = stream.Recv()
 	}
-	if !strings.Contains(err.Error(), "the peer did not read an order") {
+	if !strings.Contains(err.Error(), "the peer did not read a command from the manager") {
 		t.Errorf("error = %v, want a send timeout", err)
 	}
 }

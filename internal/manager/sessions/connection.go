@@ -53,7 +53,7 @@ func (conn *connection) checkTimeouts(now time.Time) error {
 	case now.Sub(conn.receivedAt) >= receiveTimeout:
 		return fmt.Errorf("no message was received for %s", receiveTimeout)
 	case !conn.sendingSince.IsZero() && now.Sub(conn.sendingSince) >= sendTimeout:
-		return fmt.Errorf("the peer did not read an order within %s", sendTimeout)
+		return fmt.Errorf("the peer did not read a command from the manager within %s", sendTimeout)
 	}
 	return nil
 }

@@ -70,7 +70,7 @@ func (d *directory) refusePrivate(request Request) *agentv1alpha1.Answer {
 	switch party, to := request.Party(); {
 	case !d.isPrivate(to):
 	case len(request.Ask.GetConnect().GetLabels()) > 0:
-		return newAnswer(agentv1alpha1.Verdict_VERDICT_MALFORMED, "labels cannot choose a private world; name the world as GROUP/TITLE, and omit the labels")
+		return newAnswer(agentv1alpha1.Verdict_VERDICT_MALFORMED, "labels cannot be used to select a private world; specify the world as GROUP/TITLE, and omit the labels")
 	case party != nil && slices.ContainsFunc(d.groups, func(group *agentv1alpha1.DirectoryGroup) bool { return group.GetName() == to }):
 		return newAnswer(agentv1alpha1.Verdict_VERDICT_MALFORMED, fmt.Sprintf("the worlds of %s are private; name the party's world as %[1]s/TITLE", to))
 	}

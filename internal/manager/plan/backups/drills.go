@@ -184,13 +184,13 @@ func describeDrills(in *Input, records []Record, overdue int) (string, string) {
 			oldest = model.Earliest(oldest, last.CompletedAt)
 		case records[i].Ordinal >= in.Replicas:
 		case last.Result == v1alpha1.DrillNoSnapshot:
-			return v1alpha1.ReasonNoDrillYet, in.Worlds[i].Server + " had no snapshot at its last drill, or has lost that snapshot since; back up the world, and run the drill again"
+			return v1alpha1.ReasonNoDrillYet, in.Worlds[i].Server + " had no snapshot at its last drill, or the verified snapshot has since been lost; back up the world, and run the drill again"
 		default:
 			return v1alpha1.ReasonNoDrillYet, in.Worlds[i].Server + " has not had a drill yet"
 		}
 	}
 	if oldest.IsZero() {
-		return v1alpha1.ReasonNoDrillYet, "no ordinal below replicas has a world yet"
+		return v1alpha1.ReasonNoDrillYet, "none of the group's current replicas has a world yet"
 	}
 	return v1alpha1.ReasonDrillPassed, "each world has passed a drill at " + model.FormatTime(oldest) + " or later"
 }

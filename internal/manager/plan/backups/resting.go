@@ -53,5 +53,5 @@ func describeUnchanged(in *Input, records []Record) string {
 	if count == 0 {
 		return ""
 	}
-	return fmt.Sprintf("; worlds that have not run since their backup: %d", count)
+	return fmt.Sprintf("; worlds that have not run since their last backup: %d", count)
 }

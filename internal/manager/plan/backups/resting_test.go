@@ -41,7 +41,7 @@ func TestSleepingWorldIsSkippedAndKeepsItsBackup(t *testing.T) {
 		g.expect()
 		g.wait(3 * time.Hour)
 		g.expect()
-		g.expectSummary(v1alpha1.ReasonBackedUp, "2027-01-02T04:01:00Z or later; worlds that have not run since their backup: 1")
+		g.expectSummary(v1alpha1.ReasonBackedUp, "2027-01-02T04:01:00Z or later; worlds that have not run since their last backup: 1")
 	}
 	if due := g.world.Record.DueSince; !due.IsZero() || len(g.world.Backups) != 1 {
 		t.Errorf("a backup is due since %s, and the Backups are %+v; want none due and one Backup", due, g.world.Backups)

@@ -52,7 +52,7 @@ func describe(in *Input, records []Record, oldest time.Time, overdue int) (strin
 		return v1alpha1.ReasonNoBackupYet, in.Worlds[i].Server + " has no backup yet" + describeUnfinished(&in.Worlds[i])
 	}
 	if oldest.IsZero() {
-		return v1alpha1.ReasonNoBackupYet, "no ordinal below replicas has a world yet"
+		return v1alpha1.ReasonNoBackupYet, "none of the group's current replicas has a world yet"
 	}
 	return v1alpha1.ReasonBackedUp, "each world has a backup from " + model.FormatTime(oldest) + " or later" + describeUnchanged(in, records) + describeWarning(in)
 }

@@ -77,11 +77,11 @@ func (plan *Plan) moveOccupied(in *Input, next *model.Server) {
 	plan.WaitReason = remaining.waitReason(next, in.Floor)
 	switch {
 	case plan.WaitReason == "":
-		plan.Removals = append(plan.Removals, model.Action{Name: next.Name, Note: next.Name + " is on a leaving node, and other servers have room for its players"})
+		plan.Removals = append(plan.Removals, model.Action{Name: next.Name, Note: next.Name + " is on a node that is being drained, and other servers have room for its players"})
 	case next.Retire == v1alpha1.RetireNone && remaining.free > 0 && !floorNeeds(in, next, plan.Removals):
 		plan.Retirements = []model.Action{{
 			Name: next.Name, Reason: v1alpha1.RetireNodeDraining,
-			Note: next.Name + " is on a leaving node; it accepts no new players, and its players stay until other servers can replace it",
+			Note: next.Name + " is on a node that is being drained; it accepts no new players, and its players stay until other servers can replace it",
 		}}
 	}
 }
@@ -118,7 +118,7 @@ func Unretire(servers []model.Server) ([]model.Action, []model.Server) {
 			after = slices.Clone(servers)
 		}
 		after[i].Retire = v1alpha1.RetireNone
-		actions = append(actions, model.Action{Name: s.Name, Note: "the node of " + s.Name + " is no longer leaving, or no other node can run the server"})
+		actions = append(actions, model.Action{Name: s.Name, Note: "the node of " + s.Name + " is no longer being drained, or no other node can run the server"})
 	}
 	return actions, after
 }

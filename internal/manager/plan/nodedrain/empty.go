@@ -36,7 +36,7 @@ func removeEmpty(in *Input) ([]model.Action, []string) {
 			}
 			left = without
 		}
-		actions = append(actions, model.Action{Name: s.Name, Note: s.Name + " is empty and on a leaving node"})
+		actions = append(actions, model.Action{Name: s.Name, Note: s.Name + " is empty and on a node that is being drained"})
 	}
 	return actions, kept
 }

@@ -180,7 +180,7 @@ func deferralNote(in *Input, servers []string) string {
 	d := &in.Deferral
 	note := servers[0] + " keeps its old spec until it "
 	if len(servers) > 1 {
-		note = fmt.Sprintf("%s and %d more keep their old spec, each until it ", servers[0], len(servers)-1)
+		note = fmt.Sprintf("%s and %d more keep their old spec; each server keeps the old spec until it ", servers[0], len(servers)-1)
 	}
 	switch {
 	case d.Until == v1alpha1.UntilEmpty:

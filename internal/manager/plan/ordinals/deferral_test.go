@@ -167,7 +167,7 @@ func TestStartOfDeferral(t *testing.T) {
 
 func TestDeferralSaysWhatEndsIt(t *testing.T) {
 	for want, change := range map[string]inputChange{
-		"survival-0 and 1 more keep their old spec, each until it is empty; the deadline is 2026-09-18T22:00:00Z": func(*ordinals.Input) {},
+		"survival-0 and 1 more keep their old spec; each server keeps the old spec until it is empty; the deadline is 2026-09-18T22:00:00Z": func(*ordinals.Input) {},
 		"until it sleeps;": func(in *ordinals.Input) { in.Deferral.Until, in.Deferral.Sleeps = v1alpha1.UntilAsleep, true },
 		"until it is stopped or restarted, because deferUpdate.until is Asleep and the group has no spec.sleep": untilAsleep,
 		"there is no deadline": func(in *ordinals.Input) { in.Deferral.MaxDelay = 0 },

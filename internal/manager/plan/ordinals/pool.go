@@ -17,7 +17,7 @@ const crowdedAfter = 5 * time.Second
 
 // notePartlyPublic explains why a group starts nothing. A public start would give every free ordinal a
 // claim without a title, and so use up the pool.
-const notePartlyPublic = "no server is created, because the group has WorldAssignments or claims with a title, but no spec.privateWorlds. " +
+const notePartlyPublic = "no server is created, because the group has WorldAssignments or claims with a world title, but no spec.privateWorlds. " +
 	"Set that field again, or remove the assignments and the titles"
 
 // Pool describes the private worlds of a group. The zero value means that its worlds are not private.

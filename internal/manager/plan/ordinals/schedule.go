@@ -140,7 +140,7 @@ func (p *Plan) whyNoTurn(in *Input) string {
 	case in.Channel == model.ChannelDegraded:
 		return "most agents are unreachable"
 	case syncState != model.Synced:
-		return "the manager has just started, and not all servers have reported"
+		return "the manager has just started, and not all servers have reported their state"
 	case p.Removal != nil:
 		return p.Removal.Name + " is being deleted"
 	case p.AwaitsBackup != "":

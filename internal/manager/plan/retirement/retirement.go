@@ -91,7 +91,7 @@ func unretire(server *v1alpha1.Server) Decision {
 		return Decision{}
 	case current.Kept:
 		return Decision{Next: State{Reason: current.Reason}, Note: fmt.Sprintf(
-			"the request to retire %s is canceled, but its group still retires it (%s)", server.Name, current.Reason)}
+			"the request to retire %s is canceled, but the group has its own reason to retire the server (%s)", server.Name, current.Reason)}
 	}
 	return refuse(fmt.Sprintf("%s cannot be unretired: it was retired by its group (%s), and the group would retire it again", server.Name, current.Reason))
 }

@@ -60,7 +60,7 @@ func (g *group) removeForLowDemand() []model.Action {
 	for _, s := range g.candidates() {
 		reason, until := g.keep(s, nil)
 		if reason == v1alpha1.KeepStabilizing && !until.IsZero() && !g.Now.Before(until) && !slices.Contains(g.unretired, s) {
-			return []model.Action{{Name: s.Name, Note: fmt.Sprintf("%s has been empty since %s, and %d free seats remain without it",
+			return []model.Action{{Name: s.Name, Note: fmt.Sprintf("%s has been empty since %s, and %d free seats remain without this server",
 				s.Name, model.FormatTime(s.EmptySince), g.available-availableSeats(s))}}
 		}
 	}

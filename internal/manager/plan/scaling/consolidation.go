@@ -81,6 +81,6 @@ func (g *group) consolidate(timers ConsolidationTimers) []model.Action {
 	s := slices.MinFunc(due, compareEmptiest)
 	left := freeSeatsWithout(s, g.uncommittedSeats())
 	return []model.Action{{Name: s.Name, Reason: v1alpha1.RetireConsolidation, Note: fmt.Sprintf(
-		"%s has %s; the other servers have had room for them since %s, and %d free seats will remain",
+		"%s has %s; the other servers have had room for these players since %s, and %d free seats will remain",
 		s.Name, describePlayers(s), model.FormatTime(timers[s.Name]), left)}}
 }

@@ -133,7 +133,7 @@ func TestConsolidationRecheckAndNote(t *testing.T) {
 	}
 	in.Now, in.ConsolidationTimers = plan.Recheck, plan.ConsolidationTimers
 	plan = checkActions(t, in, actionNames{Retired: []string{"b"}})
-	want := "b has 2 players; the other servers have had room for them since 2026-09-18T19:56:40Z, and 87 free seats will remain"
+	want := "b has 2 players; the other servers have had room for these players since 2026-09-18T19:56:40Z, and 87 free seats will remain"
 	if len(plan.Retirements) != 1 || plan.Retirements[0].Note != want {
 		t.Errorf("retirements = %+v, want %q", plan.Retirements, want)
 	}

@@ -113,7 +113,7 @@ func TestScaleDownToLoweredCeiling(t *testing.T) {
 
 func TestRemovalNotes(t *testing.T) {
 	lack := scaling.Decide(group([]model.Server{serving("a", 0), serving("b", 5), serving("c", 0, emptyFor(time.Hour))}))
-	if len(lack.Removals) != 1 || lack.Removals[0].Note != "c has been empty since 2026-09-18T19:00:00Z, and 95 free seats remain without it" {
+	if len(lack.Removals) != 1 || lack.Removals[0].Note != "c has been empty since 2026-09-18T19:00:00Z, and 95 free seats remain without this server" {
 		t.Errorf("removals = %+v", lack.Removals)
 	}
 	if !strings.HasSuffix(lack.String(), ": remove 1, "+lack.Removals[0].Note) {

@@ -12,7 +12,7 @@ import (
 func gameAuthentication(kind string) []Entry {
 	return slices.Concat(
 		entries(kind, v1alpha1.ConditionAccepted,
-			isFalse(v1alpha1.ReasonAuthenticationUnsupported, Error, "`server.authentication: Game` conflicts with another field, so no server is created or removed. While a change awaits confirmation, the conflict can come from the previous setting. This reason is also used if `expose` is set without `Game`."),
+			isFalse(v1alpha1.ReasonAuthenticationUnsupported, Error, "`server.authentication: Game` conflicts with another field, so no server is created or removed. While a change of authentication awaits confirmation, the previous setting still applies and can cause the conflict. This reason is also used if `expose` is set without `Game`."),
 			isFalse(v1alpha1.ReasonConfirmationRequired, Outage, "The `expose` Service does not admit players, because an allowlist, `sleep` or the Network's offline mode needs a proxy. To allow direct connections anyway, set `expose.confirmBypass`."),
 		),
 		entries(kind, v1alpha1.ConditionProgressing,

@@ -14,7 +14,7 @@ func startsAndCrashes(kind string) []Entry {
 		entries(kind, v1alpha1.ConditionBackingOff,
 			isTrue(v1alpha1.ReasonCrashLoopBackoff, Warning, "A server failed to start. The message gives the time of the next attempt."),
 			isTrue(v1alpha1.ReasonRepeatedCrashes, Warning, "The replacement of a crashed server has crashed too. The message gives the time of the next start."),
-			isFalse(v1alpha1.ReasonNoRecentFailures, None, "No failed start is delaying the next start."),
+			isFalse(v1alpha1.ReasonNoRecentFailures, None, "The group is not in a back-off, so new servers start without delay."),
 			isFalse(v1alpha1.ReasonGaveUp, None, "Six starts in a row failed. Unless slowRetrySeconds is set, the group stops retrying. To retry, restart the group, edit its spec or change its spawnery.cloud/retry annotation."),
 		),
 		entries(kind, v1alpha1.ConditionCrashing,

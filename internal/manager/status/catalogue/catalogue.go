@@ -84,13 +84,13 @@ func networkConditions() []Entry {
 		isTrue(v1alpha1.ReasonWaitingForProxies, None, "The forwarding Secret has changed, and a proxy does not have the new value yet. The message names the proxy."),
 		isTrue(v1alpha1.ReasonSecretMismatch, Error, "A proxy cannot log in to some servers, because the proxy does not have their forwarding secret. The message names the servers."),
 		isTrue(v1alpha1.ReasonSecretOutdated, None, "The servers with an earlier value of the forwarding secret are being replaced. The message names the servers."),
-		isFalse(v1alpha1.ReasonSecretInUse, None, "No server reports an earlier value of the forwarding secret."),
+		isFalse(v1alpha1.ReasonSecretInUse, None, "No server reports that it still uses an old value of the forwarding secret."),
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionTicketKeyEnforced,
 		isTrue(v1alpha1.ReasonKeyRequired, None, "The proxies accept only transfer tickets that are signed with the ticket key. Game servers do not have that key."),
 		isFalse(v1alpha1.ReasonProxiesOutdated, Warning, "Some proxies lack the ticket key, so all proxies accept tickets that are signed with the forwarding secret. "+
 			"The message names the outdated proxies. Restart their ProxyGroup."),
-		isUnknown(v1alpha1.ReasonTicketsExpiring, "The last proxy without the ticket key is gone. Tickets that this proxy signed are accepted for one more minute."),
+		isUnknown(v1alpha1.ReasonTicketsExpiring, "All proxies now have the ticket key. Transfer tickets that the last proxy without the key signed are accepted for one more minute."),
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionOnlineModeSettled,
 		isTrue(v1alpha1.ReasonOnlineModeInForce, None, "The online mode in the spec is in effect."),
@@ -147,14 +147,14 @@ func proxyGroupConditions() []Entry {
 		isFalse(v1alpha1.ReasonNoNodesDraining, None, "No proxy runs on a node that is being drained."),
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionConfigApplied,
-		isTrue(v1alpha1.ReasonConfigApplied, None, "The proxies have loaded all ConfigMaps that config refers to, if any."),
-		isFalse(v1alpha1.ReasonConfigMapInvalid, Warning, "The proxies ignore a missing or invalid part of a ConfigMap. The message gives the ConfigMap, the key, the cause and a remedy."),
-		isFalse(v1alpha1.ReasonUpstreamSecretShared, Outage, "The upstream secret is or was the Network's forwarding secret, so the proxies refuse logins that are signed with the upstream secret."),
+		isTrue(v1alpha1.ReasonConfigApplied, None, "The proxies have loaded all ConfigMaps that spec.config refers to, if any."),
+		isFalse(v1alpha1.ReasonConfigMapInvalid, Warning, "Part of a ConfigMap is missing or invalid, so the proxies ignore that part. The message gives the ConfigMap, the key, the cause and a remedy."),
+		isFalse(v1alpha1.ReasonUpstreamSecretShared, Outage, "The upstream secret equals the current or a previous value of the Network's forwarding secret, so the proxies refuse logins that are signed with the upstream secret."),
 	)...)
 	rows = append(rows, proxyLimits(kind)...)
 	rows = append(rows, upstreamEntries(kind)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionLuckPermsConnected,
-		isTrue(v1alpha1.ReasonLuckPermsConnected, None, "The proxies get permissions and events from LuckPerms. The condition is absent unless the Network sets luckPerms."),
+		isTrue(v1alpha1.ReasonLuckPermsConnected, None, "The proxies get permissions and events from LuckPerms. The condition is present only if the Network sets luckPerms."),
 		isFalse(v1alpha1.ReasonLuckPermsSecretInvalid, Warning, "The Secret in the Network's luckPerms is missing or invalid. Grants and denials from LuckPerms do not apply."),
 		isFalse(v1alpha1.ReasonLuckPermsUnreachable, Warning, "The LuckPerms REST API does not respond. Grants and denials from LuckPerms do not apply."),
 		isFalse(v1alpha1.ReasonLuckPermsKeyRefused, Warning, "The LuckPerms REST API rejects the API key. Grants and denials from LuckPerms do not apply."),
@@ -169,11 +169,11 @@ func proxyGroupConditions() []Entry {
 
 func proxyLimits(kind string) []Entry {
 	rows := entries(kind, v1alpha1.ConditionScalingLimited,
-		isTrue(v1alpha1.ReasonMaxReplicasReached, Warning, "The players need more proxies than scaling.maxReplicas allows. This limit does not cause players to be refused."),
-		isFalse(v1alpha1.ReasonWithinLimits, None, "The desired size is within scaling.maxReplicas. The condition is absent unless the group sets scaling."),
+		isTrue(v1alpha1.ReasonMaxReplicasReached, Warning, "The current player count requires more proxies than scaling.maxReplicas allows. This limit does not cause players to be refused."),
+		isFalse(v1alpha1.ReasonWithinLimits, None, "The desired size is within scaling.maxReplicas. The condition is present only if the group sets scaling."),
 	)
 	return append(rows, entries(kind, v1alpha1.ConditionRoutesAllowed,
-		isTrue(v1alpha1.ReasonRoutesAllowed, None, "The allowed groups exist and include every fallback group and every group of a forced host. The condition is absent unless the group sets routing.allowedGroups or routing.refuseUnknownHosts."),
+		isTrue(v1alpha1.ReasonRoutesAllowed, None, "The groups in routing.allowedGroups exist, and they include every fallback group and every group of a forced host. The condition is present only if the group sets routing.allowedGroups or routing.refuseUnknownHosts."),
 		isFalse(v1alpha1.ReasonProxiesOutdated, Warning, "Some proxies are too old for routing.refuseUnknownHosts, and admit every host name. The message names the proxies."),
 		isFalse(v1alpha1.ReasonBehindUpstream, Warning, "routing.refuseUnknownHosts has no effect, because the group has an upstream proxy."),
 		isFalse(v1alpha1.ReasonNoRoute, Outage, "No player can join, because routing.refuseUnknownHosts is set without a forced host."),
@@ -206,7 +206,7 @@ func serverGroupConditions() []Entry {
 		isFalse(v1alpha1.ReasonTemplateUnsupported, Error, "A layer of server.template is an image, but this Kubernetes version cannot mount images. The "+
 			"message names the layer and the alternatives."),
 		isFalse(v1alpha1.ReasonVersionHeld, Error, "A change of `VERSION` is held for confirmation, and other pod settings have changed too. Running servers are kept, and no world starts."),
-		isFalse(v1alpha1.ReasonServerNameTaken, Error, "A Server of another group already has the name that an ordinal needs. The message names that Server."),
+		isFalse(v1alpha1.ReasonServerNameTaken, Error, "A Server of another group already has the name that this group needs for one of its servers. The message names that Server."),
 		isFalse(v1alpha1.ReasonBudgetRefused, Error, "The PodDisruptionBudget could not be created, so a node drain may disconnect players. The message gives the cause."),
 		isFalse(v1alpha1.ReasonServiceRefused, Error, "The Service of spec.service or spec.expose could not be written. The servers keep running. The message gives the cause."),
 		isFalse(v1alpha1.ReasonPolicyRefused, Error, "The NetworkPolicy could not be created, so clients other than the proxies may reach the servers. The message gives the cause."),
@@ -265,9 +265,9 @@ func serverConditions() []Entry {
 		isFalse(v1alpha1.ReasonClaimNotUsable, Error, "The claim in `storage.existingClaims` is Lost, has `volumeMode: Block`, or is not bound to the volume in its `spec.volumeName`."),
 		isFalse(v1alpha1.ReasonClaimInUse, Error, "Another server uses the claim, or another pod can write to a claim in `storage.existingClaims`. The message names the pod."),
 		isFalse(v1alpha1.ReasonClaimBeingBackedUp, Warning, "A Backup is copying the world. The server starts when the copy has ended or the Backup is deleted."),
-		isFalse(v1alpha1.ReasonClaimNotRestored, Warning, "A Restore has created the claim and has not succeeded. The server starts when the Restore succeeds."),
-		isFalse(v1alpha1.ReasonVersionHeld, Error, "The group has not allowed its new `VERSION` to start on a world, or the pod's version check has blocked the start."),
-		isFalse(v1alpha1.ReasonAuthenticationUnsupported, Error, "The group's authentication conflicts with another field, so its world does not start."),
+		isFalse(v1alpha1.ReasonClaimNotRestored, Warning, "The claim was created by a Restore that has not succeeded yet. The server starts when the Restore succeeds."),
+		isFalse(v1alpha1.ReasonVersionHeld, Error, "The group's new `VERSION` is not yet approved for existing worlds, or the pod's version check has blocked the start."),
+		isFalse(v1alpha1.ReasonAuthenticationUnsupported, Error, "The group's `server.authentication` conflicts with another field, so the server does not start."),
 		isFalse(v1alpha1.ReasonImageAwaitsBackup, Warning, "`backup.beforeImageChange` requires a backup of the world before the group's new image or game version opens that world."),
 		isFalse(v1alpha1.ReasonDuplicateOrdinal, Error, "Another Server has the same ordinal."),
 		isFalse(v1alpha1.ReasonNamespaceNotPrepared, Warning, "The ServiceAccounts and the channel ConfigMap do not exist in the namespace yet.").temporary(),
@@ -280,7 +280,7 @@ func serverConditions() []Entry {
 	rows = append(rows, serverReadiness(kind)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionForwardingActive,
 		isTrue(v1alpha1.ReasonForwarding, None, "The server uses the player identities that the proxies forward."),
-		isFalse(v1alpha1.ReasonNotForwarding, Error, "The server does not use forwarding, so no players are sent to it. The message names the file and key to change."),
+		isFalse(v1alpha1.ReasonNotForwarding, Error, "The server does not use player info forwarding, so no players are sent to it. The message names the file and key to change."),
 		isFalse(v1alpha1.ReasonOnlineModeBackend, Error, "The server is in online mode and authenticates players itself, so no players are sent to it."),
 		isFalse(v1alpha1.ReasonSecretMismatch, Error, "A proxy lacks the forwarding secret that the server started with. The server's seats are not counted as free."),
 		isFalse(v1alpha1.ReasonSecretRejected, Error, "The game refused a login because the game and the proxy use different forwarding secrets. The server's seats are not counted as free."),
@@ -334,9 +334,9 @@ func serverReadiness(kind string) []Entry {
 		isFalse(v1alpha1.ReasonRecoveryTimeout, Error, "The server lost readiness and did not recover before its startup deadline."),
 		isFalse(v1alpha1.ReasonNodeNotReady, Error, "A persistent server waits, because its pod or its volume is on a node that is not ready. This is not a failure."),
 		isFalse(v1alpha1.ReasonFlapping, Error, "An ephemeral server lost readiness three times."),
-		isFalse(v1alpha1.ReasonUnresponsive, Error, "The game is running but does not respond. A frozen world is restarted."),
+		isFalse(v1alpha1.ReasonUnresponsive, Error, "The game is running but does not respond. If the server is Persistent, it is restarted."),
 		isFalse(v1alpha1.ReasonGameExited, Error, "The game exited. The message contains the exit code."),
-		isFalse(v1alpha1.ReasonGameCrashed, Error, "The game has crashed, but its process has not exited. A world that was Ready is restarted."),
+		isFalse(v1alpha1.ReasonGameCrashed, Error, "The game has crashed, but its process has not exited. If the server is Persistent and was Ready, it is restarted."),
 		isFalse(v1alpha1.ReasonSavingWorld, None, "The game is saving its world and does not respond. The startup deadline is paused."),
 		isFalse(v1alpha1.ReasonUpgradingWorld, None, "The game is upgrading its world. The startup deadline is paused."),
 		isFalse(v1alpha1.ReasonRoundEnded, None, "The game exited after its round ended. This is not a failure."),

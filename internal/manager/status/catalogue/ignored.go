@@ -7,15 +7,15 @@ import "github.com/spawnery/spawnery-operator/api/v1alpha1"
 func fieldsIgnored(kind string) []Entry {
 	return entries(kind, v1alpha1.ConditionFieldsIgnored,
 		isTrue(v1alpha1.ReasonPersistentOnly, Warning, "An Ephemeral group sets fields that apply only to a Persistent group. The message names the fields. "+
-			"The condition is informational, and is absent unless it is True."),
+			"The condition is informational, and is removed when no field is ignored."),
 		isTrue(v1alpha1.ReasonWorldsArePrivate, Warning, "A group with `privateWorlds` sets `sleep.awake`, which has no effect on private worlds."),
-		isTrue(v1alpha1.ReasonOrdinalOutOfRange, Warning, "Entries of `stoppedOrdinals` are not below `replicas`, so they do not stop any world. The message names the entries."),
+		isTrue(v1alpha1.ReasonOrdinalOutOfRange, Warning, "Entries of `stoppedOrdinals` are equal to or greater than `replicas`, so they do not stop any world. The message names the entries."),
 	)
 }
 
 func templateCopied(kind string) []Entry {
 	return entries(kind, v1alpha1.ConditionTemplateCopied,
 		isFalse(v1alpha1.ReasonWorldLeftOut, None, "A world folder in `server.template` was not copied, because the data directory already has that folder. "+
-			"The condition is informational, and is absent unless it is False."),
+			"The condition is informational, and is present only in this case."),
 	)
 }

@@ -7,7 +7,7 @@ import "github.com/spawnery/spawnery-operator/api/v1alpha1"
 // joinable returns the entries for servers that are Ready, and still get no players.
 func joinable(kind string) []Entry {
 	return entries(kind, v1alpha1.ConditionJoinable,
-		isFalse(v1alpha1.ReasonVersionUnsupported, Outage, "No client version is accepted by both the proxies and the game. The message names the versions. The condition is absent unless there is a problem."),
+		isFalse(v1alpha1.ReasonVersionUnsupported, Outage, "No client version is accepted by both the proxies and the game. The message names the versions. The condition is present only while there is a problem."),
 		isFalse(v1alpha1.ReasonUnreachable, Outage, "A proxy has failed three times in a row to connect to a Ready server. The message names the proxy, the server, the port and the likely causes. "+
 			"For an ExternalServer, this reason is also used if three logins in a row were interrupted.").temporary(),
 	)
@@ -22,6 +22,6 @@ func logins(kind string) []Entry {
 
 func addressAssigned(kind string) []Entry {
 	return entries(kind, v1alpha1.ConditionAddressAssigned,
-		isFalse(v1alpha1.ReasonLoadBalancerPending, Warning, "The load balancer of `expose` or `service` has no address yet. The condition is absent unless it is False."),
+		isFalse(v1alpha1.ReasonLoadBalancerPending, Warning, "The load balancer of `expose` or `service` has no address yet. The condition is removed when an address is assigned."),
 	)
 }

@@ -19,8 +19,8 @@ func backupConditions() []Entry {
 		isTrue(v1alpha1.ReasonCompleted, None, "The snapshot is in the repository. The message may add a warning."),
 		isTrue(v1alpha1.ReasonSnapshotLost, None, "The backup succeeded, but a later backup, a check or a drill has found that data is missing: either the snapshot, or the receipt that marks the snapshot as good."),
 		isTrue(v1alpha1.ReasonSnapshotRemoved, None, "The backup succeeded, but a later backup has removed the snapshot, as allowed by `backup.keep` and the daily, weekly and monthly retention rules."),
-		isUnknown(v1alpha1.ReasonWaitingForServer, "The server on the claim is about to start, starting, not ready or stopping."),
-		isUnknown(v1alpha1.ReasonClaimInUse, "No server runs on the claim, and another pod can write to the claim. The message names the pod."),
+		isUnknown(v1alpha1.ReasonWaitingForServer, "The server that uses the world's claim is about to start, starting, not ready or stopping."),
+		isUnknown(v1alpha1.ReasonClaimInUse, "The world's server is not running, but another pod can write to the world's claim. The message names the pod."),
 	}, runWaits(), []Entry{
 		isFalse(v1alpha1.ReasonGroupNotFound, Error, "The group does not exist or is not Persistent."),
 		isFalse(v1alpha1.ReasonClaimNotFound, Error, "The claim of the world does not exist."),
@@ -29,24 +29,24 @@ func backupConditions() []Entry {
 		isFalse(v1alpha1.ReasonCopiedObject, Error, "The object is a copy of an earlier Backup, for example from a restored namespace. The copy does not start a backup."),
 		isFalse(v1alpha1.ReasonAutosaveNotPaused, Error, "The game's autosave could not be turned off or did not stay off until the copy had ended, or region files kept changing."),
 		isFalse(v1alpha1.ReasonWorldEmpty, Error, "The claim has no files, so there is nothing to back up."),
-		isFalse(v1alpha1.ReasonWorldUnreadable, Error, "Files of the world could not be read, the world is on another volume, or the snapshot lacks the main world."),
+		isFalse(v1alpha1.ReasonWorldUnreadable, Error, "Files of the world could not be read, the world is on another volume, or the snapshot lacks the main world folder."),
 		isFalse(v1alpha1.ReasonRepositoryFull, Error, "The repository has no space left."),
 	}, runFailures())...)
 }
 
 func restoreConditions() []Entry {
 	return entries("Restore", v1alpha1.ConditionSucceeded, slices.Concat([]Entry{
-		isTrue(v1alpha1.ReasonCompleted, None, "The new claim holds the verified files. The message gives the entry for `storage.existingClaims`."),
+		isTrue(v1alpha1.ReasonCompleted, None, "The new claim holds the verified files. The message gives the entry to add to `storage.existingClaims`."),
 		isTrue(v1alpha1.ReasonDrillPassed, None, "The Restore is a drill. It has verified the whole snapshot, listed the worlds, or checked the repository. It has not restored any files."),
 		isUnknown(v1alpha1.ReasonGroupNotFound, "The group does not exist, and the Restore lacks `repository` or `size`."),
 		isUnknown(v1alpha1.ReasonClaimInUse, "A pod or a group would mount the new claim before the restore has finished. The message names the pod or group."),
 		isUnknown(v1alpha1.ReasonPermissionDenied, "The files are verified, but the operator is not permitted to mark the claim as complete. The admission policy may be outdated."),
 	}, runWaits(), []Entry{
-		isFalse(v1alpha1.ReasonClaimExists, Error, "A claim with the name of the new claim already exists. The existing claim was not changed."),
+		isFalse(v1alpha1.ReasonClaimExists, Error, "The Restore cannot create its claim, because a claim with that name already exists. The existing claim was not changed."),
 		isFalse(v1alpha1.ReasonSnapshotNotFound, Error, "The repository has no snapshot that matches `source`."),
 		isFalse(v1alpha1.ReasonClaimTooSmall, Error, "The snapshot does not fit on the new claim. For a drill, the snapshot would not fit on the claim that a real restore would create."),
 		isFalse(v1alpha1.ReasonClaimNotEmpty, Error, "The volume of the new claim already holds files. They were not changed."),
-		isFalse(v1alpha1.ReasonVerificationFailed, Error, "The restored files differ from the snapshot. For a drill, the newest snapshot is missing, or is smaller than its backup recorded."),
+		isFalse(v1alpha1.ReasonVerificationFailed, Error, "The restored files differ from the snapshot. For a drill, the newest snapshot is missing, or is smaller than the size that was recorded at backup time."),
 	}, runFailures())...)
 }
 
@@ -58,7 +58,7 @@ func runWaits() []Entry {
 		isUnknown(v1alpha1.ReasonPodRefused, "The API server rejected an object, or a value in the spec cannot be read. The message contains the error."),
 		isUnknown(v1alpha1.ReasonPodStarting, "The pod is starting."),
 		isUnknown(v1alpha1.ReasonUnschedulable, "No node can run the pod. The message quotes the scheduler."),
-		isUnknown(v1alpha1.ReasonClaimNotBound, "The pod has waited for a claim for more than a minute."),
+		isUnknown(v1alpha1.ReasonClaimNotBound, "The pod has waited for a PersistentVolumeClaim for more than a minute."),
 		isUnknown(v1alpha1.ReasonVolumesNotMounted, "The node has not mounted the pod's volumes for more than a minute."),
 		isUnknown(v1alpha1.ReasonImagePullFailed, "An image cannot be pulled."),
 		isUnknown(v1alpha1.ReasonContainerNotStarted, "A container cannot be created, usually because the Secret of the repository does not exist."),

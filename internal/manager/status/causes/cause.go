@@ -98,7 +98,7 @@ func OfRejection(accepted metav1.Condition) Cause {
 		}
 		return Cause{
 			Reason: v1alpha1.ReasonPodRefused, problem: "the API server refuses an object", quote: accepted.Message,
-			remedy: "Change the group, or the policy that refuses it",
+			remedy: "Change the group, or change the admission policy that rejects the request",
 		}
 	}
 	return Cause{}
