@@ -29,7 +29,8 @@ func (n *Namespaces) Add(list string) error {
 	for name := range strings.SplitSeq(list, ",") {
 		name = strings.TrimSpace(name)
 		if len(validation.IsDNS1123Label(name)) > 0 {
-			return fmt.Errorf("%q is not a namespace name; give names separated by commas, or omit the flag to watch all namespaces", name)
+			return fmt.Errorf("%q is not a namespace name; specify namespace names separated by commas, or omit the "+
+				"flag to watch all namespaces", name)
 		}
 		if !slices.Contains(*n, name) {
 			*n = append(*n, name)

@@ -114,7 +114,7 @@ func (o *observation) awaitRestart() backuprun.Decision {
 		return backuprun.Decision{}
 	}
 	return backuprun.Block(v1alpha1.ReasonWaitingForServer, fmt.Sprintf("server %s is about to start, and a backup would delay the start. The "+
-		"backup starts when that server is ready, or if the server has no pod after %.0f minutes",
+		"backup starts when that server is ready. It also starts if the server still has no pod after %.0f minutes",
 		naming.PersistentServerName(o.Run.Group, *o.Ordinal), restartWait.Minutes()))
 }
 

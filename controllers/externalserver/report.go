@@ -81,7 +81,7 @@ func reportAccepted(conditions *status.Conditions, observed observation, outcome
 		conditions.False(condition, v1alpha1.ReasonPodRefused, outcome.Message)
 	case observed.rival.Description != "":
 		conditions.True(condition, v1alpha1.ReasonAccepted, observed.rival.Description+
-			" takes this name as soon as it is ready for players; to hand the name over now, delete this ExternalServer")
+			" takes this name from the ExternalServer as soon as it is ready for players; to release the name now, delete this ExternalServer")
 	default:
 		conditions.True(condition, v1alpha1.ReasonAccepted, "Network "+network+" is accepted")
 	}
@@ -165,7 +165,7 @@ func reportReachable(conditions *status.Conditions, external *v1alpha1.ExternalS
 	case agentv1alpha1.Reachability_REACHABILITY_ANSWERING:
 		conditions.True(condition, v1alpha1.ReasonAnswering, address+" answers pings")
 	case agentv1alpha1.Reachability_REACHABILITY_NOT_RESOLVED:
-		conditions.False(condition, v1alpha1.ReasonAddressNotResolved, detail+"; correct spec.address, or give the name an A or AAAA record")
+		conditions.False(condition, v1alpha1.ReasonAddressNotResolved, detail+"; correct spec.address, or give the host name an A or AAAA record")
 	case agentv1alpha1.Reachability_REACHABILITY_FORBIDDEN:
 		conditions.False(condition, v1alpha1.ReasonAddressForbidden, "the agent does not connect to "+address+", because "+detail+"; correct spec.address or its DNS record")
 	case agentv1alpha1.Reachability_REACHABILITY_UNREACHABLE:
@@ -191,7 +191,7 @@ func reportForwarding(conditions *status.Conditions, external *v1alpha1.External
 		conditions.True(condition, v1alpha1.ReasonForwarding, "the server requires forwarding, and accepts the configured forwarding secret")
 	case agentv1alpha1.ForwardingState_FORWARDING_STATE_NOT_ACTIVE:
 		conditions.False(condition, v1alpha1.ReasonNotForwarding,
-			"the server accepts any name without verification, so players are not sent to it; enable Velocity forwarding on the server, or "+
+			"the server accepts any player name without verification, so players are not sent to it; enable Velocity forwarding on the server, or "+
 				"replace spec.forwardingSecretRef with forwarding: None")
 	case agentv1alpha1.ForwardingState_FORWARDING_STATE_ONLINE_MODE:
 		conditions.False(condition, v1alpha1.ReasonOnlineModeBackend, "the server is in online mode; set online-mode to false in its server.properties")
@@ -199,7 +199,7 @@ func reportForwarding(conditions *status.Conditions, external *v1alpha1.External
 		conditions.False(condition, v1alpha1.ReasonSecretRejected, "the server rejects the secret"+remedy)
 	case agentv1alpha1.ForwardingState_FORWARDING_STATE_UNSPECIFIED:
 		if report.GetSecretMissing() {
-			conditions.False(condition, v1alpha1.ReasonSecretMissing, "the server asks for forwarding, but the agent has no secret"+remedy)
+			conditions.False(condition, v1alpha1.ReasonSecretMissing, "the server asks for forwarding, but the agent has no forwarding secret"+remedy)
 			return
 		}
 		conditions.Unknown(condition, v1alpha1.ReasonNotChecked, cmp.Or(report.GetDetail(), "waiting for a probe login"))

@@ -59,7 +59,7 @@ func decide(network *v1alpha1.Network, observed observation) plan {
 		decided.onlineMode = &desired
 	} else if *effective != desired {
 		decided.pendingModeMessage = fmt.Sprintf(
-			"onlineMode is %t in the spec, but %t stays in effect. The change gives every player a new UUID, and "+
+			"onlineMode is %t in the spec, but %t stays in effect until you confirm the change. The change gives every player a new UUID, and "+
 				"worlds already exist (%s). To confirm the change, annotate this Network with %s=%t",
 			desired, *effective, summarizeNames(observed.claims), v1alpha1.AnnotationConfirmOnlineMode, desired)
 	}

@@ -67,13 +67,14 @@ func addressAdvice(group *v1alpha1.ProxyGroup) string {
 	case len(group.Spec.Upstream.TrustedCIDRs) > 0:
 		return "the upstream proxy forwards these addresses, so check how the upstream proxy is exposed"
 	case len(group.Spec.Config.ProxyProtocol.TrustedCIDRs) > 0:
-		return "the load balancers that config.proxyProtocol trusts report these addresses, so check what forwards traffic to those load balancers"
+		return "these addresses are reported by the trusted load balancers in config.proxyProtocol, so check what forwards traffic to those load " +
+			"balancers"
 	case expose.Type == v1alpha1.ExposeNodePort && expose.NodePort.ExternalTrafficPolicy == v1alpha1.TrafficCluster:
 		return "set expose.nodePort.externalTrafficPolicy to Local"
 	case expose.Type == v1alpha1.ExposeLoadBalancer && expose.LoadBalancer.ExternalTrafficPolicy == v1alpha1.TrafficCluster:
 		return "set expose.loadBalancer.externalTrafficPolicy to Local"
 	case expose.Type == v1alpha1.ExposeLoadBalancer:
-		return "the load balancer replaces the source address; let it preserve client addresses, or " + useProxyProtocol
+		return "the load balancer replaces the source address; configure the load balancer to preserve client addresses, or " + useProxyProtocol
 	case expose.Type == v1alpha1.ExposeClusterIP:
 		return "the gateway in front of the Service replaces the source address; " + useProxyProtocol
 	}
@@ -102,7 +103,7 @@ func predictAddresses(conditions *status.Conditions, group *v1alpha1.ProxyGroup)
 		if policy == v1alpha1.TrafficCluster {
 			conditions.True(v1alpha1.ConditionClientAddressHidden, v1alpha1.ReasonClusterAddresses,
 				"externalTrafficPolicy Cluster replaces the players' addresses with a node's address, so a ban by "+
-					"address affects all players; use Local")
+					"address affects all players; set externalTrafficPolicy to Local")
 			return
 		}
 		conditions.False(v1alpha1.ConditionClientAddressHidden, v1alpha1.ReasonPlayerAddresses, "externalTrafficPolicy Local preserves the players' addresses")

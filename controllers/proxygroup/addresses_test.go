@@ -81,11 +81,11 @@ func TestClientAddressHiddenFollowsLogins(t *testing.T) {
 		},
 		"a load balancer that replaces addresses": {
 			byBalancer(v1alpha1.TrafficLocal), withLogins(sessions.Fresh, [2]int32{20, 20}),
-			"True " + hidden + "the load balancer replaces the source address; let it preserve client addresses, or" + strings.TrimPrefix(proxied, ";"),
+			"True " + hidden + "the load balancer replaces the source address; configure the load balancer to preserve client addresses, or" + strings.TrimPrefix(proxied, ";"),
 		},
 		"a trusted load balancer behind another hop": {
 			trusting, withLogins(sessions.Fresh, [2]int32{20, 20}),
-			"True " + hidden + "the load balancers that config.proxyProtocol trusts report these addresses, so check what forwards traffic to those load balancers",
+			"True " + hidden + "these addresses are reported by the trusted load balancers in config.proxyProtocol, so check what forwards traffic to those load balancers",
 		},
 		"ClusterIP behind the user's gateway": {
 			v1alpha1.ProxyGroupSpec{Expose: v1alpha1.Expose{Type: v1alpha1.ExposeClusterIP}},

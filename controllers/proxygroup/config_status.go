@@ -31,7 +31,7 @@ func reportConfig(conditions *status.Conditions, group *v1alpha1.ProxyGroup, obs
 	if observed.sharesUpstreamSecret() {
 		conditions.False(v1alpha1.ConditionConfigApplied, v1alpha1.ReasonUpstreamSecretShared, "the Secret in spec.upstream.secretRef has a value "+
 			"that is or was the Network's forwarding secret. Servers can read that secret, so the proxies refuse the logins that are "+
-			"signed with it. Set a new value in Velocity and in the Secret in spec.upstream.secretRef")
+			"signed with that secret. Set a new value in Velocity and in the Secret in spec.upstream.secretRef")
 		return
 	}
 	if len(refs) == 0 {

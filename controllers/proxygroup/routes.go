@@ -22,7 +22,8 @@ func reportRoutes(conditions *status.Conditions, group *v1alpha1.ProxyGroup, obs
 	case !routing.RefusesUnknownHosts():
 		reportAllowedGroups(conditions, routing, observed.groups)
 	case len(group.Spec.Upstream.TrustedCIDRs) > 0:
-		conditions.False(condition, v1alpha1.ReasonBehindUpstream, field+" has no effect with spec.upstream; remove it, and refuse the host names in Velocity")
+		conditions.False(condition, v1alpha1.ReasonBehindUpstream, field+" has no effect with spec.upstream; remove the field, and configure "+
+			"Velocity to refuse the unwanted host names")
 	case len(outdated) > 0:
 		conditions.False(condition, v1alpha1.ReasonProxiesOutdated, fmt.Sprintf("these proxies are too old for %s, and admit every host name: %s; to replace them, %s",
 			field, shorten.Join(outdated, maxListedProblems), upgradeAdvice(group)))
@@ -52,7 +53,7 @@ func reportAllowedGroups(conditions *status.Conditions, routing *v1alpha1.Routin
 		message := fmt.Sprintf("the proxies skip routes to groups that are not in spec.routing.allowedGroups: %s. Allow the groups, or remove the routes",
 			shorten.Join(outside, maxListedGroups))
 		if len(routing.Allowed(routing.FallbackGroups)) == 0 {
-			message += ". No fallback group is allowed, so only forced hosts lead to a server"
+			message += ". No fallback group is allowed, so players can reach a server only through a forced host"
 		}
 		if len(unknown) > 0 {
 			message += ". Also, " + notFound

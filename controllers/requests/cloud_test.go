@@ -171,7 +171,7 @@ func TestStaffRefusalsExplainTheCause(t *testing.T) {
 		want    string
 	}{
 		"pin above maxReplicas":   {v1alpha1.GroupEphemeral, scaleTo(5), "cannot pin at 5 servers: maxReplicas of lobby is 4"},
-		"boost above maxReplicas": {v1alpha1.GroupEphemeral, startMore(3), "the boost would raise the floor to 5 (minReplicas 1 + active boosts 1 + requested 3), but maxReplicas of lobby is 4"},
+		"boost above maxReplicas": {v1alpha1.GroupEphemeral, startMore(3), "the boost would raise the minimum number of servers to 5 (minReplicas 1 + active boosts 1 + requested 3), but maxReplicas of lobby is 4"},
 		"a persistent group":      {v1alpha1.GroupPersistent, scaleTo(1), "lobby is persistent"},
 		"retiring a persistent server": {v1alpha1.GroupPersistent, &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_RetireServer{
 			RetireServer: &agentv1alpha1.ServerName{Server: "lobby-a"},

@@ -72,8 +72,8 @@ func TestEachAuditedRequestGetsSeparateEvent(t *testing.T) {
 		f.waitForResponse(session)
 	}
 	want := []string{
-		"lobby-a: a plugin requested 2 more servers: the boost would raise the floor to 2 (minReplicas 0 + active boosts 0 + requested 2), but maxReplicas of lobby is 0",
-		"lobby-a: a plugin requested 3 more servers: the boost would raise the floor to 3 (minReplicas 0 + active boosts 0 + requested 3), but maxReplicas of lobby is 0",
+		"lobby-a: a plugin requested 2 more servers: the boost would raise the minimum number of servers to 2 (minReplicas 0 + active boosts 0 + requested 2), but maxReplicas of lobby is 0",
+		"lobby-a: a plugin requested 3 more servers: the boost would raise the minimum number of servers to 3 (minReplicas 0 + active boosts 0 + requested 3), but maxReplicas of lobby is 0",
 		"lobby-a: a plugin requested its retirement: lobby-a is not ready yet; a server can be retired after it has been ready for 1m0s",
 		"lobby-a: a plugin sent Ada to duels", "lobby-a: a plugin sent Ben to duels",
 		"lobby-a: a plugin sent Cid to duels", "lobby-a: a plugin sent Dan to duels",

@@ -160,7 +160,8 @@ func warningsAbout(sender staffRequest, subject joinrules.Subject) []string {
 		warnings = append(warnings, "these proxies are too old to enforce the rule and must be restarted: "+strings.Join(outdated, ", "))
 	}
 	if subject.MistakesAddress() {
-		warnings = append(warnings, "this bans a player with that name, not an address; to ban the address, run "+cloudCommand("ban-ip", subject.Entry))
+		warnings = append(warnings, "the argument is treated as a player name, not an address; "+
+			"to ban the address, run "+cloudCommand("ban-ip", subject.Entry))
 	}
 	return warnings
 }

@@ -242,7 +242,7 @@ func TestStaffAreToldOfAnExposedWorld(t *testing.T) {
 		t.Fatal(err)
 	}
 	response := f.handle(adding(&agentv1alpha1.RuleChange{Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_ALLOWLIST_ONLY}))
-	if !strings.Contains(response.GetDetail(), "would close spec.expose of modpack") || len(f.rules()) > 0 {
+	if !strings.Contains(response.GetDetail(), "would block all players who join through spec.expose of modpack") || len(f.rules()) > 0 {
 		t.Errorf("response = %v, want a refusal and no rule", response)
 	}
 	if response = f.banEveOnline(); !strings.Contains(response.GetDetail(), "modpack through spec.expose bypass all JoinRules") || len(f.rules()) != 1 {

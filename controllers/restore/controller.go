@@ -117,7 +117,7 @@ func (r *Reconciler) start(ctx context.Context, lock *backuprun.Lock, observed *
 		return backuprun.Decision{}, err
 	case pod != nil:
 		return backuprun.Block(v1alpha1.ReasonClaimInUse, fmt.Sprintf(
-			"pod %s names claim %s, and would mount the claim before the restore finishes; delete that pod", pod.Name, observed.Claim)), nil
+			"pod %s references claim %s, and would mount the claim before the restore finishes; delete that pod", pod.Name, observed.Claim)), nil
 	}
 	var objects backuprun.Objects
 	if observed.claim == nil {

@@ -133,7 +133,8 @@ func (o *observation) describeSoftware(last serverspec.Software) string {
 	if o.Group == nil || last.Image == "" || last.SameSettings(podspec.SoftwareOfGroup(o.Group)) {
 		return ""
 	}
-	return "The group's server software differs from status.software, and may convert the world. To roll back, change the group's image and env before the world starts. "
+	return "The group's server software differs from status.software, and may convert the world. To return to the software of the backup, change " +
+		"the group's image and env before the world starts. "
 }
 
 // addRemedy says what becomes of the claim of a Restore that fails.

@@ -24,7 +24,7 @@ func (r *Reconciler) createPodOnFreeClaim(ctx context.Context, rs *reconcileStat
 	mount := rs.observed.mount
 	if other := r.ClaimLocks.Lock(mount, r.Clock.Now()); other != "" {
 		return waitForClaim(claims.Problem{Reason: v1alpha1.ReasonClaimInUse, Message: fmt.Sprintf(
-			"claim %s may be mounted by pod %s, which is being created; wait, the operator checks again", mount.Claim, other)})
+			"claim %s may be mounted by pod %s, which is being created; wait for the operator to check again", mount.Claim, other)})
 	}
 	var busyUntil time.Time
 	defer func() { r.ClaimLocks.Unlock(mount, busyUntil) }()

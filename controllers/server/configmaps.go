@@ -35,8 +35,8 @@ func reportConfigMaps(conditions *status.Conditions, rs *reconcileState) {
 	switch {
 	case len(followed) == 0:
 	case len(missing) > 0:
-		conditions.False(condition, v1alpha1.ReasonConfigMapIncomplete, "a new pod would fail to start, so ConfigMap changes do not replace this server; "+
-			"restore the keys that the group uses in "+nameConfigMaps(missing))
+		conditions.False(condition, v1alpha1.ReasonConfigMapIncomplete, "this server is not replaced to apply ConfigMap changes, because a new "+
+			"pod would fail to start; restore the keys that the group uses in "+nameConfigMaps(missing))
 	case len(changed) > 0:
 		conditions.False(condition, v1alpha1.ReasonConfigMapChanged, nameConfigMaps(changed)+" "+english.PluralWord(len(changed), "has", "have")+" changed")
 	default:

@@ -105,13 +105,13 @@ func TestPodState(t *testing.T) {
 		"evicted": {pod(func(p *corev1.Pod) {
 			p.Status.Phase = corev1.PodFailed
 			p.Status.Conditions = []corev1.PodCondition{{Type: corev1.DisruptionTarget, Status: corev1.ConditionTrue}}
-		}), ready, phase.PodEvicted, "its node stopped"},
+		}), ready, phase.PodEvicted, "stopped or lost by the node"},
 		"rejected by the kubelet": {pod(func(p *corev1.Pod) {
 			p.Status = corev1.PodStatus{Phase: corev1.PodFailed, Reason: "OutOfcpu", Message: "no room"}
 		}), time.Time{}, phase.PodEvicted, "no room"},
 		"ended for good despite its restart policy": {pod(gameExits(0, "Completed"), restarting, func(p *corev1.Pod) {
 			p.Status.Phase = corev1.PodSucceeded
-		}), ready, phase.PodEvicted, "its node stopped"},
+		}), ready, phase.PodEvicted, "stopped or lost by the node"},
 		"crash loop":                        {pod(gameCrashLoops(3, 1)), time.Time{}, phase.PodGameExited, "exited with code 1"},
 		"too few restarts for a crash loop": {pod(gameCrashLoops(2, 1)), time.Time{}, phase.PodWaiting, ""},
 		"crashed and will be restarted":     {pod(gameExits(1, "Error"), restarting), ready, phase.PodWaiting, ""},

@@ -217,11 +217,13 @@ func reportCounts(conditions *status.Conditions, counts sessions.CountComparison
 		conditions.True(v1alpha1.ConditionCountsAgree, v1alpha1.ReasonCountsMatch, "the game server and the proxies report the same player count")
 	case counts.Game > counts.Proxies:
 		conditions.False(v1alpha1.ConditionCountsAgree, v1alpha1.ReasonRosterDisagrees, fmt.Sprintf(
-			"the game server reports %d players and the proxies report %d. Players may be bypassing the proxies, "+
-				"or a plugin or mod adds fake players. The operator uses %d, so the server does not count as empty", counts.Game, counts.Proxies, counts.Game))
+			"the game server reports %d players and the proxies report %d. Players may be bypassing the proxies, or a plugin or mod adds fake "+
+				"players. The operator uses %d as the player count, so the server "+
+				"does not count as empty", counts.Game, counts.Proxies, counts.Game))
 	default:
 		conditions.False(v1alpha1.ConditionCountsAgree, v1alpha1.ReasonRosterDisagrees, fmt.Sprintf(
-			"the proxies report %d players and the game server reports %d. A plugin may be hiding players, or "+
-				"the game server keeps abandoned connections open. The operator uses %d, so the server does not count as empty", counts.Proxies, counts.Game, counts.Proxies))
+			"the proxies report %d players and the game server reports %d. A plugin may be hiding players, or the game server keeps abandoned "+
+				"connections open. The operator uses %d as the player count, so the server "+
+				"does not count as empty", counts.Proxies, counts.Game, counts.Proxies))
 	}
 }

@@ -84,7 +84,7 @@ func resizeRejectedMessage(err error, claim *corev1.PersistentVolumeClaim) strin
 	case kube.RejectionReason(err) == v1alpha1.ReasonPermissionDenied:
 		advice = "grant the operator the RBAC permissions of its release"
 	case strings.Contains(message, "must support resize"):
-		advice = fmt.Sprintf("set allowVolumeExpansion: true on StorageClass %q if its storage can grow volumes; "+
+		advice = fmt.Sprintf("set allowVolumeExpansion: true on StorageClass %q if its storage supports volume expansion; "+
 			"otherwise copy the world to a larger claim", ptr.Deref(claim.Spec.StorageClassName, ""))
 	}
 	return truncateWithSuffix(message, ". What to do: "+advice+".")

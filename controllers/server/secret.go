@@ -86,8 +86,8 @@ func (p proxySecrets) waitMessage() string {
 	case !p.reported:
 		return changed + fmt.Sprintf("Proxy %s has not reported to the manager yet", p.name)
 	case len(p.digests) == 0:
-		return changed + fmt.Sprintf("Proxy %s is too old to reload the Secret; put the old value into the key \"previous\", "+
-			"and set the annotation %s on its ProxyGroup", p.name, v1alpha1.AnnotationRestartedAt)
+		return changed + fmt.Sprintf("Proxy %s is too old to reload the Secret; put the old value into the key \"previous\" of the Secret, and "+
+			"set the annotation %s on the proxy's ProxyGroup", p.name, v1alpha1.AnnotationRestartedAt)
 	}
 	return changed + fmt.Sprintf("Proxy %s does not have the new value yet; the kubelet usually updates a pod's files within two minutes", p.name)
 }

@@ -17,11 +17,11 @@ func (s *state) authenticationProblem() string {
 	case s.verified():
 		return ""
 	case probed == agentv1alpha1.ForwardingState_FORWARDING_STATE_ACTIVE:
-		return "the game starts its login with a plugin request instead of authentication: " +
-			"remove its forwarding, such as the mod FabricProxy-Lite, or set spec.server.authentication to Proxy"
+		return "the game starts its login with a plugin request instead of authentication: remove proxy forwarding from the game, for example the " +
+			"mod FabricProxy-Lite, or set spec.server.authentication to Proxy"
 	case probed == agentv1alpha1.ForwardingState_FORWARDING_STATE_NOT_ACTIVE:
-		return "the game lets players in without authentication, so no players are sent to it: " +
-			"make the image keep online-mode=true in server.properties, and remove any plugin that skips the authentication"
+		return "the game lets players in without authentication, so no players are sent to it: configure the image to keep online-mode=true in " +
+			"server.properties, and remove any plugin that skips the authentication"
 	case s.forwarding.probeError != "":
 		return "the probe login could not verify online mode: " + s.forwarding.probeError
 	}

@@ -70,7 +70,7 @@ func TestLeftoverForwardingIsNamed(t *testing.T) {
 	settings.Authentication, settings.ForwardingSecret = mctest.Offline, forwardingSecret
 	p.startGame(settings)
 	p.startAgent()
-	p.waitForNotReady("remove its forwarding")
+	p.waitForNotReady("remove proxy forwarding")
 }
 
 // A proxy's directory may still show an earlier pod at this address.

@@ -63,7 +63,8 @@ func (p *pluginBackend) CanStayAwake() error {
 		return refuse(http.StatusConflict, "%s belongs to an ephemeral group, whose servers do not sleep; to prevent the group from scaling down, "+
 			"create a boost", self.Server)
 	case self.State == pluginapi.Stopping:
-		return refuse(http.StatusConflict, "%s is already stopping, so it cannot stay awake; ask again after its next start", self.Server)
+		return refuse(http.StatusConflict, "%s is already stopping, so it cannot stay awake; repeat the request "+
+			"after the server's next start", self.Server)
 	case isOld:
 		return refuse(http.StatusNotImplemented, "the manager (version %s) does not support sleeping worlds; this request requires an upgrade of "+
 			"the operator", old.ManagerVersion)

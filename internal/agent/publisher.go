@@ -49,7 +49,8 @@ func (p *publisher) AddGate(name string) error {
 	return p.publish(p.gateLimit, func(s *state) (pluginapi.Published, error) {
 		if s.wasReady {
 			return s.published, &pluginapi.StatusError{Status: http.StatusConflict, Message: fmt.Sprintf(
-				"%s has already become ready; list %s in spec.server.readinessGates of ServerGroup %s, so that the gate exists from the start",
+				"%s has already become ready, so it is too late to add a readiness gate; list %s in spec.server.readinessGates of ServerGroup %s, "+
+					"so that the gate exists from the start",
 				s.spec.Server, name, s.spec.Group)}
 		}
 		return s.published.WithGate(name)

@@ -100,7 +100,7 @@ func (g gameSaving) command(ctx context.Context, cause error, command string, wa
 		// PaperMC/Folia 05dca87, Commands.java in 0001-Region-Threading-Base.patch. Without a save,
 		// nothing would wait for the writes that are under way.
 		return "", fmt.Errorf("the game answered %.200q to %s; Folia lacks that command, so its worlds can be backed up only while "+
-			"they are stopped; with another server, check whether a plugin replaces the command", answer, command)
+			"they are stopped; with other server software, check whether a plugin replaces the command", answer, command)
 	}
 	return "", fmt.Errorf("the game answered %.200q to %s; check whether a plugin replaces that command", answer, command)
 }

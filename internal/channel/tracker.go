@@ -17,7 +17,7 @@ import (
 
 var (
 	// ErrUnavailable means that no manager that supports the request is connected.
-	ErrUnavailable = errors.New("no manager that supports the request is connected")
+	ErrUnavailable = errors.New("no manager is connected, or the manager does not support the request")
 	// ErrTimeout means that no response arrived within Request.Timeout.
 	ErrTimeout = errors.New("the manager did not respond in time")
 	// ErrAborted means that Request.Abort was closed.

@@ -148,7 +148,7 @@ func EachEntry(in io.Reader, visit func(*tar.Header, io.Reader) error) error {
 		case err != nil:
 			return err
 		case !filepath.IsLocal(header.Name):
-			return fmt.Errorf("the path %q leads out of its folder, or is not valid on this system", header.Name)
+			return fmt.Errorf("the path %q points outside its folder, or is not valid on this system", header.Name)
 		}
 		header.Name = path.Clean(header.Name)
 		if err := visit(header, archive); err != nil {

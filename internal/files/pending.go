@@ -108,7 +108,7 @@ func (p *Pending) Commit() error {
 		err = p.Sync()
 	}
 	if !p.isOwn() {
-		return fmt.Errorf("another copy is writing %s; try again when that copy has ended", p.name)
+		return fmt.Errorf("another copy operation is writing %s; try again when that operation has ended", p.name)
 	}
 	if err := cmp.Or(err, p.Close()); err != nil {
 		return p.Explain(err)

@@ -14,7 +14,7 @@ import (
 )
 
 // ErrLoneDimension refuses a dimension in place of the main world.
-var ErrLoneDimension = errors.New("this is a single dimension, so the main world would lose its overworld; " +
+var ErrLoneDimension = errors.New("the import contains only a single dimension, so the main world would lose its overworld; " +
 	"specify the dimension's folder on the server with --into, or add --force")
 
 // Digest identifies the files of a world, in whichever order they are added.

@@ -14,8 +14,8 @@ import (
 )
 
 // errRoundTrip is returned when the merged file does not parse to the intended values.
-var errRoundTrip = errors.New("the file was not written, because reading it again would not give the merged values: provide this " +
-	"file with spec.server.template instead")
+var errRoundTrip = errors.New("the file was not written, because the merged values cannot be saved in a form that is read back correctly: provide " +
+	"this file with spec.server.template instead")
 
 // withoutBOM removes a byte-order mark and converts UTF-16 to UTF-8. Editors on Windows write such
 // files, and several of the game's parsers cannot read them.

@@ -133,8 +133,8 @@ func TestAFileThatCannotBeReadSafelyIsRefused(t *testing.T) {
 	tests := map[string]struct{ path, content, want string }{
 		"aliases of aliases":         {"a.yml", doubling.String(), "line 14: aliases add more than 50000 keys and values or 2 MiB"},
 		"aliases of a long text":     {"a.yml", "a: &a " + strings.Repeat("x", 1<<20) + "\nb: [*a, *a, *a]\n", "line 2: aliases add more than"},
-		"an alias within its anchor": {"a.yml", "a: &a\n  b: *a\n", "line 2: an alias is part of its own anchor"},
-		"a merge of text":            {"a.yml", "a: {<<: text}\n", "line 1: << takes a map or a list of maps"},
+		"an alias within its anchor": {"a.yml", "a: &a\n  b: *a\n", "line 2: a YAML alias is used inside the anchor that it refers to"},
+		"a merge of text":            {"a.yml", "a: {<<: text}\n", "line 1: the YAML merge key << requires a map or a list of maps"},
 		"deep YAML":                  {"a.yml", strings.Repeat("[", 200) + strings.Repeat("]", 200), "nested more than 100 deep"},
 		"deep JSON":                  {"a.json", strings.Repeat("[", 1<<20), "nested more than 255 deep"},
 		"YAML in Windows-1252":       {"a.yml", "a: 1\nb: \xa7a\n", "line 2 is not UTF-8: save the file as UTF-8"},

@@ -43,8 +43,8 @@ func ReservedVariables() []ReservedKey {
 		{"NETWORK_COMPRESSION_THRESHOLD", "proxies and servers must use the same value"},
 		{"MANAGEMENT_SERVER_*", "the agent uses the management server; to turn that server off, set spec.server.managementServer to Disabled"},
 		{"STOP_DURATION", "use spec.terminationGracePeriodSeconds"},
-		{"ENABLE_AUTOPAUSE", "a paused game does not respond; use spec.sleep, or scaling.minReplicas in an Ephemeral group"},
-		{"ENABLE_AUTOSTOP", "servers are stopped by the operator; use spec.sleep, or scaling in an Ephemeral group"},
+		{"ENABLE_AUTOPAUSE", "a paused game does not respond; to stop idle servers, use spec.sleep, or scaling.minReplicas in an Ephemeral group"},
+		{"ENABLE_AUTOSTOP", "servers are stopped by the operator; to stop idle servers, use spec.sleep, or scaling in an Ephemeral group"},
 		{"PAPER_VELOCITY_SECRET", "use the Network's forwardingSecretRef"},
 	}
 }

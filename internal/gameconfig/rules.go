@@ -102,7 +102,7 @@ func (r fileRules) checkSpelling(o Overlay, keys, existing []string) []error {
 		}
 		unknown = append(unknown, key)
 	}
-	r.warnAboutKeys(o, "these keys are written, but this release does not know them, so check their spelling", unknown)
+	r.warnAboutKeys(o, "these keys are written, but this release of Spawnery does not recognize them, so check their spelling", unknown)
 	return problems
 }
 

@@ -183,7 +183,7 @@ func TestUnknownKeyIsWrittenWithWarning(t *testing.T) {
 			file := overlay(test.path, test.over)
 			got, warnings := mergeFile(t, lobby(), test.path, nil, file)
 			want := []string{test.path + " (key file of the ConfigMap tuning): these keys are written, " +
-				"but this release does not know them, so check their spelling: " + test.key}
+				"but this release of Spawnery does not recognize them, so check their spelling: " + test.key}
 			if !strings.HasSuffix(got, test.over) || !slices.Equal(warnings, want) {
 				t.Errorf("got %q with the warnings %q, want %q", got, warnings, want)
 			}
@@ -208,7 +208,7 @@ func TestTheKeysOfCurrentGamesAreKnown(t *testing.T) {
 		overlay(paperGlobal, string(folia)),
 	} {
 		_, warnings := mergeFile(t, lobby(), file.Path, nil, file)
-		if all := strings.Join(warnings, "\n"); strings.Contains(all, "does not know") {
+		if all := strings.Join(warnings, "\n"); strings.Contains(all, "does not recognize") {
 			t.Error(all)
 		}
 	}

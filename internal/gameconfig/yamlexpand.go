@@ -59,7 +59,7 @@ func (e *expansion) expand(node *yaml.Node, depth int) error {
 
 func (e *expansion) replaceAlias(alias *yaml.Node) error {
 	if e.open[alias.Alias] {
-		return fmt.Errorf("line %d: an alias is part of its own anchor: write the values without the alias", alias.Line)
+		return fmt.Errorf("line %d: a YAML alias is used inside the anchor that it refers to: write the values without the alias", alias.Line)
 	}
 	copied, ok := e.clone(alias.Alias)
 	if !ok {
@@ -111,7 +111,7 @@ func flatten(mapping *yaml.Node) error {
 		}
 		for _, source := range sources {
 			if source.Kind != yaml.MappingNode {
-				return fmt.Errorf("line %d: << takes a map or a list of maps", key.Line)
+				return fmt.Errorf("line %d: the YAML merge key << requires a map or a list of maps", key.Line)
 			}
 			content = appendMissing(content, source, winners)
 		}

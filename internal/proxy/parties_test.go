@@ -288,7 +288,7 @@ func TestPartyIsRefusedAtOnce(t *testing.T) {
 	n := newPatientNetwork(t)
 	n.settings.Permissions = permitted("Ada", "Ben", "Cy", "Dee", "Eve")
 	f := newPartyFixture(n, requirePermission, "Ada", "Ben", "Cy", "Dee", "Eve", "Fay")
-	f.expectRefused(f.move(partyRequest("arena", "Ada", "Ben", "Cy", "Dee", "Eve")), "has 5 players, but a server there has only 4 playable seats")
+	f.expectRefused(f.move(partyRequest("arena", "Ada", "Ben", "Cy", "Dee", "Eve")), "has 5 players, but a server at the destination has only 4 playable seats")
 	f.addArena("arena-a", 2) // A plugin has set fewer seats than the group.
 	f.expectRefused(f.move(partyRequest("arena", "Ada", "Ben", "Cy")), "only 2 playable seats")
 	f.expectRefused(f.move(partyRequest("arena-a", "Ada", "Ben", "Cy")), "only 2 playable seats")

@@ -195,7 +195,7 @@ func TestUpstreamSecretMustBeItsOwn(t *testing.T) {
 	defer config.Listener.Close()
 	defer config.HTTP.Close()
 	config.UpstreamSecretFile = u.secretFile
-	for content, want := range map[string]string{secret: "a secret of their own", "\n": "is empty"} {
+	for content, want := range map[string]string{secret: "create a separate secret", "\n": "is empty"} {
 		u.writeFile(u.secretFile, content)
 		if _, err := New(config, logr.Discard()); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("New() with the secret %q = %v, want an error with %q", content, err, want)

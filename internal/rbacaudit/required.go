@@ -34,8 +34,8 @@ func apiPermissions() []Permission {
 		},
 		{
 			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "worldassignments", Verbs: []string{"get", "list", "watch", "create"},
-			Reason: "An assignment gives a private world to its members. The manager creates an assignment when a plugin or a `/cloud` command " +
-				"requests a world, and never edits or deletes assignments.",
+			Reason: "A WorldAssignment assigns a private world to a set of players, who are its members. The manager creates an assignment when a " +
+				"plugin or a `/cloud` command requests a world, and never edits or deletes assignments.",
 		},
 		{
 			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "scaleboosts", Verbs: []string{"get", "list", "watch", "create", "delete"},
@@ -60,7 +60,7 @@ func apiPermissions() []Permission {
 		},
 		{
 			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "restores", Verbs: []string{"get", "list", "watch", "create", "delete"},
-			Reason: "The manager runs each Restore. It creates the drills that a group's spec.backup.drillSchedule schedules, and deletes " +
+			Reason: "The manager runs each Restore. It creates restore drills according to a group's spec.backup.drillSchedule, and deletes " +
 				"old drills that the group owns. It does not create or delete any other Restore.",
 		},
 		{Scope: Cluster, Group: v1alpha1.GroupName, Resource: "backups/status", Verbs: []string{"get", "patch"}, Reason: status},
@@ -82,9 +82,10 @@ func workloadPermissions() []Permission {
 			Scope: Cluster, Resource: "pods",
 			Verbs: []string{"get", "list", "watch", "create", "patch", "delete"},
 			Reason: "Servers and proxies run as bare pods. The manager creates them, labels them while they have players, and deletes them. It " +
-				"admits the pods of `kubectl spawnery files` with an annotation, and deletes abandoned ones. Each Backup and Restore runs one " +
-				"pod. The manager gives each server pod a second owner, so that a foreground deletion waits for the drain. Before it starts a " +
-				"server on an existing claim, it lists the namespace's other pods to find any pod that still mounts the claim.",
+				"sets an annotation on the pods of `kubectl spawnery files` to let them proceed, and deletes those pods if they are " +
+				"abandoned. Each Backup and Restore runs one pod. The manager gives each server pod a second owner, so that a foreground " +
+				"deletion waits for the drain. Before it starts a server on an existing claim, it lists the namespace's other pods to find " +
+				"any pod that still mounts the claim.",
 		},
 		{
 			// The verbs delete and update are omitted on purpose. Without delete, a bug can leave
@@ -137,7 +138,7 @@ func supportPermissions() []Permission {
 		},
 		{
 			Scope: Cluster, Resource: "serviceaccounts", Names: []string{"spawnery-server", "spawnery-proxy"}, Verbs: []string{"get"},
-			Reason: "The manager checks whether it manages an existing ServiceAccount with this name.",
+			Reason: "The manager reads an existing ServiceAccount with this name to check whether that ServiceAccount is managed by Spawnery.",
 		},
 		{
 			Scope: Cluster, Resource: "configmaps", Verbs: []string{"create"},
@@ -150,7 +151,8 @@ func supportPermissions() []Permission {
 		{
 			Scope: Cluster, Resource: "configmaps", Names: []string{"spawnery-crashes"}, Verbs: []string{"get", "patch"},
 			Reason: "The manager keeps the error line of each recent crash in this ConfigMap. The line can contain a password, so it is not " +
-				"stored in an object's status, which more users can read. The manager does not read your ConfigMaps or pod logs.",
+				"stored in an object's status: more users can read a status than this ConfigMap. The manager does not read your ConfigMaps or " +
+				"pod logs.",
 		},
 		{
 			Scope: Cluster, Resource: "secrets", Verbs: []string{"create"},

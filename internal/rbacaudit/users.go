@@ -38,8 +38,8 @@ func UserRoles() []UserRole {
 		},
 		{
 			Name: "spawnery-booster", Permissions: slices.Concat(read, boost),
-			Purpose: "Allows scaling groups within their `maxReplicas`. This includes a pin to 0, which closes a group, " +
-				"and ending other users' boosts.",
+			Purpose: "Allows scaling groups within their `maxReplicas`. This includes pinning a group to 0 servers, which closes the group to " +
+				"players, and ending other users' boosts.",
 		},
 		{
 			Name: "spawnery-editor", AggregatedTo: []string{"edit", "admin"}, Permissions: edit,
@@ -62,7 +62,7 @@ func spawneryRules(verbs []string, reason string, resources ...string) []Permiss
 
 // adminPermissions returns what spawnery-admin has beyond spawnery-viewer and spawnery-editor.
 func adminPermissions() []Permission {
-	const events = "`status`, `why`, `report` and `kubectl events` show what happened."
+	const events = "`status`, `why`, `report` and `kubectl events` read events to show what happened."
 	inspect := []string{"get", "list"}
 	return []Permission{
 		{
@@ -76,12 +76,12 @@ func adminPermissions() []Permission {
 		},
 		{
 			Scope: Cluster, Resource: "pods", Verbs: []string{"get", "list", "watch"},
-			Reason: "Commands find the pods of servers and proxies. `logs` and `restart` watch those pods.",
+			Reason: "The kubectl plugin's commands look up the pods of servers and proxies. `logs` and `restart` watch those pods.",
 		},
 		{
 			Scope: Cluster, Resource: "pods", Verbs: []string{"create", "delete"},
-			Reason: "`files` runs a short-lived pod on a claim. A pod can use any ServiceAccount and Secret of the namespace. Without a Pod " +
-				"Security level, a pod can take over its node.",
+			Reason: "`files` runs a short-lived pod on a claim. A pod can use any ServiceAccount and Secret of the namespace. If the namespace " +
+				"does not enforce a Pod Security level, a pod can take over its node.",
 		},
 		{
 			Scope: Cluster, Resource: "configmaps", Names: []string{"spawnery-channel"}, Verbs: []string{"get"},
@@ -89,7 +89,8 @@ func adminPermissions() []Permission {
 		},
 		{
 			Scope: Cluster, Resource: "pods/exec", Verbs: []string{"get", "create"},
-			Reason: "`players`, `send`, `exec`, `console`, `files` and `why` run a program in a pod. A WebSocket request is a get, and an SPDY request is a create.",
+			Reason: "`players`, `send`, `exec`, `console`, `files` and `why` run a program in a pod. A WebSocket request needs the `get` verb, " +
+				"and an SPDY request needs the `create` verb.",
 		},
 		{Scope: Cluster, Resource: "pods/log", Verbs: []string{"get"}, Reason: "`logs` and `report` read logs. `backup` and `restore` use logs to show their progress."},
 		{

@@ -75,7 +75,8 @@ func (r Reconciler) updateService(ctx context.Context, existing, desired *corev1
 	}
 	err := r.Client.Patch(ctx, updated, client.MergeFromWithOptions(existing, client.MergeFromWithOptimisticLock{}), r.Owner)
 	if apierrors.IsInvalid(err) && existing.Spec.Type == updated.Spec.Type && !ptr.Equal(existing.Spec.LoadBalancerClass, updated.Spec.LoadBalancerClass) {
-		return fmt.Errorf("%w. For a new load balancer with another address, run: kubectl delete service %s -n %s", err, existing.Name, existing.Namespace)
+		return fmt.Errorf("%w. To create a new load balancer, which will have a different address, run: kubectl "+
+			"delete service %s -n %s", err, existing.Name, existing.Namespace)
 	}
 	return kube.Wrap(kube.IgnoreStale(err), "patch service %s", existing.Name)
 }

@@ -95,7 +95,7 @@ func (w Writer) createRuns(ctx context.Context, group *v1alpha1.ServerGroup, kin
 
 var backupNotes = map[v1alpha1.BackupTrigger]string{
 	v1alpha1.TriggerSchedule:    "backup.schedule is due",
-	v1alpha1.TriggerImageChange: "backup.beforeImageChange requires a backup before the group's image or game version starts on this world",
+	v1alpha1.TriggerImageChange: "backup.beforeImageChange requires a backup before this world starts with the group's current image or game version",
 }
 
 // buildBackup builds a Backup without an owner, so that it still names its snapshot after the group

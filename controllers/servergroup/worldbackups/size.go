@@ -51,7 +51,7 @@ func SizeWarning(group *v1alpha1.ServerGroup) string {
 	if size < warnFrom {
 		return ""
 	}
-	return fmt.Sprintf("the worlds' backup records may grow this object to %s bytes, and etcd by default rejects a status larger than %s. "+
-		"Shorten spec.image or the names in spec.backup.repository, or put additional worlds into another group",
+	return fmt.Sprintf("the worlds' backup records may increase the size of this ServerGroup to %s bytes, and etcd by default rejects a status "+
+		"larger than %s. Shorten spec.image or the names in spec.backup.repository, or put additional worlds into another group",
 		humanize.Comma(int64(size)), humanize.Comma(objectLimit))
 }

@@ -39,7 +39,7 @@ func (s *State) reportRestarts(conditions *status.Conditions, decided plan.Plan)
 		conditions.True(v1alpha1.ConditionRestartScheduled, v1alpha1.ReasonRestarting, restarts.Note)
 	case len(restarts.Missed) > 0:
 		conditions.False(v1alpha1.ConditionRestartScheduled, v1alpha1.ReasonRestartMissed, fmt.Sprintf(
-			"%s: the restart scheduled for %s was skipped, because it could not start within an hour. The manager was not running, "+
+			"%s: the restart scheduled for %s was skipped, because it could not start within an hour. Possible causes: the manager was not running, "+
 				"another server was not Ready, or a backup had not ended. The next restart is due at %s",
 			shorten.Join(restarts.Missed, maxListedServers), model.FormatTime(times.Last), model.FormatTime(times.Next)))
 	default:

@@ -121,7 +121,7 @@ var wakeNotes = map[v1alpha1.AwakeReason]string{
 	v1alpha1.AwakePlayers:         "waking, because a player is waiting",
 	v1alpha1.AwakeWindow:          "waking, because a window of spec.sleep.awake is open",
 	v1alpha1.AwakeRequested:       "waking, because an " + v1alpha1.AnnotationAwakePrefix + "WORLD annotation requests it",
-	v1alpha1.AwakeFirstStart:      "starting once before sleeping, because no start has succeeded yet",
+	v1alpha1.AwakeFirstStart:      "starting once before sleeping, because the world has never started successfully",
 	v1alpha1.AwakeProxiesOutdated: "waking, because a proxy is too old to wake worlds",
 	v1alpha1.AwakeInvalidSchedule: "waking, because a window of spec.sleep.awake is invalid",
 }

@@ -173,7 +173,7 @@ func (p *Pauser) renew(ctx context.Context, id string) error {
 	p.expire(ctx)
 	switch {
 	case p.pause.id != id:
-		return fmt.Errorf("%w: the agent has restarted, or has begun another pause", errBroken)
+		return fmt.Errorf("%w: the agent has restarted, or has begun another autosave pause", errBroken)
 	case !p.pause.active:
 		return cmp.Or(p.pause.broken, fmt.Errorf("%w: it was released", errBroken))
 	}

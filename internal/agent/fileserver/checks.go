@@ -33,7 +33,7 @@ func (s *server) checkSpace(needs string, bytes int64) error {
 		free += left.Size
 	}
 	if known && free < bytes {
-		return fmt.Errorf(needs+", and the claim has %s free. Nothing was changed; make room with files rm, or raise storage.size",
+		return fmt.Errorf(needs+", and the claim has %s free. Nothing was changed; free some space with the files rm command, or raise storage.size",
 			humanize.IBytes(uint64(bytes)), humanize.IBytes(uint64(free)))
 	}
 	return nil

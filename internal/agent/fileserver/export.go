@@ -122,7 +122,7 @@ func (e *export) visit(name string, info fs.FileInfo) error {
 		return e.packer.Add(e.entryOf(name, info), nil)
 	case info.Mode()&fs.ModeSymlink != 0:
 		return fmt.Errorf("%s is a link, so the export would omit the linked files; stop the world, and copy the world and the link's target with "+
-			"files get", name)
+			"the files get command", name)
 	case info.Mode().IsRegular():
 		return e.sendFile(name)
 	}

@@ -39,7 +39,7 @@ func (s *server) newGuard() func(name string) error {
 func (s *server) checkVolume(name string) error {
 	for _, volume := range s.OtherVolumes {
 		if datadir.Within(name, volume) {
-			return fmt.Errorf("%s is another volume of the group; if that volume is a claim, specify it as pvc/NAME", volume)
+			return fmt.Errorf("%s is on a separate volume of the group; if that volume is a claim, specify it as pvc/NAME", volume)
 		}
 	}
 	return nil

@@ -85,14 +85,14 @@ func (s *server) get(context.Context) error {
 
 func (s *server) getFolder() error {
 	if !s.Folder {
-		return fmt.Errorf("%s is a folder; specify a file, or use files ls or files get", s.path())
+		return fmt.Errorf("%s is a folder; specify a file, or use the files ls or files get command", s.path())
 	}
 	entry, err := s.dir.Describe(s.path())
 	if err != nil {
 		return err
 	}
 	if s.InUse != "" && (entry.IsWorld || datadir.Within(s.mainWorld(), s.path())) {
-		s.note("The game may save during this copy. For a consistent copy of the world, use files export.")
+		s.note("The game may save during this copy. For a consistent copy of the world, use the files export command.")
 	}
 	if err := s.stream.Send(files.Reply{Entries: []files.Entry{entry}}); err != nil {
 		return err
@@ -132,7 +132,7 @@ func (s *server) checkRemoval(name string) error {
 	case err != nil:
 		return err
 	case name == ".":
-		return errors.New("the whole directory cannot be removed; specify its files and folders")
+		return errors.New("the whole directory cannot be removed; specify the files and folders inside it")
 	case info.IsDir() && !s.Folder:
 		return fmt.Errorf("%s is a folder; add -r to remove it with all its files", name)
 	}

@@ -113,7 +113,7 @@ func (d *delivery) receive(ctx context.Context) error {
 func (d *delivery) store(header *tar.Header, content io.Reader) error {
 	if d.isSkipped(header.Name) {
 		if header.Name == serverspec.SoftwareFile || header.Name == datadir.ImportDir {
-			d.note(header.Name + " was left out, because the file applies only to its original claim.")
+			d.note(header.Name + " was left out, because the file applies only to the claim that it was copied from.")
 		}
 		return nil
 	}

@@ -92,8 +92,8 @@ func (d *delivery) isOccupied(folder string) bool {
 func (d *delivery) replace(world string) error {
 	switch {
 	case world == ".":
-		return errors.New("the directory itself holds a world, and a copy would mix the two worlds; remove the existing world's files first, or " +
-			"specify another folder")
+		return errors.New("the destination directory itself holds a world, and a copy would mix the two worlds; remove the existing world's files " +
+			"first, or specify another folder")
 	case !d.ReplaceWorlds:
 		return wouldMix(world)
 	}
@@ -137,7 +137,7 @@ func (d *delivery) checkPath(entry files.Entry) error {
 	case err != nil:
 		return err
 	case old.Mode().Type() != entry.Mode.Type():
-		return fmt.Errorf("%s exists as another type of file; remove it, or choose another name", name)
+		return fmt.Errorf("%s already exists with a different file type; remove it, or choose another name", name)
 	case old.IsDir():
 		return nil
 	case old.Mode().IsRegular():

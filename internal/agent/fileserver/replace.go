@@ -115,7 +115,8 @@ func (s *server) undoImport(ctx context.Context, world string) error {
 // findReplaced returns the earlier version of a world. put keeps a world's whole path, and import only its name.
 func (s *server) findReplaced(world string) (string, error) {
 	if path.Dir(s.Replaced) != replacedDir || !s.dir.IsFolder(s.Replaced) {
-		return "", fmt.Errorf("%s is not a replaced world, or its import is undone already; set --undo to a folder that files ls shows in %s",
+		return "", fmt.Errorf("%s is not a world that an import replaced, or that import has already been undone; set --undo to a folder that the "+
+			"files ls command shows in %s",
 			s.Replaced, replacedDir)
 	}
 	for _, from := range []string{path.Join(s.Replaced, world), path.Join(s.Replaced, path.Base(world))} {

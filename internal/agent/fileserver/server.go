@@ -71,7 +71,7 @@ func (s *server) serve(ctx context.Context) error {
 		files.Import: s.importWorld, files.Export: s.exportWorld, files.SFTP: s.serveSFTP,
 	}[s.Operation]
 	if !known {
-		return fmt.Errorf("the pod does not support the operation %q; use the plugin version that matches the operator", s.Operation)
+		return fmt.Errorf("the pod does not support the operation %q; use the kubectl plugin version that matches the operator", s.Operation)
 	}
 	if err := s.open(); err != nil {
 		return err
@@ -135,7 +135,7 @@ func explain(err error) string {
 	case errors.Is(err, fs.ErrNotExist):
 		return text + "; files ls shows the names"
 	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
-		return text + "; make room with files rm, or raise storage.size"
+		return text + "; free some space with the files rm command, or raise storage.size"
 	case errors.Is(err, fs.ErrPermission):
 		return fmt.Sprintf("%s for user %d; set the group's server.user to the files' owner. On a node with SELinux, "+
 			"set the Network's defaults.seLinuxLevel and start the world once", text, os.Getuid())

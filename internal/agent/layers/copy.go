@@ -79,7 +79,7 @@ func skip(entry fs.DirEntry) error {
 
 func readError(name string, err error) error {
 	if errors.Is(err, fs.ErrPermission) {
-		return fmt.Errorf("%s cannot be read by user %d, group %d: change its mode in the layer, or set spec.server.user: %w",
+		return fmt.Errorf("%s cannot be read by user %d, group %d: change its file permissions in the template layer, or set spec.server.user: %w",
 			name, os.Getuid(), os.Getgid(), err)
 	}
 	return fmt.Errorf("%s cannot be read: %w", name, err)
@@ -156,7 +156,7 @@ func (c *layerCopier) copyLink(name string) error {
 		return readError(name, err)
 	}
 	if path.IsAbs(target) || !filepath.IsLocal(path.Join(path.Dir(name), target)) {
-		return fmt.Errorf("%s is a link to %s, which is outside the layer: replace the link with the file", name, target)
+		return fmt.Errorf("%s is a link to %s, which is outside the layer: replace the link with a copy of its target", name, target)
 	}
 	needed, err := c.needsCopy(name, func(fs.FileInfo) bool {
 		existing, err := c.data.Readlink(name)

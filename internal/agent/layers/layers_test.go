@@ -219,7 +219,7 @@ func TestInvalidLayerIsNamedAndChangesNothing(t *testing.T) {
 		},
 		"relative link out of the layer": {
 			layer: layer{always, tree{"plugins/a.jar": "-> ../../a.jar"}},
-			want:  "layer 2 (claim maps-2): plugins/a.jar is a link to ../../a.jar, which is outside the layer: replace the link with the file",
+			want:  "layer 2 (claim maps-2): plugins/a.jar is a link to ../../a.jar, which is outside the layer: replace the link with a copy of its target",
 		},
 		"absolute link": {
 			layer: layer{always, tree{"a": "-> /etc/passwd"}}, want: "a is a link to /etc/passwd, which is outside the layer",

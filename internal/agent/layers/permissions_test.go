@@ -44,11 +44,11 @@ func TestPermissionErrorsNameTheFileAndUser(t *testing.T) {
 	}{
 		"unreadable file": {
 			func(cfg layers.Config) error { return os.Chmod(filepath.Join(cfg.Spec.Layers[0].Root, "a/key"), 0o600) },
-			"server.template, layer 1 (claim maps-1): a/key cannot be read by user 0, group 0: change its mode in the layer, or set spec.server.user",
+			"server.template, layer 1 (claim maps-1): a/key cannot be read by user 0, group 0: change its file permissions in the template layer, or set spec.server.user",
 		},
 		"unreadable directory": {
 			func(cfg layers.Config) error { return os.Chmod(filepath.Join(cfg.Spec.Layers[0].Root, "a"), 0o700) },
-			"server.template, layer 1 (claim maps-1): a cannot be read by user 0, group 0: change its mode in the layer, or set spec.server.user",
+			"server.template, layer 1 (claim maps-1): a cannot be read by user 0, group 0: change its file permissions in the template layer, or set spec.server.user",
 		},
 		"read-only volume": {
 			func(cfg layers.Config) error { return os.Chmod(cfg.DataDir, 0o755) },

@@ -88,7 +88,7 @@ func (c *layerCopier) admitIfMissing(name, main string) error {
 		return c.stageOrigin(origin)
 	case err != nil:
 		c.log.Info("left out a world, because the data directory has one", "path", name, "kept", kept)
-		c.leftOut = append(c.leftOut, fmt.Sprintf("%s was kept, and the map in layer %d was not copied", kept, c.index+1))
+		c.leftOut = append(c.leftOut, fmt.Sprintf("%s was kept, and the map in template layer %d was not copied", kept, c.index+1))
 		return fs.SkipDir
 	case mark.Size() > 0:
 		c.completing = append(c.completing, origin)

@@ -47,7 +47,7 @@ func expectStart(t *testing.T, cfg layers.Config, want tree, wantNote string) {
 	}
 }
 
-const keptWorld = "the existing folder world was kept, and the map in layer 1 was not copied"
+const keptWorld = "the existing folder world was kept, and the map in template layer 1 was not copied"
 
 func TestWorldsAreNotMixed(t *testing.T) {
 	old, bukkit := mapOf("old", "world"), mapOf("new", "world", "world_nether", "world_the_end")

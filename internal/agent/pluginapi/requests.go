@@ -91,7 +91,7 @@ func (d *Duration) UnmarshalJSON(content []byte) error {
 	case err != nil:
 		return fmt.Errorf(`"for" is %q but must be a duration such as 90m, 2h or 3d`, text)
 	case parsed < time.Second:
-		return fmt.Errorf(`a boost lasts at least a second and at most seven days, not %s; omit "for" to get one hour`, text)
+		return fmt.Errorf(`a boost must last at least a second and at most seven days, not %s; omit "for" to get one hour`, text)
 	}
 	*d = Duration(parsed)
 	return nil

@@ -353,7 +353,8 @@ func servePlayableSlots(c call) (any, error) {
 		return nil, err
 	}
 	if body.PlayableSlots < 1 || body.PlayableSlots > math.MaxInt32 {
-		return nil, badRequest("playableSlots is %d and has to be at least 1 and at most %d; to stop accepting players, PUT %s with joins Closed",
+		return nil, badRequest("playableSlots is %d and has to be at least 1 and at most %d; to stop accepting players, PUT %s with joins set to "+
+			"Closed",
 			body.PlayableSlots, math.MaxInt32, JoinsPath)
 	}
 	return c.updateOverrides(func(overrides *Overrides) { overrides.PlayableSlots = &body.PlayableSlots })
@@ -384,7 +385,7 @@ func serveRoundEnd(c call) (any, error) {
 	if self, _ := c.agent.Self(); self.Ordinal != nil {
 		return nil, &StatusError{Status: http.StatusConflict, Message: fmt.Sprintf(
 			"cannot end a round on %s: it belongs to a persistent group, whose games restart in place; to stop "+
-				"accepting players, PUT %s with joins Closed",
+				"accepting players, PUT %s with joins set to Closed",
 			self.Server, JoinsPath)}
 	}
 	return c.updateOverrides((*Overrides).EndRound)

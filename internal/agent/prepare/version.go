@@ -13,7 +13,7 @@ import (
 type VersionHeldError struct{ Change serverspec.VersionChange }
 
 func (e VersionHeldError) Error() string {
-	return fmt.Sprintf("Minecraft %s is not started on a world of %s; the status of the ServerGroup "+
+	return fmt.Sprintf("Minecraft %s is not started on a world that was saved by version %s; the status of the ServerGroup "+
 		"explains how to fix this", e.Change.To, e.Change.From)
 }
 

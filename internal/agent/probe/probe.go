@@ -96,7 +96,7 @@ func judgeAnswers(conn *protocol.Conn) (agentv1alpha1.ForwardingState, error) {
 			return state, err
 		}
 	}
-	return unknown, fmt.Errorf("the game sent %d login packets, and none showed its forwarding state", maxPackets)
+	return unknown, fmt.Errorf("the game sent %d login packets, and none of them showed whether forwarding is enabled", maxPackets)
 }
 
 // handlePacket returns the forwarding state that a packet reveals. If the packet does not reveal

@@ -177,7 +177,7 @@ func TestInconclusiveLoginIsAnError(t *testing.T) {
 					write(t, conn, 0x20, nil)
 				}
 			},
-			"none showed its forwarding state",
+			"none of them showed whether forwarding is enabled",
 		},
 	}
 	for name, test := range tests {

@@ -101,7 +101,8 @@ func (r *run) backup(ctx context.Context) (job.Result, error) {
 		return job.Result{}, err
 	}
 	if len(best.changed) > 0 {
-		b.warn("Files kept changing during the copy, and may be inconsistent: %s. Add those that you do not need to backup.exclude.", listPaths(best.changed))
+		b.warn("Files kept changing during the copy, and may be inconsistent: %s. If you do not need these "+
+			"files, add them to backup.exclude.", listPaths(best.changed))
 	}
 	return job.Result{
 		SnapshotID: made.ID, SnapshotTime: made.Time.UTC(), SizeBytes: best.Bytes, AddedBytes: b.added, Files: best.Files,
@@ -120,7 +121,8 @@ func (b *backup) scan() (files, error) {
 	case world.count == 0 && isEmpty(b.WorldDir):
 		return files{}, fail(job.WorldEmpty, "The claim has no files to back up. Start the server or restore its world.")
 	case world.count == 0:
-		return files{}, fail(job.WorldUnreadable, "The claim is not empty, but has no files to copy. Check backup.exclude. Links are not followed.")
+		return files{}, fail(job.WorldUnreadable, "The claim is not empty, but has no files to copy. Check backup.exclude. The backup does not "+
+			"follow symbolic links.")
 	}
 	return world, nil
 }
@@ -227,7 +229,8 @@ func (p pass) check(copyErr error, after files) error {
 	}
 	if at := slices.IndexFunc(p.changed, after.holdsTerrain); at >= 0 {
 		return fail(job.AutosaveNotPaused, "Region files such as %s kept changing, so the copy may be damaged and does not count as a backup. "+
-			"Stop the plugin or program that saves this world, add the world to backup.exclude, or back it up while its server is stopped.", p.changed[at])
+			"Stop the plugin or program that saves this world, add the world to backup.exclude, or back up the world while its server is "+
+			"stopped.", p.changed[at])
 	}
 	return nil
 }

@@ -29,8 +29,9 @@ func (b *backup) checkCoverage() error {
 			_, exit = b.layout.trace(path.Join(level, part))
 		}
 		if isGap(exit) {
-			return fail(job.WorldUnreadable, "The world would not be in the snapshot, because %q is another volume or leads out of the data directory. "+
-				"Move the world to the server's claim. To back up only the other files, add /%s to backup.exclude.", exit, strings.TrimPrefix(exit, "/"))
+			return fail(job.WorldUnreadable, "The world would not be in the snapshot, because %q is another volume or points outside the data "+
+				"directory. Move the world to the server's claim. To back up only the other "+
+				"files, add /%s to backup.exclude.", exit, strings.TrimPrefix(exit, "/"))
 		}
 	}
 	links, unused := b.survey()
@@ -41,8 +42,8 @@ func (b *backup) checkCoverage() error {
 		}
 	}
 	if len(gaps) > 0 {
-		b.warn("The snapshot lacks the files of other volumes, and of links that lead out of the data directory: %s. "+
-			"Move them to the server's claim, or add these paths to backup.exclude.", listPaths(gaps))
+		b.warn("The snapshot lacks the files of other volumes, and the targets of links that point outside the data directory: %s. Move these "+
+			"files to the server's claim, or add these paths to backup.exclude.", listPaths(gaps))
 	}
 	for _, pattern := range unused {
 		if remedy := mistakeIn(pattern, b.Spec.DataDir); remedy != "" {

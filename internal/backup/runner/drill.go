@@ -118,7 +118,7 @@ func (r *run) readBack(ctx context.Context, all catalog) (job.Result, error) {
 			"rewritten. Back up the world, and run the drill again.", chosen, read, recorded)
 	}
 	if room := r.Spec.CapacityBytes; room > 0 && read > room {
-		return job.Result{}, fail(job.ClaimTooSmall, "Snapshot %s is intact, but it has %s, and a Restore would create a claim of %s. "+
+		return job.Result{}, fail(job.ClaimTooSmall, "Snapshot %s is intact, but its size is %s, and a Restore would create a claim of only %s. "+
 			"Raise the group's storage.size, or the drill's spec.size if that field is set.", chosen, formatBytes(read), formatBytes(room))
 	}
 	return listed, nil

@@ -40,7 +40,8 @@ var remedies = map[job.Failure]string{
 	job.RepositoryAccessDenied: "The repository's storage refused access. " +
 		"Check the credentials in the Secret and their permissions, or the owner of the files on the repository's claim.",
 	job.RepositoryNotFound: "There is no repository at this location. Check RESTIC_REPOSITORY in the Secret, or repository.claimName.",
-	job.RepositoryFull:     "The repository's storage is full. Enlarge it, and then lower backup.keep, keepDaily, keepWeekly or keepMonthly, or extend backup.exclude.",
+	job.RepositoryFull: "The repository's storage is full. Expand the storage. Then, to use less space, lower backup.keep, keepDaily, " +
+		"keepWeekly or keepMonthly, or add paths to backup.exclude.",
 	job.RepositoryLocked: "Another process has locked the repository. " +
 		"Try again when that process has ended. If nothing uses the repository, run restic unlock --remove-all.",
 	job.RepositoryDamaged: "The repository has lost data, so its snapshots may not be restorable. Nothing was removed. Find out what deletes the " +

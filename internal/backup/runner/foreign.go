@@ -80,7 +80,7 @@ func (r *run) checkLevel(restored files) {
 		worlds = append(worlds, world.Folder+"/")
 	}
 	if len(worlds) == 0 {
-		r.warn("The snapshot has no %s and no regions, so a server would generate a new world. Check source.snapshotID.", datadir.LevelFile)
+		r.warn("The snapshot has no %s and no region files, so a server would generate a new world. Check source.snapshotID.", datadir.LevelFile)
 		return
 	}
 	r.warn("A server would look for %s/ and generate a new world, but the snapshot has %s. Move the files, or set level-name, before you use the claim.",

@@ -54,7 +54,7 @@ func (b *backup) checkSnapshot(ctx context.Context, made pass, world mainWorld) 
 		switch {
 		case len(missing) == 0:
 		case slices.ContainsFunc(part, isStored):
-			b.warn("The snapshot lacks regions of the main world: %s. Check backup.exclude.", listPaths(missing))
+			b.warn("The snapshot lacks region files of the main world: %s. Check backup.exclude.", listPaths(missing))
 		default:
 			return fail(job.WorldUnreadable, "The main world %q is on the claim, but the snapshot lacks %s. The snapshot does not count as a backup, and no earlier snapshot was removed. "+
 				"Check backup.exclude: an entry without a leading slash matches that name in every folder.", world.folder, listPaths(missing))

@@ -70,7 +70,7 @@ func (r *run) checkContent(chosen snapshot, restored files) {
 	}
 	// restic repair snapshots drops what the repository has lost, and keeps the tags (cmd/restic/cmd_rewrite.go).
 	if has, had := restored.bytes, chosen.sizes()[bytesKey]; has < had {
-		r.warn("The snapshot has lost %s since its backup, so the snapshot was repaired or rewritten. Check the world, or restore another "+
+		r.warn("The snapshot is %s smaller than its backup recorded, so the snapshot was repaired or rewritten. Check the world, or restore another "+
 			"snapshot.", formatBytes(had-has))
 	}
 }
@@ -123,7 +123,7 @@ func (r *run) choose(all catalog) (snapshot, error) {
 // warnOfID gives the warnings for a snapshot that an ID has selected.
 func (r *run) warnOfID(all catalog, chosen snapshot) {
 	if title := r.Spec.World.Title; title != chosen.tag(titleKey) && title != "" {
-		r.warn("The snapshot has no title, and is restored with the title %s. Check that it contains the right world.", title)
+		r.warn("The snapshot has no private world title, and is restored with the title %s. Check that it contains the right world.", title)
 	}
 	if chosen.isOwn() && chosen.receipt == nil {
 		r.warn("The snapshot is not the result of a successful backup, and may be inconsistent.")
@@ -151,7 +151,7 @@ func (r *run) chooseNewest(all catalog) (snapshot, error) {
 		name, remedy := nameOf(hostOf(world), world.Title), "Correct the source."
 		if !before.IsZero() {
 			name += " from " + before.UTC().Format(time.RFC3339) + " or earlier"
-			remedy = "Choose a later time, or correct the source."
+			remedy = "Choose a later time, or correct the Restore's spec.source."
 		}
 		return snapshot{}, fail(job.SnapshotNotFound, "There is no good snapshot of %s. %s %s", name, remedy, all.overview())
 	}

@@ -118,7 +118,7 @@ func TestRestoreWarnsIfSnapshotHasLostFilesSinceItsReceipt(t *testing.T) {
 	f := newFixture(t)
 	f.addEarlierBackup("bytes=25")
 	result, _ := f.restore()
-	f.expect(result, "", "has lost 7 B since its backup")
+	f.expect(result, "", "is 7 B smaller than its backup recorded")
 }
 
 func TestRestoreNoticesDamagedData(t *testing.T) {

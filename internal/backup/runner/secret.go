@@ -36,7 +36,7 @@ func (r *run) configure() error {
 	}
 	if !r.Spec.RepositoryOnClaim && !remoteLocation.MatchString(r.location()) {
 		// A directory in the pod would be lost with the pod.
-		return fail(job.RepositoryNotConfigured, "The Secret has no RESTIC_REPOSITORY that names remote storage, such as "+
+		return fail(job.RepositoryNotConfigured, "RESTIC_REPOSITORY in the Secret is missing or does not specify remote storage, such as "+
 			"s3:https://HOST/BUCKET. Set that key in the Secret in repository.secretRef, or set repository.claimName.")
 	}
 	var environment []string

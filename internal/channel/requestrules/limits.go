@@ -137,14 +137,15 @@ func (b Boost) Admit(group Group, now time.Time) (time.Time, *Denial) {
 	case b.Server == "" && group.CreatedByStaff >= MaxStaffBoosts:
 		return time.Time{}, denyTooManyByStaff(group)
 	case floor > group.Max:
-		return time.Time{}, deny(AboveMaxReplicas, "the boost would raise the floor to %d (minReplicas %d + active boosts %d + requested %d), but maxReplicas of %s is %d",
+		return time.Time{}, deny(AboveMaxReplicas, "the boost would raise the minimum number of servers to %d (minReplicas %d + active boosts %d "+
+			"+ requested %d), but maxReplicas of %s is %d",
 			floor, group.Min, group.Boosted, b.Replicas, group.Name, group.Max)
 	}
 	return now.Add(duration), nil
 }
 
 func denyDuration(duration time.Duration) *Denial {
-	return deny(Malformed, "a boost lasts at least a second and at most seven days, not %s", duration)
+	return deny(Malformed, "a boost must last at least a second and at most seven days, not %s", duration)
 }
 
 func denyPersistent(group Group) *Denial {
@@ -168,7 +169,7 @@ func (p Pin) Admit(group Group, now time.Time) (time.Time, *Denial) {
 	duration := cmp.Or(p.Duration, DefaultDuration)
 	switch {
 	case p.Replicas < 0:
-		return time.Time{}, deny(Malformed, "a pin needs 0 or more servers, not %d", p.Replicas)
+		return time.Time{}, deny(Malformed, "the number of servers to pin must be 0 or more, not %d", p.Replicas)
 	case duration < time.Second || duration > MaxDuration:
 		return time.Time{}, denyDuration(duration)
 	case group.Size == Fixed:
@@ -210,7 +211,8 @@ const (
 func (s Server) AdmitRetire(now time.Time) *Denial {
 	switch {
 	case s.Size == Fixed:
-		return deny(Unsupported, "%s belongs to the persistent group %s and cannot be replaced; to stop accepting players, PUT /v1/joins with joins Closed", s.Name, s.Group)
+		return deny(Unsupported, "%s belongs to the persistent group %s and cannot be replaced; to stop accepting players, PUT /v1/joins with "+
+			"joins set to Closed", s.Name, s.Group)
 	case s.Phase == Leaving:
 		return nil
 	case s.Phase == Starting:

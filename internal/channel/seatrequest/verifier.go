@@ -131,7 +131,7 @@ func (v *Verifier) recordNonce(n nonce, now time.Time) error {
 		return errors.New("the request is a replay")
 	}
 	if len(v.current) >= maxNonces {
-		return errors.New("too many recent requests to detect replays")
+		return errors.New("the agent cannot check for a replayed request, because there are too many recent requests")
 	}
 	v.current[n] = struct{}{}
 	return nil

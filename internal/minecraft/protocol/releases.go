@@ -46,12 +46,12 @@ func (p *Version) checkLogin() error {
 	for _, version := range p.Releases {
 		major, minor, patch := parseRelease(version)
 		if major > newestLoginMajor || major == newestLoginMajor && minor > newestLoginMinor {
-			return fmt.Errorf("versions: the login of Minecraft %s is not supported, because it changes after %s; "+
+			return fmt.Errorf("versions: the login of Minecraft %s is not supported, because the login sequence changes after %s; "+
 				"remove the row and upgrade to a release of Spawnery that supports this version", version, newest)
 		}
 		if p.Number > newestLogin && (major != newestLoginMajor || minor != newestLoginMinor || patch == "") {
-			return fmt.Errorf("versions: %q is not a patch release such as %s.1; a row can add no other version after protocol %d, "+
-				"because the login changes after %[2]s", version, newest, newestLogin)
+			return fmt.Errorf("versions: %q is not a patch release such as %s.1; after protocol %d, a row can add only patch releases, because "+
+				"the login sequence changes after %[2]s", version, newest, newestLogin)
 		}
 	}
 	return nil

@@ -220,7 +220,7 @@ func (row *tableRow) toVersion() (*Version, error) {
 		return nil, errors.New("protocol must be a released protocol number, and versions must not be empty")
 	}
 	if p.Source == "" {
-		return nil, errors.New("source is missing; set it to the origin of the packet ids")
+		return nil, errors.New("source is missing; use this field to state where the packet ids come from")
 	}
 	if !slices.Contains([]SuccessTail{TailStrictErrorHandling, TailNone, TailSessionID}, p.SuccessTail) {
 		return nil, fmt.Errorf("loginSuccess %q is unknown", p.SuccessTail)

@@ -76,7 +76,7 @@ func ValidateCommand(command string) error {
 	case strings.TrimSpace(command) == "":
 		return errors.New("the command is empty")
 	case len(command) > MaxCommandBytes:
-		return fmt.Errorf("the command has %d bytes, and RCON takes at most %d", len(command), MaxCommandBytes)
+		return fmt.Errorf("the command has %d bytes, but RCON accepts at most %d", len(command), MaxCommandBytes)
 	case strings.ContainsAny(command, "\x00\r\n"):
 		return errors.New("the command contains a line break or a zero byte; send one command at a time")
 	}
@@ -160,7 +160,7 @@ func readPacket(r io.Reader) (int32, string, error) {
 		return 0, "", fmt.Errorf("reading from RCON: %w", err)
 	}
 	if length < overheadBytes || length > overheadBytes+MaxAnswerBytes {
-		return 0, "", fmt.Errorf("the server sent a packet of %d bytes, which is not RCON", length)
+		return 0, "", fmt.Errorf("the server sent a packet of %d bytes, which is not a valid RCON packet", length)
 	}
 	packet := make([]byte, length)
 	if _, err := io.ReadFull(r, packet); err != nil {

@@ -23,7 +23,8 @@ func problemOf(group *v1alpha1.ServerGroup) string {
 	case group.HasPrivateWorlds():
 		return needs + "does not work with privateWorlds, because its players cannot be moved to their worlds. Remove one of the two fields"
 	case ptr.Deref(group.Spec.Replicas, 0) > 1:
-		return needs + "allows only one world, because its players cannot choose among several. Set replicas to 1, and give each other world its own group"
+		return needs + "allows only one world, because its players cannot choose among several worlds. Set replicas to 1, and give each other " +
+			"world its own group"
 	case group.Spec.JoinPermission.Mode != "":
 		return needs + "does not work with joinPermission, because the proxies do not learn the players' UUIDs. Remove joinPermission, and use " +
 			"the game's whitelist"

@@ -66,7 +66,7 @@ func (g Group) held(field, value string) Group {
 	g.Hold = describe("The worlds keep running and starting with their earlier setting")
 	cannotForward := g.Spec.Server.Flavor == v1alpha1.FlavorVanilla && g.Record.Identity == v1alpha1.IdentityFromForwarding
 	if cannotForward || problemOf(g.ServerGroup) != "" {
-		g.Hold = describe("Running servers are kept. No world starts, because the rest of the spec does not work with the earlier setting")
+		g.Hold = describe("Running servers are kept. No world starts, because the rest of the spec is incompatible with the earlier setting")
 		g.Refusal = g.Hold
 	}
 	return g

@@ -58,14 +58,15 @@ func CheckExposure(group Group, guards Guards) Closure {
 	case ptr.Deref(group.Spec.Expose.ConfirmBypass, false):
 		return Closure{}
 	case guards.Offline:
-		risk = "the Network is in offline mode, so direct players could use any name, and no JoinRule would stop them"
+		risk = "the Network is in offline mode, so players who connect directly could use any name, and no JoinRule would stop them"
 	case guards.Allowlist:
-		risk = "direct players would bypass the Network's allowlist"
+		risk = "players who connect directly would bypass the Network's allowlist"
 	case group.Sleeps():
-		risk = "direct players could not wake the world from spec.sleep"
+		risk = "players who connect directly could not wake the world when it sleeps (spec.sleep)"
 	default:
 		return Closure{}
 	}
-	return Closure{v1alpha1.ReasonConfirmationRequired, fmt.Sprintf("spec.expose does not admit players, because %s. Remove spec.expose, or accept this with: "+
+	return Closure{v1alpha1.ReasonConfirmationRequired, fmt.Sprintf("spec.expose does not admit players, because %s. Remove spec.expose. Or, to "+
+		"let players bypass the proxies anyway, run: "+
 		`kubectl patch servergroup %s -n %s --type merge -p '{"spec":{"expose":{"confirmBypass":true}}}'`, risk, group.Name, group.Namespace)}
 }

@@ -131,7 +131,8 @@ func (s *State) guardAddition(subject Subject, rule *v1alpha1.JoinRule, own, oth
 	case err != nil:
 		return refuse(nil, "%v", err)
 	case longest != rule:
-		return refuse(subject.Undo(), "%s %s (JoinRule %s), so nothing was changed; to shorten it", subject, describeEnd(longest), longest.Name)
+		return refuse(subject.Undo(), "%s %s (JoinRule %s), so nothing was changed; "+
+			"to shorten the rule's duration", subject, describeEnd(longest), longest.Name)
 	case countOmitted(others, *rule) > 0:
 		return refuse(nil, "the rules of network %s have reached the limit of %s; remove some bans or allowlist entries first", s.Network, Limit)
 	}

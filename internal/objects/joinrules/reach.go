@@ -163,7 +163,8 @@ var gapKinds = []struct {
 	},
 	{
 		Note, func(e encounter) bool { return e.passed && e.grantsByUUID && e.kind == v1alpha1.JoinRuleMaintenance },
-		"maintenance also closes %s to staff whose bypass is granted by UUID or by LuckPerms; list them by name in the Network's spec.permissions",
+		"maintenance also closes %s to staff whose bypass permission is granted by UUID or by LuckPerms; to let them join, list them by name in " +
+			"the Network's spec.permissions",
 	},
 }
 
@@ -226,8 +227,9 @@ func (s *State) guardReach(subject Subject) Plan {
 		return Plan{}
 	}
 	if closed := s.Reach.groups(func(w world) bool { return w.open && !w.openWithAllowlist }); len(closed) > 0 && !s.AllowlistIsOn() {
-		return refuse(nil, "the allowlist would close spec.expose of %s to everyone, because only a proxy can check the allowlist; use the game's "+
-			"own whitelist there, and set spec.expose.confirmBypass if other groups need the allowlist", shorten.Join(closed, maxListed))
+		return refuse(nil, "the allowlist would block all players who join through spec.expose of %s, because only a proxy can check the "+
+			"allowlist; use the game's own whitelist for those players, and set spec.expose.confirmBypass if other groups need the "+
+			"allowlist", shorten.Join(closed, maxListed))
 	}
 	if !AllowsAnyone(s.Rules) {
 		return refuse([]string{"allowlist", "add", "PLAYER"}, "the allowlist is empty, so no player could join; to add a player")

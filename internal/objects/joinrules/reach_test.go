@@ -90,7 +90,7 @@ func TestNoCommandClosesAWorldToEveryone(t *testing.T) {
 		plan        Plan
 		wantRefusal string
 	}{
-		"an allowlist closes expose":     {at(exposed, byName).PlanAddition(on), "would close spec.expose of survival to everyone"},
+		"an allowlist closes expose":     {at(exposed, byName).PlanAddition(on), "would block all players who join through spec.expose of survival"},
 		"adding a player would not help": {at(exposed).PlanAddition(on), "use the game's own whitelist"},
 		"no UUID admits a passed client": {at(passed, byUUID).PlanAddition(on), "could not admit any player to survival"},
 		"the last name stays":            {at(passed, byName, byUUID, on).PlanRemoval(byName.Subject), "could not admit any player to survival"},

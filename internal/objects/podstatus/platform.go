@@ -68,5 +68,5 @@ func Interrupted(pod *corev1.Pod) bool {
 // DescribeEnd says why the platform has ended a pod.
 func DescribeEnd(pod *corev1.Pod) string {
 	return strings.TrimRight(cmp.Or(pod.Status.Message, Condition(pod, corev1.DisruptionTarget).Message, pod.Status.Reason,
-		"its node stopped or lost its containers; see the pod's events"), ". ")
+		"the pod's containers were stopped or lost by the node; see the pod's events"), ". ")
 }

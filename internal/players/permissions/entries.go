@@ -64,7 +64,7 @@ func New(entries []*agentv1alpha1.PermissionGroup) *Rules {
 	byName := map[string]int{}
 	for i, e := range entries {
 		if _, duplicate := byName[e.Name]; duplicate {
-			r.warn("permissions: %q is defined more than once; only the first is inherited", e.Name)
+			r.warn("permissions: %q is defined more than once; entries that inherit from this name use only its first definition", e.Name)
 			continue
 		}
 		byName[e.Name] = i

@@ -189,7 +189,7 @@ func TestWarnings(t *testing.T) {
 		{Name: "b", Players: []string{"Alice"}, Permissions: []string{"x"}},
 	})
 	want := []string{
-		`permissions: "b" is defined more than once; only the first is inherited`,
+		`permissions: "b" is defined more than once; entries that inherit from this name use only its first definition`,
 		`permissions: "a" inherits from "gone", which does not exist`,
 	}
 	if diff := cmp.Diff(want, rules.Warnings()); diff != "" {

@@ -250,8 +250,8 @@ func TestRowWithUnsupportedLoginIsSkipped(t *testing.T) {
 		t.Fatal(err)
 	}
 	next, tenth := fmt.Sprintf("%d.%d", major, minor+1), fmt.Sprintf("%d.10", major)
-	upgrade := " is not supported, because it changes after " + newestRelease + "; remove the row and upgrade to a release of Spawnery that supports this version"
-	noPatch := fmt.Sprintf(" is not a patch release such as %s.1; a row can add no other version after protocol %d, because the login changes after %[1]s",
+	upgrade := " is not supported, because the login sequence changes after " + newestRelease + "; remove the row and upgrade to a release of Spawnery that supports this version"
+	noPatch := fmt.Sprintf(" is not a patch release such as %s.1; after protocol %d, a row can add only patch releases, because the login sequence changes after %[1]s",
 		newestRelease, newestProtocol)
 	for name, tc := range map[string]struct{ number, version, want string }{
 		"the next release":             {"9001", next, "versions: the login of Minecraft " + next + upgrade},

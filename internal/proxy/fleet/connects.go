@@ -23,7 +23,7 @@ const (
 	// result.
 	ConnectTimeout = 5 * time.Second
 
-	unfinishedSwitch = "the switch did not finish, and the player may still be moved"
+	unfinishedSwitch = "the server switch did not finish, and the player may still be moved"
 )
 
 // connectReply sends the first result of a connect order, and keeps the latest for a repeated order.

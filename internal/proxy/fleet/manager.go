@@ -25,7 +25,7 @@ const resendInterval = 500 * time.Millisecond
 
 var (
 	// ErrNoTicketManager means that tickets used at other proxies cannot be detected.
-	ErrNoTicketManager = errors.New("no manager that tracks tickets is connected")
+	ErrNoTicketManager = errors.New("no manager is connected, or the manager does not track transfer tickets")
 	// errUnknownTicketState means that the manager's response is neither "first use" nor "used".
 	errUnknownTicketState = errors.New("the manager returned an unknown ticket state")
 )

@@ -60,7 +60,7 @@ func runPartyStep(ctx context.Context, step *agentv1alpha1.PartyOrder, member pl
 		return player.PartySearch{}
 	case agentv1alpha1.PartyStep_PARTY_STEP_WAIT, agentv1alpha1.PartyStep_PARTY_STEP_UNSPECIFIED:
 	}
-	return player.PartySearch{Err: fmt.Errorf("this proxy does not know the step %s", step.GetStep())}
+	return player.PartySearch{Err: fmt.Errorf("this proxy does not support the step %s of a party move", step.GetStep())}
 }
 
 // findMember returns a member without a player if the order's player is not on the order's server.

@@ -77,7 +77,7 @@ func Await(ctx context.Context, call *Call) *agentv1alpha1.ErrandResult {
 // calls. If the request cannot be sent, Start returns a failed result with the reason.
 func (r *Relay) Start(request *agentv1alpha1.Errand) (*Call, *agentv1alpha1.ErrandResult) {
 	unavailable := &agentv1alpha1.ErrandResult{
-		Verdict: agentv1alpha1.Verdict_VERDICT_FAILED, Detail: "no manager that relays requests to other proxies is connected",
+		Verdict: agentv1alpha1.Verdict_VERDICT_FAILED, Detail: "no manager is connected, or the manager does not relay requests to other proxies",
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()

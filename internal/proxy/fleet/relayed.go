@@ -54,7 +54,7 @@ func (o *Orders) RunTasks(ctx context.Context) {
 
 var (
 	errPlayerNotFound = errors.New("the player is not on this proxy")
-	errNoCarrier      = errors.New("no player's connection can carry the plugin message")
+	errNoCarrier      = errors.New("the plugin message must be sent over a player's connection, but no such connection is available")
 )
 
 // handleRelayed executes a request from another proxy and sends the result.

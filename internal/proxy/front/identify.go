@@ -23,7 +23,7 @@ import (
 )
 
 // ErrWrongMode means that the pod and the settings disagree about the upstream proxy.
-var ErrWrongMode = errors.New("the pod and the settings disagree about spec.upstream, so this proxy must be replaced")
+var ErrWrongMode = errors.New("spec.upstream in the current settings does not match how this pod was started, so this proxy must be replaced")
 
 // Identifier finds out who a client is, within the rate limits. It asks the session server, or
 // believes a transfer ticket or the upstream proxy.

@@ -34,7 +34,7 @@ func TestBrokenAPIDelaysOnlyFirstLogins(t *testing.T) {
 		"it drops connections":  {func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }, "unreachable", "the connection failed"},
 		"its database is down":  {respond(http.StatusInternalServerError, apiKey), "unreachable", "HTTP status 500"},
 		"it redirects":          {respond(http.StatusTemporaryRedirect, apiKey), "unreachable", "a redirect"},
-		"it is another service": {respond(http.StatusOK, `{"result":"`+apiKey+`"}`), "unreachable", "does not have the format"},
+		"it is another service": {respond(http.StatusOK, `{"result":"`+apiKey+`"}`), "unreachable", "is not in the format"},
 		"it refuses the key":    {respond(http.StatusUnauthorized, apiKey), "key_refused", "HTTP status 401"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -30,7 +30,8 @@ func NewMetrics(registry prometheus.Registerer) *Metrics {
 	}, []string{"outcome"})
 	m := &Metrics{
 		state: prometheus.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "spawnery_proxy_luckperms_state", Help: "1 for the current state of the connection to LuckPerms. All states are 0 without LuckPerms.",
+			Name: "spawnery_proxy_luckperms_state", Help: "State of the connection to LuckPerms: 1 for the current state, otherwise 0. All states " +
+				"are 0 if LuckPerms is not configured.",
 		}, []string{"state"}),
 		answered: requests.WithLabelValues("answered"), failed: requests.WithLabelValues("failed"),
 		unanswered: prometheus.NewCounter(prometheus.CounterOpts{

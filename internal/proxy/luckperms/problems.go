@@ -22,7 +22,7 @@ var (
 	errBusy          = errors.New("too many requests to LuckPerms are waiting")
 	errTimeout       = fmt.Errorf("no answer within %s", requestTimeout)
 	errTooLarge      = fmt.Errorf("an answer is larger than %d KiB", maxResponse>>10)
-	errMalformed     = errors.New("an answer does not have the format of the REST API")
+	errMalformed     = errors.New("a response is not in the format of the LuckPerms REST API")
 	errNoStream      = errors.New("the answer is not an event stream")
 	errSilent        = fmt.Errorf("no ping for %s", maxSilence)
 	errStreamEnded   = errors.New("the stream has ended")

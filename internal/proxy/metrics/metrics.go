@@ -178,7 +178,7 @@ func New(from Sources) *Metrics {
 		[]float64{0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 3}, seatGranted, seatRefused, seatSilent)
 	m.StatusRequests = prometheus.NewCounter(prometheus.CounterOpts{Name: "spawnery_proxy_status_requests_total", Help: "Server list pings."})
 	m.Panics = prometheus.NewCounter(prometheus.CounterOpts{
-		Name: "spawnery_proxy_panics_total", Help: "Panics that the proxy has recovered from. Each ended one connection or one request.",
+		Name: "spawnery_proxy_panics_total", Help: "Panics that the proxy has recovered from. Each panic ended one connection or one request.",
 	})
 	m.Registry.MustRegister(m.StatusRequests, m.Panics, sessionsByProtocol{from.Roster, from.ConfigMaps},
 		traffic("from_clients", &m.ClientTraffic.In), traffic("to_clients", &m.ClientTraffic.Out),

@@ -37,7 +37,7 @@ func (f *Finder) FindForParty(ctx context.Context, r Request, members []Member) 
 	view := f.store.View()
 	r.strategy, r.Privilege = strategyOf(view), nil
 	if most := r.mostSeats(view); most > 0 && len(members) > most {
-		return PartySeats{}, fmt.Errorf("the party has %d players, but a server there has only %d playable seats", len(members), most)
+		return PartySeats{}, fmt.Errorf("the party has %d players, but a server at the destination has only %d playable seats", len(members), most)
 	}
 	var unavailable []string
 	var tooOld error
@@ -49,7 +49,7 @@ func (f *Finder) FindForParty(ctx context.Context, r Request, members []Member) 
 		case ctx.Err() != nil:
 			return PartySeats{}, context.Cause(ctx)
 		case errors.Is(err, seatrequest.ErrUnknownRoute):
-			tooOld = fmt.Errorf("the agent of %s is too old for parties; this will work after the server is replaced", server.GetName())
+			tooOld = fmt.Errorf("the agent of %s is too old for parties; parties can join after the server is replaced", server.GetName())
 		case !IsFull(err):
 			unavailable = append(unavailable, server.GetName())
 		}

@@ -36,7 +36,7 @@ var (
 	errUnchecked         = errors.New("the player's permission to join the group could not be checked")
 	errNotMember         = errors.New("the world is private, and the player is not a member")
 	errNoWorld           = errors.New("the player has no world in the group")
-	errGameAuthenticates = errors.New("the world has server.authentication: Game, so players must connect to its own address")
+	errGameAuthenticates = errors.New("the world has server.authentication: Game, so players must connect to that world's own address")
 	errAlreadyThere      = errors.New("the player is already there")
 )
 

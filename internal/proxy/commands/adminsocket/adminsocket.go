@@ -199,5 +199,5 @@ func (s *Server) sendPlayer(ctx context.Context, request admin.Request) error {
 	if _, refused := errors.AsType[*player.SwitchError](err); refused {
 		return fmt.Errorf("the move was refused: %w", err)
 	}
-	return fmt.Errorf("the switch did not finish, and the player may still be moved: %w", err)
+	return fmt.Errorf("the server switch did not finish, and the player may still be moved: %w", err)
 }

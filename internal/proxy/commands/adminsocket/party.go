@@ -60,7 +60,7 @@ func (s *Server) askManager(ctx context.Context, move *agentv1alpha1.MovePlayers
 	case tooOld:
 		return nil, errors.New("the manager is too old for parties; upgrade the operator")
 	case errors.Is(err, channel.ErrUnavailable):
-		return nil, errors.New("a party needs the manager, but no manager is connected; run kubectl spawnery doctor")
+		return nil, errors.New("moving a party requires the manager, but no manager is connected; run kubectl spawnery doctor")
 	case err != nil:
 		return nil, fmt.Errorf("the manager did not respond, and the party may still be moved: %w", err)
 	case answer.GetVerdict() != agentv1alpha1.Verdict_VERDICT_DONE:

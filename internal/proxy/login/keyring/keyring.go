@@ -34,7 +34,7 @@ const (
 )
 
 var errSharedSecret = errors.New("the upstream secret equals the network's forwarding secret, so every server could log in as any player: " +
-	"give Velocity and spec.upstream.secretRef a secret of their own")
+	"create a separate secret, and set it in both Velocity and spec.upstream.secretRef")
 
 // ring holds the forwarding secrets or the ticket keys. It is never modified.
 type ring struct {

@@ -56,7 +56,7 @@ var (
 	// ErrExpired means that the ticket is older than Lifetime.
 	ErrExpired = errors.New("the ticket has expired")
 	// ErrTooLong means that the ticket claims to be valid for longer than Lifetime.
-	ErrTooLong = errors.New("the ticket expires too late; check the clocks of the nodes")
+	ErrTooLong = errors.New("the ticket's expiry time is too far in the future; check the clocks of the nodes")
 	// ErrWrongBearer means that the ticket does not match the client that presents it.
 	ErrWrongBearer = errors.New("the ticket was issued for another player, address or network")
 	// ErrUsed means that the ticket was already redeemed.

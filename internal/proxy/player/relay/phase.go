@@ -17,7 +17,8 @@ import (
 const ackTimeout = 20 * time.Second
 
 // ErrHasRegistries means that no other server can configure the client on this connection.
-var ErrHasRegistries = errors.New("the client already has the registries of the lost server and cannot be configured again")
+var ErrHasRegistries = errors.New("the client has already received registry data from the server that disconnected, and cannot be configured for " +
+	"another server")
 
 var (
 	errNoAck = errors.New("the client did not return to the configuration phase in time")
