@@ -75,7 +75,7 @@ func reportEntries(conditions *status.Conditions, group *v1alpha1.ProxyGroup, ob
 			"; choose another port in spec.upstream.entries and in velocity.toml")
 	case len(excluded) > 0:
 		conditions.False(condition, v1alpha1.ReasonRouteNotAllowed, "the ports of these groups stay closed, because they are not in spec.routing.allowedGroups: "+
-			shorten.Join(excluded, maxListedGroups)+"; allow the groups or remove the entries")
+			shorten.Join(excluded, maxListedGroups)+"; add the groups to that field, or remove them from spec.upstream.entries")
 	case len(missing) > 0:
 		conditions.False(condition, v1alpha1.ReasonGroupNotFound, "spec.upstream.entries names groups that are not in this Network: "+
 			shorten.Join(missing, maxListedGroups)+"; create them or correct the entries")

@@ -103,7 +103,7 @@ func TestChangesOfLabelsAreRateLimited(t *testing.T) {
 	for i := range 40 {
 		p.setMap(strconv.Itoa(i / 2)) // Every other request changes nothing.
 	}
-	p.expectPluginError(<-p.callPluginAPIAsync("PATCH", pluginapi.LabelsPath, `{"labels": {"map": "ice"}}`), http.StatusTooManyRequests, "one every 1s")
+	p.expectPluginError(<-p.callPluginAPIAsync("PATCH", pluginapi.LabelsPath, `{"labels": {"map": "ice"}}`), http.StatusTooManyRequests, "one change every 1s")
 	if self := p.mustCallPluginAPI("PUT", mapGate, ""); self.Labels["map"] != "19" {
 		t.Errorf("labels = %v, want those from before the refusal", self.Labels)
 	}

@@ -190,13 +190,12 @@ func (s *state) forwardingProblem() string {
 		return "the game runs in online mode: set online-mode to false in server.properties; " + changedByImage
 	case agentv1alpha1.ForwardingState_FORWARDING_STATE_NOT_ACTIVE:
 		const cause = "the game does not ask for forwarding"
-		const setType = cause + ". The itzg/minecraft-server image runs vanilla by default, so with that image, set TYPE in spec.env, for example to "
+		const setType = cause + ". With itzg/minecraft-server, whose default is vanilla, set TYPE in spec.env, for example to "
 		switch s.spec.Flavor {
 		case serverspec.FlavorPaper:
-			return setType + "PAPER. If the game already runs Paper, the image changed a file that the prepare container wrote: set " +
-				"proxies.velocity.enabled to true in config/paper-global.yml"
+			return setType + "PAPER. If the game already runs Paper, set proxies.velocity.enabled to true in config/paper-global.yml"
 		case serverspec.FlavorFabric:
-			return setType + "FABRIC. Then install the mod FabricProxy-Lite; the prepare container wrote the secret to config/FabricProxy-Lite.toml"
+			return setType + "FABRIC. Then install the FabricProxy-Lite mod; its secret is already in config/FabricProxy-Lite.toml"
 		case serverspec.FlavorVanilla, serverspec.FlavorCustom:
 		}
 		return cause + ": enable Velocity forwarding in the game's settings, or set spec.server.forwarding to None"

@@ -354,7 +354,7 @@ func strangersAreRefused(s scene) {
 	s.see("p", "Another origin")
 	s.eval(fmt.Sprintf(postBoost, c.url+"run", "no-cors"), &answer)
 	s.press("form", "Send")
-	s.see("body", "no request from another origin")
+	s.see("body", "rejects cross-origin requests")
 	s.takeComplaints()
 	if boosts := s.boosts(); len(boosts) > 0 {
 		s.t.Fatalf("a stranger has created %v", boosts)

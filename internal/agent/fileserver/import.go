@@ -119,7 +119,7 @@ func (s *server) receiveWorld() error {
 		return err
 	}
 	if !received.IsFolder(files.ImportedWorld) {
-		return errors.New("the kubectl plugin did not send a world")
+		return errors.New("the kubectl-spawnery plugin did not send a world")
 	}
 	return s.adaptLayout(received)
 }

@@ -71,7 +71,7 @@ func (s *server) serve(ctx context.Context) error {
 		files.Import: s.importWorld, files.Export: s.exportWorld, files.SFTP: s.serveSFTP,
 	}[s.Operation]
 	if !known {
-		return fmt.Errorf("the pod does not support the operation %q; use the kubectl plugin version that matches the operator", s.Operation)
+		return fmt.Errorf("the pod does not support the operation %q; use the kubectl-spawnery plugin version that matches the operator", s.Operation)
 	}
 	if err := s.open(); err != nil {
 		return err

@@ -43,7 +43,7 @@ func TestInvalidLabelsChangeNothing(t *testing.T) {
 	base := serve(t, newFake())
 	send(t, "PATCH", base+LabelsPath, `{"labels": {"map": "dojo"}}`)
 	for labels, want := range map[string]string{
-		`{"map": "ice", "mode": "\u001b[2J"}`: "label mode must be plain text",
+		`{"map": "ice", "mode": "\u001b[2J"}`: "label mode has to be plain text",
 		`{"map": null, "Map": null}`:          `the label key \"Map\"`,
 		`{"round": 3}`:                        "must be a string",
 		`["map"]`:                             "must be an object of strings",

@@ -48,7 +48,7 @@ func NewRestoreCommand(connection *cluster.Connection) *cobra.Command {
 			"one world, or a group with --ordinal or --snapshot. No existing claim is changed, and no server is\n" +
 			"stopped. The command then prints the edit that starts a server on the new claim, with the software\n" +
 			"that last ran the world. With --file, it only copies files to this machine, and does not create a claim.\n" +
-			"With --secret and --size, the group does not have to exist. Ctrl-C does not cancel the operation.",
+			"With --secret and --size, the group does not have to exist. Ctrl-C cancels only a copy with --file.",
 		Example: "  kubectl spawnery restore survival-0-manual-x7k2p\n" +
 			"  kubectl spawnery restore survival-0 --before 2d\n" +
 			"  kubectl spawnery restore survival --before 24h --file world/players/data/UUID.dat\n" +

@@ -149,7 +149,7 @@ func anyOf(kinds []Kind) string {
 // Explain adds the remedy to an error that means that a CRD is missing.
 func Explain(err error) error {
 	if apimeta.IsNoMatchError(err) {
-		return fmt.Errorf("%w; Spawnery's CRDs are not installed in this cluster or are older than this kubectl plugin, so check --context or run kubectl spawnery doctor", err)
+		return fmt.Errorf("%w; Spawnery's CRDs are not installed in this cluster or are older than this kubectl-spawnery plugin, so check --context or run kubectl spawnery doctor", err)
 	}
 	return err
 }

@@ -20,7 +20,7 @@ import (
 const (
 	applyAgain = "Install or upgrade the operator again, with the tool that installed it."
 
-	olderCRDs installation.Gap = "the CRDs are older than this kubectl plugin; the manager may be older too, so doctor cannot tell what the manager needs from the CRDs"
+	olderCRDs installation.Gap = "the CRDs are older than this kubectl-spawnery plugin; the manager may be older too, so doctor cannot tell what the manager needs from the CRDs"
 )
 
 // laterKinds are the kinds that a manager of version 0.2.0 or older does not need.

@@ -20,7 +20,7 @@ var checks = []struct {
 	run    func(*Facts, *findings)
 	passed string
 }{
-	{"crds", checkCRDs, "The CRDs are established and have every field that this kubectl plugin knows."},
+	{"crds", checkCRDs, "The CRDs are established and have every field that this kubectl-spawnery plugin knows."},
 	{"roles", checkRoles, "The manager has the permissions that it needs, and cannot delete claims."},
 	{"manager", checkManagers, "The manager runs."},
 	{"certificates", perNamespace(checkCertificates), "The pods have a valid CA certificate for the manager."},
@@ -33,7 +33,7 @@ var checks = []struct {
 	{"games", perNamespace(checkGames), "Game versions are fixed. Java heaps fit the memory limits. No game is reported as unsupported or unreachable."},
 	{"platform", perNamespace(checkPlatform), "The check found no missing settings for this Kubernetes platform."},
 	{"velocity", checkVelocity, "velocity.toml routes to the proxies and to each of spec.upstream.entries."},
-	{"versions", checkVersions, "Kubernetes, the manager, the kubectl plugin, agents and proxies are compatible."},
+	{"versions", checkVersions, "Kubernetes, the manager, the kubectl-spawnery plugin, agents and proxies are compatible."},
 	{healthCheck, perNamespace(checkHealth), "No other Network, group or server has an Error."},
 }
 

@@ -47,7 +47,7 @@ func checkVersions(facts *Facts, found *findings) {
 		}
 		if older(running, facts.Client) || older(facts.Client, running) {
 			found.warn(object, fmt.Sprintf("The manager has version %s, and this plugin has %s.", running, facts.Client),
-				"Use the same version for the kubectl plugin and the manager, for example by upgrading whichever is older.")
+				"Use the same version for the kubectl-spawnery plugin and the manager, for example by upgrading whichever is older.")
 		}
 		if manager.AgentImage != manager.Image && (older(agents, running) || older(running, agents)) {
 			found.warn(object, fmt.Sprintf("The manager has version %s, but starts agents and proxies of version %s.", running, agents),

@@ -200,4 +200,4 @@ func receivePaths(stream files.Stream, count int) ([]string, error) {
 	return reply.Paths, nil
 }
 
-var errBadReply = errors.New("the pod's response does not match the request; use the kubectl plugin version that matches the operator")
+var errBadReply = errors.New("the pod's response does not match the request; use the kubectl-spawnery plugin version that matches the operator")

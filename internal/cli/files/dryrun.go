@@ -10,7 +10,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/files"
 )
 
-var errOldPod = errors.New("the pod runs an older Spawnery release than this kubectl plugin, so nothing was copied; " +
+var errOldPod = errors.New("the pod runs an older Spawnery release than this kubectl-spawnery plugin, so nothing was copied; " +
 	"upgrade the operator")
 
 // dryRun finds a mistake before --restart disturbs players for it.

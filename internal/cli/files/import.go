@@ -19,9 +19,10 @@ func importCommand(in *invocation) (*cobra.Command, action) {
 	cmd := &cobra.Command{
 		Use:   "import TARGET ZIP_OR_FOLDER",
 		Short: "Replace the world with one from this machine",
-		Long: "Finds the world in a zip, a .tar.gz, a .tar or a folder, at any depth, with Bukkit's Nether and End\n" +
-			"beside it. The world is replaced completely or not at all, and plugin worlds are kept. The old world is kept in\n" +
-			"replaced-worlds/, so the claim needs room for both.",
+		Long: "Finds the world in a zip, a .tar.gz, a .tar or a folder, at any depth. If Bukkit's Nether and End\n" +
+			"folders are next to it, they are imported too. The world is replaced completely or not at all.\n" +
+			"Worlds that plugins have created are not changed. The old world is moved to\n" +
+			"replaced-worlds/, so the claim needs room for the old and the new world.",
 		Example: "  kubectl spawnery files import survival castle.zip --restart\n" +
 			"  kubectl spawnery files import survival arena.tar.gz --into arena --restart\n" +
 			"  kubectl spawnery files import survival --undo replaced-worlds/2026-12-31-202041 --restart",

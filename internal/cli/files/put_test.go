@@ -35,7 +35,7 @@ func TestPutMixesNoWorlds(t *testing.T) {
 
 func TestRefusedPutChangesNothing(t *testing.T) {
 	onClaim := tree{"a.json": "today", "world/level.dat": "today", "y": "file", "z/a": "in a folder"}
-	for file, want := range map[string]string{"world/level.dat": "mix", "world/icon.png": "is in use", "y/a": "another type", "z": "another type"} {
+	for file, want := range map[string]string{"world/level.dat": "mix", "world/icon.png": "is in use", "y/a": "different file type", "z": "different file type"} {
 		h := newHarness(t, onClaim, tree{"old/a.json": "last year", "old/" + file: "last year"})
 		h.startWorld()
 		if want != "is in use" {

@@ -113,22 +113,22 @@ func TestImportRefusesBeforeAnythingChanges(t *testing.T) {
 	good := zipOf(t, tree{"level.dat": "intact"})
 	packed := gzipOf(t, tarOf(t, tree{"level.dat": "intact"}))
 	for want, local := range map[string]tree{
-		"the source has no world; specify": {"in": zipOf(t, tree{"pack.mcmeta": "x"})},
-		"but contains the archive map.zip": {"in": zipOf(t, tree{"map.zip": "x"})},
-		`with --world: ["a" "b/c"]`:        {"in": zipOf(t, tree{"a/level.dat": "x", "b/c/level.dat": "x"})},
-		"points outside the archive":       {"in": zipOf(t, tree{"level.dat": "x", `..\evil`: "x"})},
-		"Bedrock":                          {"in": zipOf(t, tree{"level.dat": "x", "db/CURRENT": "x"})},
-		"is empty":                         {"in/level.dat": ""},
-		"is a link":                        {"in/level.dat": "x", "in/region": "-> .."},
-		"not a complete zip":               {"in": good[:len(good)-30]},
-		"Bedrock Edition":                  {"in/level.dat": "x", "in/chunks.dat": "x"},
-		"the 7z format":                    {"in": "7z\xbc\xaf\x27\x1c"},
-		"the RAR format":                   {"in": "Rar!\x1a\x07"},
-		"unexpected EOF":                   {"in": packed[:len(packed)-20]},
-		"gzip: invalid checksum":           {"in": packed[:len(packed)-8] + "12345678"},
-		"nether: this is a single":         {"in": zipOf(t, tree{"world_nether/level.dat": "n", "world_nether/DIM-1/" + region: "lava"})},
-		"DIM1: this is a single":           {"in": zipOf(t, tree{"DIM1/" + region: "e"})},
-		"checksum":                         {"in": strings.Replace(good, "intact", "broken", 1)},
+		"the source has no world; specify":          {"in": zipOf(t, tree{"pack.mcmeta": "x"})},
+		"but contains the archive map.zip":          {"in": zipOf(t, tree{"map.zip": "x"})},
+		`with --world: ["a" "b/c"]`:                 {"in": zipOf(t, tree{"a/level.dat": "x", "b/c/level.dat": "x"})},
+		"points outside the archive":                {"in": zipOf(t, tree{"level.dat": "x", `..\evil`: "x"})},
+		"Bedrock":                                   {"in": zipOf(t, tree{"level.dat": "x", "db/CURRENT": "x"})},
+		"is empty":                                  {"in/level.dat": ""},
+		"is a link":                                 {"in/level.dat": "x", "in/region": "-> .."},
+		"not a complete zip":                        {"in": good[:len(good)-30]},
+		"Bedrock Edition":                           {"in/level.dat": "x", "in/chunks.dat": "x"},
+		"the 7z format":                             {"in": "7z\xbc\xaf\x27\x1c"},
+		"the RAR format":                            {"in": "Rar!\x1a\x07"},
+		"unexpected EOF":                            {"in": packed[:len(packed)-20]},
+		"gzip: invalid checksum":                    {"in": packed[:len(packed)-8] + "12345678"},
+		"nether: the import contains only a single": {"in": zipOf(t, tree{"world_nether/level.dat": "n", "world_nether/DIM-1/" + region: "lava"})},
+		"DIM1: the import contains only a single":   {"in": zipOf(t, tree{"DIM1/" + region: "e"})},
+		"checksum":                                  {"in": strings.Replace(good, "intact", "broken", 1)},
 	} {
 		t.Run(want, func(t *testing.T) {
 			onClaim := tree{"world/level.dat": "old"}

@@ -92,7 +92,7 @@ func (s *screen) write(prefix, text string) error {
 
 // fit cuts off the end of a text that would scroll the problems out of the terminal.
 func fit(text string, columns, rows int) string {
-	const note = "The rest of the status does not fit on the screen. Name a GROUP to see only that group.\n"
+	const note = "The rest does not fit. Name a GROUP to see only that group.\n"
 	// The cursor needs a row of its own.
 	free := rows - 1
 	if height(text, columns) <= free {

@@ -225,7 +225,7 @@ func TestTerminalIsRedrawnAndKeepsItsTop(t *testing.T) {
 	s := &screen{out: &out, size: func() (int, int, error) { return 60, 5, nil }}
 	long := strings.Repeat("x", 61) + "\n"
 	err := errors.Join(s.show("a\n", nil), s.show("a\n", nil), s.show("b\n"+long+"c\nd\n", nil))
-	want := clearScreen + "a\n" + clearScreen + "b\n" + long + "The rest of the status does not fit on the screen. Name a GROUP to see only that group.\n"
+	want := clearScreen + "a\n" + clearScreen + "b\n" + long + "The rest does not fit. Name a GROUP to see only that group.\n"
 	if diff := cmp.Diff(want, out.String()); err != nil || diff != "" {
 		t.Errorf("%v (-want +got):\n%s", err, diff)
 	}

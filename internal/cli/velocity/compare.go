@@ -46,7 +46,7 @@ func (c *Config) Compare(target Target) []Problem {
 	k.checkEntries()
 	k.checkAddresses()
 	if !onlyForcedHosts {
-		k.checkList("try", c.try)
+		k.checkList("the try setting", c.try)
 	}
 	for _, host := range slices.Sorted(maps.Keys(c.forcedHosts)) {
 		k.checkList("the forced host "+host, c.forcedHosts[host])
@@ -143,7 +143,7 @@ func (k *comparison) checkList(list string, names []string) {
 	distinct := slices.Compact(slices.Clone(names))
 	for _, name := range distinct[:min(2, len(distinct))] {
 		if _, ours := k.leadsTo(name); !ours {
-			k.warn(fmt.Sprintf("The server list of %s has %s among its first two servers, so Velocity can send players to that server when a proxy is replaced.", list, name),
+			k.warn(fmt.Sprintf("The server list of %s has %s among its first two servers, and that server is not a Spawnery proxy. Velocity can send players there when a proxy is replaced.", list, name),
 				"Start the list with two servers that point to the proxies.")
 			return
 		}

@@ -123,15 +123,15 @@ func TestCompare(t *testing.T) {
 		"offline mode":         {settings, settings + "online-mode = false\n", "severe=true Velocity has online-mode = false"},
 		"no Connect":           {settings, settings + "advanced.bungee-plugin-message-channel = false\n", "severe=true Velocity ignores"},
 		"no failover":          {settings, settings + "[advanced]\nfailover-on-unexpected-server-disconnect = false\n", "severe=false Velocity disconnects"},
-		"an unknown name":      {`try = ["lobby"`, `try = ["Lobby"`, "severe=true The server list of try names Lobby, which is not in [servers]"},
-		"the default of try":   {`try = `, `# `, "severe=true The server list of try has no second server"},
+		"an unknown name":      {`try = ["lobby"`, `try = ["Lobby"`, "severe=true The server list of the try setting names Lobby, which is not in [servers]"},
+		"the default of try":   {`try = `, `# `, "severe=true The server list of the try setting has no second server"},
 		"a short forced host":  {forced, `"SMP.example.org" = "survival"`, "severe=true The server list of the forced host smp.example.org has no second server"},
 		"a skipped host":       {forced, "", "severe=false Velocity sends the players who use the host name smp.example.org to lobby"},
-		"two in try":           {`try = ["lobby", ` + failover, `try = ["network-1", "network-2"]`, "severe=false The server list of try starts with only 2 of the 10"},
+		"two in try":           {`try = ["lobby", ` + failover, `try = ["network-1", "network-2"]`, "severe=false The server list of the try setting starts with only 2 of the 10"},
 		"two in a forced host": {forced, `"smp.example.org" = ["survival", "network-1", "network-2", "network-1"]`, "severe=false The server list of the forced host smp.example.org starts with only 2 of the 10"},
-		"a limbo among them":   {`try = ["lobby", "network-1",`, "limbo = \"limbo:25565\"\ntry = [\"lobby\", \"network-1\", \"limbo\",", "severe=false The server list of try starts with only 1 of the 10"},
+		"a limbo among them":   {`try = ["lobby", "network-1",`, "limbo = \"limbo:25565\"\ntry = [\"lobby\", \"network-1\", \"limbo\",", "severe=false The server list of the try setting starts with only 1 of the 10"},
 		"only forced hosts":    {`try = ["lobby", ` + failover, `try = []`, ""},
-		"a limbo":              {`try = ["lobby",`, "limbo = \"limbo:25565\"\ntry = [\"lobby\", \"limbo\",", "severe=false The server list of try has limbo near its start"},
+		"a limbo":              {`try = ["lobby",`, "limbo = \"limbo:25565\"\ntry = [\"lobby\", \"limbo\",", "severe=false The server list of the try setting has limbo among its first two servers"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			file := strings.ReplaceAll(settings+mustPrint(t, newTarget(), ""), tc.old, tc.replacement)
@@ -146,7 +146,7 @@ func TestCompare(t *testing.T) {
 func TestEmptyTryNeedsForcedHosts(t *testing.T) {
 	servers, _, _ := strings.Cut(settings+mustPrint(t, newTarget(), ""), "try = ")
 	for hosts, want := range map[string]string{
-		"":                                   "severe=true The server list of try has no second server",
+		"":                                   "severe=true The server list of the try setting has no second server",
 		`"other.example.org" = [` + failover: "severe=false Velocity refuses the players who connect to smp.example.org",
 	} {
 		if got := problemsOf(t, servers+"try = []\n[forced-hosts]\n"+hosts, newTarget()); len(got) == 0 || !strings.HasPrefix(got[0], want) {

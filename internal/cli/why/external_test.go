@@ -18,7 +18,7 @@ func TestExternalServer(t *testing.T) {
 		},
 		"it has no forwarding": {
 			others: start + ", forwarding: None}, status: {observedGeneration: 0, players: 1, conditions: [{type: Ready, status: 'True'}]}}]}",
-			want:   []string{"modded: Ready, 1/40 players", "accepts any name"},
+			want:   []string{"modded: Ready, 1/40 players", "any player name"},
 		},
 	})
 }

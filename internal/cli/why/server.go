@@ -61,7 +61,7 @@ func (e *explainer) explainServer(object *v1alpha1.Server) {
 	}
 	if server.Problem == overview.ReasonDeletionPending {
 		e.reason("The Server's status is out of date, because it was written before the deletion was requested.")
-		e.suggest("The deletion cannot be undone. Check the manager.", "spawnery doctor")
+		e.suggest("The deletion cannot be undone. If the status stays out of date, check that the manager is running.", "spawnery doctor")
 		return
 	}
 	s.explainState(server)

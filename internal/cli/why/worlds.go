@@ -186,7 +186,7 @@ func (e *explainer) explainWorld(world cluster.World) {
 func (e *explainer) suggestForWorld(world cluster.World) {
 	switch name, status := world.Name(), world.Status(); {
 	case status.Claim == v1alpha1.WorldClaimUnusable:
-		e.suggest("The world cannot start on the new claim that is assigned to it. The group reports the cause.", "spawnery why servergroup/"+world.Group.Name)
+		e.suggest("The world cannot use the claim that it needs for its next start. The group reports the cause.", "spawnery why servergroup/"+world.Group.Name)
 	case status.Claim == v1alpha1.WorldClaimLost:
 		e.suggest("The world's claim no longer exists, so the next start creates a new world. You can restore its last backup.", "spawnery recover "+world.Group.Name)
 	case world.IsStopped():

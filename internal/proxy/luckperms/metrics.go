@@ -35,7 +35,7 @@ func NewMetrics(registry prometheus.Registerer) *Metrics {
 		}, []string{"state"}),
 		answered: requests.WithLabelValues("answered"), failed: requests.WithLabelValues("failed"),
 		unanswered: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "spawnery_proxy_luckperms_unanswered_total", Help: "Permission lookups that timed out waiting for LuckPerms.",
+			Name: "spawnery_proxy_luckperms_unanswered_total", Help: "Permission lookups in LuckPerms that failed or timed out.",
 		}),
 		events: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "spawnery_proxy_luckperms_events_total", Help: "Changes that LuckPerms has announced.",

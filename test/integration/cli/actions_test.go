@@ -261,7 +261,7 @@ var _ = Describe("retire, drain and restart", func() {
 			Expect(n.refusal(ctx, "admin", "players", name)).To(ContainSubstring("found no running proxy"))
 		}
 		Expect(n.refusal(ctx, "admin", "send", "Ben", "absent-external")).To(ContainSubstring("has no Server or ServerGroup or ExternalServer"))
-		Expect(n.as(ctx, "viewer", "why", "modded-external")).To(ContainSubstring("Pod modded-external grants its 4 seats"))
+		Expect(n.as(ctx, "viewer", "why", "modded-external")).To(ContainSubstring("Pod modded-external manages the server's 4 seats"))
 		Expect(n.refusal(ctx, "admin", "drain", "modded-external")).To(ContainSubstring("belongs to an ExternalServer"))
 	})
 

@@ -56,7 +56,7 @@ var _ = Describe("the commands for JoinRules", func() {
 		Expect(os.WriteFile(bans, []byte("Eve\n"), 0o600)).To(Succeed())
 		Expect(os.WriteFile(whitelist, []byte("Ada\n"), 0o600)).To(Succeed())
 		Expect(n.as(ctx, "admin", "import", bans, whitelist)).To(MatchRegexp("(?s)" + warning + ".*Created 2 JoinRules.*cannot be switched on"))
-		Expect(n.refusal(ctx, "admin", "allowlist", "on")).To(MatchRegexp("would close spec.expose of survival.*the game's own whitelist"))
+		Expect(n.refusal(ctx, "admin", "allowlist", "on")).To(MatchRegexp("would block all players who join through spec.expose of survival.*the game's own whitelist"))
 		Expect(rules(ctx)).To(HaveLen(3))
 		n.patchSurvival(ctx, `{"spec":{"expose":{"confirmBypass":true}}}`)
 		Expect(n.as(ctx, "admin", "allowlist", "on")).To(HavePrefix(warning))

@@ -177,7 +177,7 @@ var _ = Describe("doctor", func() {
 			downgradeProxyGroups(ctx)
 			remove(ctx, crd("restores"))
 			runImage(ctx, "example.test/operator:v0.2.0")
-		}, "warning versions "+manager+": The manager has version 0.2.0", "skipped crds .*older than this plugin"),
+		}, "warning versions "+manager+": The manager has version 0.2.0", "skipped crds .*older than this kubectl-spawnery plugin"),
 	)
 
 	DescribeTable("gives no false alarm",

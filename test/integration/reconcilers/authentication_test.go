@@ -216,7 +216,7 @@ var _ = Describe("A world whose game logs its players in", Label("servergroup", 
 		f.createNetworkWith(survival(byGame, exposed))
 		start(0)
 		createRule("only", v1alpha1.JoinRuleSpec{Type: v1alpha1.JoinRuleAllowlistOnly})
-		f.reconcileAndExpect(serverGroupKind, "survival", "Accepted", "False ConfirmationRequired: spec.expose does not admit players, because direct players would bypass")
+		f.reconcileAndExpect(serverGroupKind, "survival", "Accepted", "False ConfirmationRequired: spec.expose does not admit players, because players who connect directly would bypass")
 		Expect(serviceLeadsToPod()).To(BeFalse())
 		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.Expose.ConfirmBypass = new(true) })
 		Expect(serviceLeadsToPod()).To(BeTrue())

@@ -281,7 +281,7 @@ var _ = Describe("An ExternalServer", Label("network"), func() {
 		group.Name = modded
 		f.createGroup(group)
 		f.reconcileUntilStable(serverKind, "modded-0")
-		expect("Accepted", "True Accepted: ServerGroup modded takes this name as soon as it is ready")
+		expect("Accepted", "True Accepted: ServerGroup modded takes this name from the ExternalServer as soon as it is ready")
 		Expect(directoryOfOldProxy().GetGroups()).To(ConsistOf(HaveField("Type", "External")))
 		expectDoor(agentv1alpha1.DoorState_DOOR_STATE_OPEN)
 

@@ -57,7 +57,7 @@ var _ = Describe("A plugin request", Label("requests"), func() {
 		})
 		response := f.sendRequest(name, addBoostRequest("a", 2, 0))
 		Expect(response.GetVerdict()).To(Equal(resultRefused))
-		const reason = "the boost would raise the floor to 5 (minReplicas 1 + active boosts 2 + requested 2), but maxReplicas of hub is 4"
+		const reason = "the boost would raise the minimum number of servers to 5 (minReplicas 1 + active boosts 2 + requested 2), but maxReplicas of hub is 4"
 		Expect(response.GetDetail()).To(Equal(reason))
 		Expect(f.takeEvents()).To(Equal("Normal AskRefused " + name + ": a plugin requested 2 more servers: " + reason))
 		response = f.sendRequest(name, addBoostRequest("b", 1, 8*24*time.Hour))

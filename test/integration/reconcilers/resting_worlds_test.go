@@ -41,7 +41,7 @@ var _ = Describe("A world without a Server", Label("backup", "sleep"), func() {
 		f.restartManager()
 		f.reconcileAfter(72*time.Hour, serverGroupKind, "survival")
 		Expect(backupNames()).To(ConsistOf(first))
-		Expect(f.get.groupCondition("survival", "BackedUp")).To(MatchRegexp("^True BackedUp: .* have not run since their backup: 1$"))
+		Expect(f.get.groupCondition("survival", "BackedUp")).To(MatchRegexp("^True BackedUp: .* have not run since their last backup: 1$"))
 		Expect(metricValues("spawnery_world_backup_due_timestamp_seconds")).To(BeEmpty())
 		Expect(restoreNames()).To(ConsistOf(HavePrefix("survival-check-")))
 		endDrill(run{get[v1alpha1.Restore](restoreNames()[0])}.reconcile(), job.Result{Worlds: []job.StoredWorld{}})

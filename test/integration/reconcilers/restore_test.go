@@ -84,7 +84,7 @@ var _ = Describe("A Restore", Label("backup"), func() {
 	It("creates no claim that a pod would mount at once, or that a server would create", func() {
 		createStoppedWorld()
 		f.foreign.createPodOnClaim("files", "wanted")
-		Expect(createRestore("wanted").succeeded()).To(HavePrefix("Unknown ClaimInUse: pod files names claim wanted"))
+		Expect(createRestore("wanted").succeeded()).To(HavePrefix("Unknown ClaimInUse: pod files references claim wanted"))
 		Expect(f.isGone(&corev1.PersistentVolumeClaim{}, "wanted")).To(BeTrue())
 
 		for name, claim := range map[string]string{"survival-1-data": "", "named": "creative-0-data"} {

@@ -38,7 +38,7 @@ var _ = Describe("The status of a Server", Label("server"), func() {
 		By("reporting more players in the game")
 		report(4, rosterEntry("Ada"))
 		Expect(f.get.serverCondition("survival-0", "CountsAgree")).To(Equal("False RosterDisagrees: the game server reports 4 players and the proxies report 1. " +
-			"Players may be bypassing the proxies, or a plugin or mod adds fake players. The operator uses 4, so the server does not count as empty"))
+			"Players may be bypassing the proxies, or a plugin or mod adds fake players. The operator uses 4 as the player count, so the server does not count as empty"))
 		Expect(f.takeEvents()).To(ContainSubstring("RosterDisagrees"))
 		Expect(f.get.serverStatus("survival-0").Players).To(HaveValue(BeEquivalentTo(4)))
 

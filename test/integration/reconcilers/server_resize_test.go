@@ -109,7 +109,7 @@ var _ = Describe("Resizing a claim", Label("server", "storage"), func() {
 		result := f.reconcileUntilStable(serverKind, "survival-0")
 		Expect(f.get.serverStatus("survival-0").StorageResizeError).To(And(
 			ContainSubstring(`persistentvolumeclaims "survival-0-data" is forbidden: only dynamically provisioned pvc can be resized`),
-			HaveSuffix(fmt.Sprintf(`What to do: set allowVolumeExpansion: true on StorageClass %q if its storage can grow volumes; `+
+			HaveSuffix(fmt.Sprintf(`What to do: set allowVolumeExpansion: true on StorageClass %q if its storage supports volume expansion; `+
 				`otherwise copy the world to a larger claim.`, class.Name))))
 		Expect(f.get.serverStatus("survival-0").Phase).To(Equal(v1alpha1.ServerReady), "the server keeps running on the smaller volume")
 		Expect(result.RequeueAfter).To(BeNumerically("~", 15*time.Second, 15*time.Second), "a change of the StorageClass triggers no watch event")

@@ -206,7 +206,7 @@ var _ = Describe("Private worlds", Label("servergroup", "persistent", "private")
 		Expect(claimStates()).To(HaveEach(claims.InService))
 
 		giveFirstOrdinal("adas")
-		Expect(f.get.groupCondition("survival", "StartBlocked")).To(ContainSubstring("claim adas holds another world, and the one with this title is on claim survival-0-data"))
+		Expect(f.get.groupCondition("survival", "StartBlocked")).To(ContainSubstring("claim adas holds another world, and the world with this title is on claim survival-0-data"))
 		Expect(f.isDeleted(serverKind, first)).To(BeFalse())
 		Expect(members()).To(ConsistOf("Ben"))
 		Expect(published()).To(ConsistOf(HaveField("Title", "ben")))

@@ -61,7 +61,7 @@ var _ = Describe("The status of 1,000 worlds", func() {
 	It("fits into etcd with long names, and the group warns before its records have grown", func() {
 		group := largestPool()
 		f.createNetworkWith(group)
-		Expect(f.get.groupCondition(group.Name, "Accepted")).To(HavePrefix("True NearSizeLimit: the worlds' backup records may grow"))
+		Expect(f.get.groupCondition(group.Name, "Accepted")).To(HavePrefix("True NearSizeLimit: the worlds' backup records may increase"))
 
 		group = get[v1alpha1.ServerGroup](group.Name)
 		full := fullStatus(group)

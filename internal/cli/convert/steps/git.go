@@ -113,7 +113,7 @@ func (w writer) addEnterGit(l *List) {
 		return
 	}
 	text := "In Git, add " + manifestFile + " to one folder that your GitOps tool applies. List the file in the kustomization.yaml, or put it below templates/ in a chart. " +
-		"The file contains the values that your GitOps tool has substituted, so review it first. Keep everything else in Git: the Namespace, the claims, " +
+		"Review the file before you commit it, because it has actual values in place of your GitOps variables. Do not remove anything else from Git: the Namespace, the claims, " +
 		"the Secrets and ConfigMaps, and whatever creates them or backs them up."
 	if secrets := each(w.Worlds, func(world translate.World) []string {
 		return each(world.NewSecrets, func(secret translate.NewSecret) []string { return []string{"secret/" + secret.Name} })

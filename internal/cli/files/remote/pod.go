@@ -102,7 +102,7 @@ func (c Connector) findImage(ctx context.Context) (string, error) {
 		return config.Data[naming.ChannelImageKey] != "", client.IgnoreNotFound(err)
 	})
 	if wait.Interrupted(err) && ctx.Err() == nil {
-		return "", fmt.Errorf("the ConfigMap %s does not specify an image, so the operator is older than this kubectl plugin or does not watch the namespace; "+
+		return "", fmt.Errorf("the ConfigMap %s does not specify an image, so the operator is older than this kubectl-spawnery plugin or does not watch the namespace; "+
 			"to check the operator: kubectl spawnery doctor", naming.ChannelConfigMap)
 	}
 	return config.Data[naming.ChannelImageKey], err
