@@ -70,7 +70,7 @@ func TestGameStatus(t *testing.T) {
 		},
 		"Fabric without its forwarding mod": {
 			func(s *state) { s.forwarding.state, s.spec.Flavor = notActive, serverspec.FlavorFabric },
-			starting, "install the mod FabricProxy-Lite",
+			starting, "install the FabricProxy-Lite mod",
 		},
 		"custom image without forwarding": {
 			func(s *state) { s.forwarding.state, s.spec.Flavor = notActive, serverspec.FlavorCustom },
