@@ -3,8 +3,6 @@
 package server
 
 import (
-	"fmt"
-
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 )
@@ -17,8 +15,7 @@ func reportLag(conditions *status.Conditions, rs *reconcileState) {
 	case report == nil:
 		conditions.Keep(v1alpha1.ConditionLagging)
 	case report.GetLagging():
-		conditions.True(v1alpha1.ConditionLagging, v1alpha1.ReasonSustainedLag, fmt.Sprintf(
-			"Players experience lag: the game has repeatedly logged that it cannot keep up. "+
-				"To compare its CPU and memory usage with their limits, run: kubectl spawnery why server/%s -n %s", rs.server.Name, rs.server.Namespace))
+		conditions.True(v1alpha1.ConditionLagging, v1alpha1.ReasonSustainedLag,
+			"Players experience lag: the game has repeatedly logged that it cannot keep up. Check the game's CPU and memory usage.")
 	}
 }

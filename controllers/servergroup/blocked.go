@@ -74,8 +74,8 @@ func findOutdatedStart(group *v1alpha1.ServerGroup, observed observation) causes
 		server, object := &observed.servers[i], &observed.objects[i]
 		switch {
 		case !server.ReadySince.IsZero(), server.Current(), server.Leaving(), server.Outage != model.OutageNone:
-		case server.Claim != model.ClaimRetained:
-			// The advice to delete the Server would destroy the world.
+		case server.Claim != model.ClaimRetained, observe.GameWrites(&object.Status):
+			// The advice to delete the Server would destroy the world, or interrupt its upgrade.
 		case server.Phase == v1alpha1.ServerFailed:
 			return causes.OfServer(object, observed.pods[types.UID(object.Status.PodUID)], observed.now).WithOldSpec(object)
 		case server.Phase == v1alpha1.ServerStarting && server.Game == model.GameMayRun:

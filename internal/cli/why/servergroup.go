@@ -158,6 +158,8 @@ func (g groupExplainer) suggestForBlockedStart() {
 		if crashed := g.object.Status.RecentCrashes; len(crashed) > 0 && !g.object.IsEphemeral() {
 			g.suggest("If a file caused the crash, read the crash report with files cat, and remove the file with files rm.", "spawnery files ls "+crashed[0].Server)
 		}
+	case blocked.Reason == v1alpha1.ReasonOutdatedStart:
+		g.change("The new spec is applied after the current start has finished. Delete the Server only if its log shows that the game is stuck.")
 	case blocked.Reason == v1alpha1.ReasonServerFailed:
 		g.change("Read the log of the failed server. If its game only needs more time, as a modpack does, raise spec.startupDeadlineSeconds.")
 	default:

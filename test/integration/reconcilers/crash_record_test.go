@@ -241,6 +241,7 @@ var _ = Describe("The record of a group's crashes", Label("server"), func() {
 			report(upgrading, nil)
 			f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.Image = newImage })
 			Expect(f.get.serverCondition(world, "Ready")).To(HavePrefix("False UpgradingWorld"))
+			Expect(json.Marshal(f.get.groupStatus("survival"))).NotTo(ContainSubstring("kubectl delete"))
 			Expect(f.get.terminatingServers()).To(BeEmpty())
 			Expect(recorded("survival")).To(BeEmpty())
 
