@@ -19,7 +19,7 @@ rows:
     description: Seats that the proxies can send players to.
     queries: [{expr: 'max(spawnery_servergroup_free_seats{SCOPE})'}]
   - title: Ready servers
-    description: Servers in the phase Ready.
+    description: Servers in the Ready phase.
     queries: [{expr: 'max(spawnery_servergroup_servers{SCOPE, phase="Ready"})'}]
   - title: Failed starts in a row
     description: After six, the group creates no more servers.
@@ -85,7 +85,7 @@ rows:
     - legend: 95th percentile
       expr: histogram_quantile(0.95, sum by (le) (rate(spawnery_servergroup_time_to_ready_seconds_bucket{SCOPE}[$__rate_interval])))
   - title: Server failures
-    description: Servers that enter the phase Failed, by the reason of their Ready condition.
+    description: Servers that enter the Failed phase, by the reason of their Ready condition.
     unit: cpm
     stacked: true
     queries:

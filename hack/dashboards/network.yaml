@@ -36,7 +36,7 @@ rows:
     description: Seats that the proxies can send players to, in all groups.
     queries: [{expr: 'sum(spawnery_servergroup_free_seats{SCOPE})'}]
   - title: Ready servers
-    description: Servers in the phase Ready.
+    description: Servers in the Ready phase.
     queries: [{expr: 'sum(spawnery_servergroup_servers{SCOPE, phase="Ready"})'}]
   - title: Sleeping worlds
     description: Worlds that have no server until a player wakes them.
@@ -64,7 +64,7 @@ rows:
     stacked: true
     queries: [{legend: '{{phase}}', expr: 'sum by (phase) (spawnery_servergroup_servers{SCOPE})'}]
   - title: Ready servers
-    description: Servers in the phase Ready.
+    description: Servers in the Ready phase.
     stacked: true
     queries: [{legend: '{{group}}', expr: 'sum by (group) (spawnery_servergroup_servers{SCOPE, phase="Ready"})'}]
   - title: Servers withheld by the ceiling
@@ -73,7 +73,7 @@ rows:
 - title: Problems
   graphs:
   - title: Server failures
-    description: Servers that enter the phase Failed.
+    description: Servers that enter the Failed phase.
     unit: cpm
     stacked: true
     queries:
