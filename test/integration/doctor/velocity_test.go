@@ -50,7 +50,7 @@ spec: {type: NodePort, ports: [{name: a, port: 25565, nodePort: 30565}, {name: b
 		write(tables)
 		expectFindings(ctx, withFile)
 		write(strings.Replace(tables, ":25601", ":30601", 1))
-		expectFindings(ctx, withFile, "failed velocity ProxyGroup minecraft/inner: The server smp has the address", "warning velocity .* has smp near its start")
+		expectFindings(ctx, withFile, "failed velocity ProxyGroup minecraft/inner: The server smp has the address", "warning velocity .* has smp among its first two servers")
 
 		Expect(spawnery(ctx, "velocity", "inner", "-n", minecraft, "--host", "192.0.2.1")).To(ContainSubstring(`smp = "192.0.2.1:30601"`))
 		Expect(errorOf(spawnery(ctx, "velocity", "inner", "--host", "node:25565"))).To(MatchError(ContainSubstring("without a port")))

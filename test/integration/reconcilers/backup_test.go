@@ -106,7 +106,7 @@ var _ = Describe("A Backup", Label("backup"), func() {
 		f.cache.unfreeze()
 		first.exit(goodResult)
 		first.expect("True")
-		second.expect("Unknown Queued: server survival-0 has waited")
+		second.expect("Unknown Queued: server survival-0 was already delayed")
 		f.cache.freeze(&corev1.Pod{})
 		f.reconcile(serverKind, "survival-0")
 		f.clock.Step(time.Minute)
