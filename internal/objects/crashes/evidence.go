@@ -154,11 +154,12 @@ func (t traces) bestLine() (string, int) {
 	if gamelog.LedTo(logged, reported) {
 		reported = logged
 	}
-	lines := []string{reported, withCause(logged), withCause(printed), printed, logged, gamelog.LastLine(t.output)}
+	preferred, other := printed, logged
 	if t.running {
-		// The game was stopped after its run had ended, so an error of unknown form may come from the shutdown.
-		lines = []string{reported, withCause(logged), withCause(printed), logged, printed, gamelog.LastLine(t.output)}
+		// The output of a hung game is captured when its pod stops, so it may show only errors from the shutdown.
+		preferred, other = logged, printed
 	}
+	lines := []string{reported, withCause(logged), withCause(printed), preferred, other, gamelog.LastLine(t.output)}
 	for i, line := range lines {
 		if line != "" {
 			return line, len(lines) - i
