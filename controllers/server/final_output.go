@@ -13,11 +13,11 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/objects/crashes"
 )
 
-// The manager may not read logs. When the kubelet ends a game that hangs, it copies the end of the output to
+// The manager cannot read logs. When the kubelet ends a game that hangs, it copies the end of the output to
 // the pod's status, and removes the pod moments later. A reconcile would often miss that status, so the
 // watch keeps it.
 
-// noteFinalOutput is serverForPod. It also keeps the output of a pod for which finalOutput was called.
+// noteFinalOutput enqueues the pod's Server. If finalOutput has registered the pod, it first stores the game's output.
 func (r *Reconciler) noteFinalOutput(ctx context.Context, object client.Object) []reconcile.Request {
 	if pod, ok := object.(*corev1.Pod); ok && pod.DeletionTimestamp != nil {
 		if output := crashes.FinalOutput(pod); output != "" {
@@ -28,6 +28,7 @@ func (r *Reconciler) noteFinalOutput(ctx context.Context, object client.Object) 
 }
 
 // finalOutput returns the output of a run that ended without an exit, once its pod has been stopped.
+// The first call registers the pod with the watch, so it must come before the pod is deleted.
 func (r *Reconciler) finalOutput(rs *reconcileState, run v1alpha1.GameRun) string {
 	recovered := run.EndedAt.Before(rs.server.Status.ReadySince)
 	if rs.decision.Next != v1alpha1.ServerTerminating || run.EndedAt == nil || run.ExitCode != nil || recovered {

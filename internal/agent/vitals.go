@@ -35,6 +35,7 @@ func (a *Agent) followFiles(ctx context.Context, files *crashfiles.Reader) {
 		before, _ := a.snapshot()
 		found := follower.read(&before, a.clock.Now())
 		if found.activity.GetSaving() {
+			// The time of a save must not count towards a freeze.
 			a.watcher.Heard()
 		}
 		if found != before.found {

@@ -163,7 +163,7 @@ func updateClocks(f *facts, rule *Rule) model.Clocks {
 		}
 	case terminating:
 		// The proxies move the players of a frozen or dead world while its pod stops.
-		if either(hasLatePlayers, abandoned)(f) {
+		if either(hasLatePlayers, frozenOrDeadWorld)(f) {
 			c.DrainStartedAt = orNow(c.DrainStartedAt, f.Now)
 		}
 	}

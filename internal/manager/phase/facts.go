@@ -51,19 +51,21 @@ func creationBlocked(f *facts) bool { return nameInUse(f) || f.Pod == PodClaimUn
 // inOutage reports whether the server waits for a node that is down. It does not fail meanwhile.
 func inOutage(f *facts) bool { return f.Outage != "" }
 
-// doing ignores a report that contradicts the pod or the agent.
-func doing(f *facts, activity Activity) bool {
+// hasActivity reports whether the agent reports the given activity. The report counts only if the game
+// is running but not ready, the agent is connected, and the node is up.
+func hasActivity(f *facts, activity Activity) bool {
 	return f.Activity == activity && podStarted(f) && (f.Agent == AgentNotReady || f.Agent == AgentNotAnswering) && !inOutage(f)
 }
 
-func saving(f *facts) bool { return doing(f, ActivitySaving) }
+func saving(f *facts) bool { return hasActivity(f, ActivitySaving) }
 
-func upgrading(f *facts) bool { return doing(f, ActivityUpgrading) }
+func upgrading(f *facts) bool { return hasActivity(f, ActivityUpgrading) }
 
-func dead(f *facts) bool { return doing(f, ActivityDead) }
+// dead reports whether the game has crashed, although its process is still running.
+func dead(f *facts) bool { return hasActivity(f, ActivityDead) }
 
-// deadlinePaused reports whether the startup deadline waits for a node, or for a game that writes its world.
-// The deadline starts again afterwards. The agent limits the time for writing.
+// deadlinePaused reports whether the startup deadline is paused, because a node is down or the game is saving
+// or upgrading its world. The deadline restarts afterwards. The agent limits how long it reports either activity.
 func deadlinePaused(f *facts) bool { return inOutage(f) || saving(f) || upgrading(f) }
 
 // noPod reports whether the server has no pod.
@@ -153,8 +155,9 @@ func frozenWorld(f *facts) bool { return isWorld(f) && frozen(f) && !f.Kept.IfFr
 
 func deadWorld(f *facts) bool { return isWorld(f) && runWasReady(f) && dead(f) && !f.Kept.IfFrozen }
 
-// abandoned reports whether a world's pod is replaced without a drain, because nobody can play in it.
-func abandoned(f *facts) bool { return frozenWorld(f) || deadWorld(f) }
+// frozenOrDeadWorld reports whether the pod of a persistent server must be replaced, because its game is
+// frozen or has crashed without exiting. Such a pod is deleted without waiting for a drain.
+func frozenOrDeadWorld(f *facts) bool { return frozenWorld(f) || deadWorld(f) }
 
 // flapping never applies to a world, which has no replacement that could do better.
 func flapping(f *facts) bool {
@@ -198,7 +201,7 @@ func playersAtRisk(f *facts) bool {
 // hasLatePlayers reports whether a Terminating server has players to drain. This can happen if a
 // proxy reserved a seat before it learned that the server was deregistered.
 func hasLatePlayers(f *facts) bool {
-	return f.Phase == v1alpha1.ServerTerminating && playersAtRisk(f) && !drainExpired(f) && !abandoned(f)
+	return f.Phase == v1alpha1.ServerTerminating && playersAtRisk(f) && !drainExpired(f) && !frozenOrDeadWorld(f)
 }
 
 func drainExpired(f *facts) bool { return elapsed(f.DrainStartedAt, f.Limits.Drain, f.Now) }
