@@ -152,7 +152,7 @@ func describePhase(rs *reconcileState) string {
 		return note + " Its players are " + authentication.DrainEffect(authenticationOf(rs)) + "."
 	case isHang(reason) && kept != "":
 		return note + " Its pod is not replaced, because " + kept
-	case reason == v1alpha1.ReasonNodeNotReady, reason == v1alpha1.ReasonSavingWorld, reason == v1alpha1.ReasonUpgradingWorld:
+	case reason == v1alpha1.ReasonNodeNotReady, reason == v1alpha1.ReasonSavingWorld, reason == v1alpha1.ReasonUpgradingWorld, reason == "":
 	case detail != "":
 		return strings.TrimSuffix(note, ".") + ": " + detail
 	}

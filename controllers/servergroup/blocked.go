@@ -74,7 +74,7 @@ func findOutdatedStart(group *v1alpha1.ServerGroup, observed observation) causes
 		server, object := &observed.servers[i], &observed.objects[i]
 		switch {
 		case !server.ReadySince.IsZero(), server.Current(), server.Leaving(), server.Outage != model.OutageNone:
-		case server.Claim != model.ClaimRetained, observe.GameWrites(&object.Status):
+		case server.Claim != model.ClaimRetained, server.Writing:
 			// The advice to delete the Server would destroy the world, or interrupt its upgrade.
 		case server.Phase == v1alpha1.ServerFailed:
 			return causes.OfServer(object, observed.pods[types.UID(object.Status.PodUID)], observed.now).WithOldSpec(object)
@@ -90,8 +90,6 @@ func gameStateOf(server *v1alpha1.Server, pod *corev1.Pod, now time.Time) model.
 	switch {
 	case server.Status.PodUID == "" && server.Status.Phase == v1alpha1.ServerFailed:
 		return model.GameNotStarted
-	case observe.GameWrites(&server.Status):
-		return model.GameMayRun
 	case pod == nil, observe.GameIsDead(&server.Status):
 	case podstatus.NeverRan(podstatus.Container(pod.Status.ContainerStatuses, naming.ContainerServer)):
 		return model.GameNotStarted

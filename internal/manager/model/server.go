@@ -211,6 +211,8 @@ type Server struct {
 	MissedStartup bool
 	// Dead is true if the game has crashed, and its process still runs.
 	Dead bool
+	// Writing is true if the game is not ready, because it saves or upgrades its world.
+	Writing bool
 	// VersionHeld is true if its pod does not start the game, because of the version of its world.
 	VersionHeld bool
 }

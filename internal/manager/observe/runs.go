@@ -55,6 +55,8 @@ func (l *Lifecycle) silence() time.Duration {
 // after a crash too, so a save comes first.
 func (l *Lifecycle) activity(status *v1alpha1.ServerStatus) phase.Activity {
 	switch reported := l.Agent.Report.GetActivity(); {
+	case agentState(l.Agent) == phase.AgentUnreachable && gameWrites(status):
+		return phase.ActivityUnconfirmed
 	case reported.GetSaving() && status.ReadySince != nil && l.runOf(status) == phase.RunUnchanged:
 		return phase.ActivitySaving
 	case reported.GetDead() && !reported.GetSaving() && l.Game.CrashReported:
@@ -65,8 +67,8 @@ func (l *Lifecycle) activity(status *v1alpha1.ServerStatus) phase.Activity {
 	return phase.ActivityUnknown
 }
 
-// GameWrites reports whether the game is saving or upgrading its world.
-func GameWrites(status *v1alpha1.ServerStatus) bool {
+// gameWrites reports whether the game is saving or upgrading its world.
+func gameWrites(status *v1alpha1.ServerStatus) bool {
 	return hasReadyReason(status, v1alpha1.ReasonSavingWorld, v1alpha1.ReasonUpgradingWorld)
 }
 

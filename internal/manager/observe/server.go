@@ -128,6 +128,7 @@ func ServerOf(server *v1alpha1.Server, group Group, pod model.PodState, presence
 		Losses:     int(ptr.Deref(server.Status.ReadinessLosses, 0)),
 
 		Dead:          GameIsDead(&server.Status),
+		Writing:       gameWrites(&server.Status),
 		MissedStartup: server.Status.Phase == v1alpha1.ServerFailed && hasReadyReason(&server.Status, v1alpha1.ReasonStartupTimeout),
 	}
 	observed.RoundEndedAt = model.FromAPITime(server.Status.RoundEndedAt)

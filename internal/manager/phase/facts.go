@@ -61,6 +61,10 @@ func saving(f *facts) bool { return hasActivity(f, ActivitySaving) }
 
 func upgrading(f *facts) bool { return hasActivity(f, ActivityUpgrading) }
 
+// mayStillWrite reports whether a save or an upgrade has not been seen to end. The server keeps its Ready
+// reason, which protects it from being replaced. The startup deadline limits that protection.
+func mayStillWrite(f *facts) bool { return f.Activity == ActivityUnconfirmed && podStarted(f) }
+
 // dead reports whether the game has crashed, although its process is still running.
 func dead(f *facts) bool { return hasActivity(f, ActivityDead) }
 

@@ -76,6 +76,8 @@ const (
 	ActivityUpgrading
 	// ActivityDead means that the game has crashed, although its process still runs.
 	ActivityDead
+	// ActivityUnconfirmed means that the game was saving or upgrading when its agent became unreachable.
+	ActivityUnconfirmed
 )
 
 // Acceptance indicates whether the server's group and Network exist.

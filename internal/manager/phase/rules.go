@@ -160,6 +160,10 @@ var rules = []Rule{
 		upgrading, staticNote("The game is upgrading its world. The startup deadline is paused for up to 24 hours."),
 	},
 	{
+		"the server's agent became unreachable during a save or a world upgrade", from(starting), starting, 0, keepReason,
+		mayStillWrite, staticNote("The game was writing its world when its agent disconnected. The startup deadline runs until the agent reconnects."),
+	},
+	{
 		"the server's pod or agent is not ready yet", from(starting), starting, 0, v1alpha1.ReasonGameNotReady,
 		always, staticNote("The game does not accept players yet."),
 	},

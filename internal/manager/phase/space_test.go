@@ -82,6 +82,7 @@ func agentAxis() axis {
 	return axis{Name: "agent", Values: []value{
 		{Name: "unreachable", Set: func(*phase.Input) {}},
 		{Name: "unreachableWithNewLeader", Set: func(in *phase.Input) { in.LeaderSince = ago(59 * time.Second) }},
+		{Name: "unreachableWhileWriting", Set: func(in *phase.Input) { in.Activity = phase.ActivityUnconfirmed }},
 		{Name: "notReady", Set: func(in *phase.Input) { in.Agent = phase.AgentNotReady }},
 		{Name: "saving", Set: doing(phase.ActivitySaving)},
 		{Name: "upgrading", Set: doing(phase.ActivityUpgrading)},

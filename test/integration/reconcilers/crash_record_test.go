@@ -39,8 +39,7 @@ var _ = Describe("The record of a group's crashes", Label("server"), func() {
 		f.kubelet.setExited(server, naming.ContainerServer, corev1.ContainerStateTerminated{ExitCode: code, Message: output})
 		f.reconcileUntilStable(serverKind, server)
 	}
-	// restartWorld shows the manager only the pod that already runs again.
-	restartWorld := func(code int32, output string) {
+	restartGame := func(code int32, output string) {
 		GinkgoHelper()
 		f.clock.Step(time.Minute)
 		f.kubelet.setPodStatus(world, func(pod *corev1.Pod) {
@@ -48,6 +47,11 @@ var _ = Describe("The record of a group's crashes", Label("server"), func() {
 			game.RestartCount++
 			game.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{ExitCode: code, Message: output, FinishedAt: metav1.NewTime(f.clock.Now())}
 		})
+	}
+	// restartWorld shows the manager only the pod that already runs again.
+	restartWorld := func(code int32, output string) {
+		GinkgoHelper()
+		restartGame(code, output)
 		f.reportAndReconcile(world, 0)
 	}
 	crashReport := func() *agentv1alpha1.GameErrors {
@@ -249,6 +253,32 @@ var _ = Describe("The record of a group's crashes", Label("server"), func() {
 			f.clock.Step(30 * time.Minute)
 			report(nil, nil)
 			Expect(f.get.serverCondition(world, "Ready")).To(HavePrefix("False StartupTimeout"))
+		})
+
+		It("postpones an edit of a world that upgrades after a crash, even if its agent disconnects", func() {
+			f.reportAndReconcile(world, 0)
+			restartGame(1, line)
+			report(&agentv1alpha1.GameActivity{Upgrading: true}, nil)
+			f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.Image = newImage })
+			f.restartManager()
+			waitWithoutAgent := func(duration time.Duration) {
+				f.clock.Step(duration)
+				f.reconcileUntilStable(serverKind, world)
+				f.reconcileUntilStable(serverGroupKind, "survival")
+			}
+
+			waitWithoutAgent(2 * time.Minute)
+			Expect(f.get.terminatingServers()).To(BeEmpty())
+			Expect(f.get.serverCondition(world, "Ready")).To(And(HavePrefix("False UpgradingWorld"), ContainSubstring("agent disconnected")))
+			Expect(json.Marshal(f.get.groupStatus("survival"))).To(ContainSubstring(world + " is waiting: its game is saving or upgrading"))
+
+			waitWithoutAgent(30 * time.Minute)
+			Expect(f.get.serverCondition(world, "Ready")).To(HavePrefix("False RecoveryTimeout"))
+			waitWithoutAgent(time.Minute)
+			Expect(f.get.terminatingServers()).To(BeEmpty())
+
+			report(&agentv1alpha1.GameActivity{Upgrading: true}, nil)
+			Expect(f.get.serverCondition(world, "Ready")).To(HavePrefix("False UpgradingWorld"))
 		})
 	})
 

@@ -38,6 +38,9 @@ var checks = [...]struct {
 			"Uncordon the node, or delete the Server to take its world offline until the node is uncordoned")
 	}},
 	{downgrade, func(in *Input, s *model.Server) string { return in.Claims.Downgrades[s.Name] }},
+	{gameWrites, func(_ *Input, s *model.Server) string {
+		return when(s.Writing, "its game is saving or upgrading the world")
+	}},
 	{otherLeaving, func(in *Input, _ *model.Server) string {
 		name := leavingServer(in)
 		return when(name != "", name+" is being removed")

@@ -60,6 +60,7 @@ const (
 	claimUnusable
 	volumeBound
 	downgrade
+	gameWrites
 	otherLeaving
 	backOff
 	gaveUp
@@ -77,11 +78,11 @@ const (
 	// stranded has the obstacles that last until the owner acts. Other servers go first meanwhile.
 	stranded = claimDeleted | claimUnusable | volumeBound | downgrade
 	// ofServer has the obstacles that do not depend on the rest of the group.
-	ofServer = stranded | notEmpty | imageNeedsBackup | backupStarted | backupQueued | backupDue
+	ofServer = stranded | gameWrites | notEmpty | imageNeedsBackup | backupStarted | backupQueued | backupDue
 	// noReturn has the obstacles that would keep a stopped world down until the owner acts.
 	noReturn = stranded | gaveUp | specInvalid
 	// ofRestart has what every server waits for if it is recreated at once.
-	ofRestart = noReturn | otherLeaving | backOff
+	ofRestart = noReturn | gameWrites | otherLeaving | backOff
 )
 
 // waitsFor says which obstacles each cause waits for, or which make a command refuse. No server stops
@@ -98,8 +99,8 @@ var waitsFor = map[Cause]obstacles{
 	forCorrection: ofRestart,
 	// The old spec does start, so the world must not exchange it for one that may not.
 	forCrash: ofRestart | specUntested,
-	// The owner may be replacing damaged worlds, and a backup of the old claim would not help the new one.
-	forClaimChange: ofRestart | otherStarting,
+	// The owner may be replacing damaged worlds, and neither a backup nor an upgrade of the old claim would help the new one.
+	forClaimChange: ofRestart&^gameWrites | otherStarting,
 	forNodeMove:    ofRestart | otherStarting | imageNeedsBackup,
 	// These two ignore backupDue, because a frequent schedule would then leave no gap.
 	forUpdate: ofRestart | specUnproven | imageNeedsBackup | backupStarted | backupQueued,

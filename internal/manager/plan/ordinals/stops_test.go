@@ -46,6 +46,8 @@ func crash(s *model.Server) {
 	s.Phase, s.Spec, s.Game, s.Counts = v1alpha1.ServerStarting, model.SpecOld, model.GameCrashed, model.Counts{}
 }
 
+func writing(s *model.Server) { s.Writing = true }
+
 func downgraded(in *ordinals.Input) {
 	in.Claims.Downgrades = map[string]string{"survival-0": "26.1 has written"}
 }
@@ -93,6 +95,7 @@ var stopObstacles = []struct {
 	{"W . . w W W W W W W W W  W W W W  W W W W W W", "its claim is being deleted", onServer(0, claimTerminating), "its world will be lost"},
 	{". . . . W W W W W W W W  W W . .  . . W W W W", "its next claim is unusable", claimMistyped, "claim typo does not exist"},
 	{". . . . W W W W w W W W  W W . .  . . . W W W", "its volume is on a cordoned node", onServer(0, func(s *model.Server) { s.Node = model.NodeDepartingVolumeBound }), "Uncordon"},
+	{". . . . . W W . W W W W  . . . .  . . . . . .", "its game writes the world", onServer(0, writing), "saving or upgrading"},
 	{". . w . . W W W W W W W  . . . .  . . . . . .", "another server leaves", func(in *ordinals.Input) { deleted(&in.Servers[1]); recorded(1, recordedPlayers)(in) }, "is being removed"},
 	{". . . w . W W W W W W W  . . . .  . . . . . .", "the group backs off", gate(model.WaitUntil(now.Add(time.Second))), "no server is created before"},
 	{". . . w . W W W W W W W  W W . .  . . W W . .", "the group has given up", gate(model.GivenUp()), "too many starts"},
@@ -207,5 +210,12 @@ func TestCorrectedSpecReplacesACrashedServer(t *testing.T) {
 		"not during a hold":                     {crashed(invalidSpec), ""},
 		"not if its players are back":           {crashed(onServer(0, withPlayer)), ""},
 		"not before the backup for a new image": {crashed(func(in *ordinals.Input) { in.Backups.Holds = map[string]string{"survival-0": "held"} }), ""},
+	}.run(t)
+}
+
+func TestWritingWorldLetsOthersGoFirst(t *testing.T) {
+	worldCases{
+		"off a leaving node": {[]change{withoutSleep, idleWorld(0, onLeavingNode), idleWorld(1, onLeavingNode, writing)}, "recreate:0"},
+		"after a crash":      {[]change{withoutSleep, idleWorld(0, crash), idleWorld(1, crash, writing)}, "recreate:0"},
 	}.run(t)
 }
