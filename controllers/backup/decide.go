@@ -103,7 +103,7 @@ func isStopping(server *v1alpha1.Server) bool {
 
 func (o *observation) waitForServer(state string) backuprun.Decision {
 	return backuprun.Block(v1alpha1.ReasonWaitingForServer, fmt.Sprintf(
-		"server %s %s. The backup starts when that server is ready or stays stopped", o.serverPod.Name, state))
+		"server %s %s. The backup starts when that server is ready, or when it has stopped and is not restarting", o.serverPod.Name, state))
 }
 
 // awaitRestart leaves the claim to a server between two pods. Otherwise the world would stay down for
@@ -156,7 +156,8 @@ func decideStarted(o *observation) backuprun.Decision {
 func (o *observation) considerServer(decision backuprun.Decision) backuprun.Decision {
 	switch locked := o.WaitsForLock(); {
 	case decision.Phase == v1alpha1.RunPending && o.mustGiveWay():
-		return backuprun.Fail(v1alpha1.ReasonInterrupted, fmt.Sprintf("the backup had not begun to copy, and was canceled so that server %s could start (%s): %s",
+		return backuprun.Fail(v1alpha1.ReasonInterrupted, fmt.Sprintf("the backup had not begun to copy, and was canceled so that server %s could start. "+
+			"The backup was waiting for this reason (%s): %s",
 			o.server.Name, decision.Reason, decision.Message))
 	case locked && o.serverWaits() && !o.beforeImageChange():
 		return backuprun.Fail(v1alpha1.ReasonInterrupted, fmt.Sprintf(

@@ -67,5 +67,5 @@ func reportNode(conditions *status.Conditions, observed observation, decided pla
 		next = "but the pod cannot be replaced" + stays + "; see the Accepted condition"
 	}
 	conditions.True(v1alpha1.ConditionNodeDraining, v1alpha1.ReasonNodeDraining,
-		fmt.Sprintf("%s on %s: the node is leaving, %s", observed.pod.Name, observed.pod.Spec.NodeName, next))
+		fmt.Sprintf("%s on %s: the node is cordoned or tainted for removal, %s", observed.pod.Name, observed.pod.Spec.NodeName, next))
 }

@@ -81,7 +81,7 @@ func reportAccepted(conditions *status.Conditions, observed observation, outcome
 		conditions.False(condition, v1alpha1.ReasonPodRefused, outcome.Message)
 	case observed.rival.Description != "":
 		conditions.True(condition, v1alpha1.ReasonAccepted, observed.rival.Description+
-			" takes this name from the ExternalServer as soon as it is ready for players; to release the name now, delete this ExternalServer")
+			" takes this name as soon as it is ready for players, and the proxies then stop using this ExternalServer; to release the name now, delete this ExternalServer")
 	default:
 		conditions.True(condition, v1alpha1.ReasonAccepted, "Network "+network+" is accepted")
 	}
@@ -199,7 +199,7 @@ func reportForwarding(conditions *status.Conditions, external *v1alpha1.External
 		conditions.False(condition, v1alpha1.ReasonSecretRejected, "the server rejects the secret"+remedy)
 	case agentv1alpha1.ForwardingState_FORWARDING_STATE_UNSPECIFIED:
 		if report.GetSecretMissing() {
-			conditions.False(condition, v1alpha1.ReasonSecretMissing, "the server asks for forwarding, but the agent has no forwarding secret"+remedy)
+			conditions.False(condition, v1alpha1.ReasonSecretMissing, "the server requires Velocity forwarding, but the agent has no forwarding secret"+remedy)
 			return
 		}
 		conditions.Unknown(condition, v1alpha1.ReasonNotChecked, cmp.Or(report.GetDetail(), "waiting for a probe login"))

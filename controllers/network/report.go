@@ -127,7 +127,7 @@ func reportSecret(conditions *status.Conditions, network *v1alpha1.Network, obse
 			"the forwarding secret could not be created: "+acted.secretErr.Error())
 	case observed.volumesOverdue && network.Spec.ForwardingSecretRef.Name != "":
 		conditions.False(v1alpha1.ConditionForwardingSecretReady, v1alpha1.ReasonSecretMissing, fmt.Sprintf(
-			"pods have been waiting for more than %s; if their events name Secret %s, create that "+
+			"pods have been waiting for their volumes for more than %s; if the pods' events report that Secret %s is missing, create that "+
 				"Secret with the key %q", volumeWaitTimeout, name, "secret"))
 	default:
 		conditions.True(v1alpha1.ConditionForwardingSecretReady, v1alpha1.ReasonSecretPresent,

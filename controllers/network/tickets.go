@@ -84,7 +84,7 @@ func reportTickets(conditions *status.Conditions, network *v1alpha1.Network, sig
 	case v1alpha1.ReasonProxiesOutdated:
 		conditions.False(condition, decided.reason, "the proxies accept transfer tickets that are signed with the forwarding secret"+signers.explain(secret))
 	case v1alpha1.ReasonTicketsExpiring:
-		conditions.Unknown(condition, decided.reason, "the last proxy without the ticket key is gone; the transfer tickets that this proxy signed "+
+		conditions.Unknown(condition, decided.reason, "all proxies now have the ticket key; transfer tickets that were signed with the forwarding secret "+
 			"are accepted for one more minute")
 	default:
 		conditions.True(condition, decided.reason, "the proxies accept only transfer tickets that are signed with the key in Secret "+secret)

@@ -65,7 +65,7 @@ func addressAdvice(group *v1alpha1.ProxyGroup) string {
 	expose := group.Spec.Expose
 	switch {
 	case len(group.Spec.Upstream.TrustedCIDRs) > 0:
-		return "the upstream proxy forwards these addresses, so check how the upstream proxy is exposed"
+		return "these addresses are reported by the upstream proxy, so check whether the upstream proxy receives the players' real addresses"
 	case len(group.Spec.Config.ProxyProtocol.TrustedCIDRs) > 0:
 		return "these addresses are reported by the trusted load balancers in config.proxyProtocol, so check what forwards traffic to those load " +
 			"balancers"

@@ -29,9 +29,9 @@ const (
 func reportConfig(conditions *status.Conditions, group *v1alpha1.ProxyGroup, observed observation) {
 	refs := referencedConfigMaps(group.Spec.Config)
 	if observed.sharesUpstreamSecret() {
-		conditions.False(v1alpha1.ConditionConfigApplied, v1alpha1.ReasonUpstreamSecretShared, "the Secret in spec.upstream.secretRef has a value "+
-			"that is or was the Network's forwarding secret. Servers can read that secret, so the proxies refuse the logins that are "+
-			"signed with that secret. Set a new value in Velocity and in the Secret in spec.upstream.secretRef")
+		conditions.False(v1alpha1.ConditionConfigApplied, v1alpha1.ReasonUpstreamSecretShared, "the Secret in spec.upstream.secretRef contains "+
+			"the Network's current or previous forwarding secret. Game servers know that value and could forge logins, so the proxies refuse "+
+			"logins that are signed with it. Set a new value in Velocity and in the Secret in spec.upstream.secretRef")
 		return
 	}
 	if len(refs) == 0 {

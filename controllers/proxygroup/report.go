@@ -160,10 +160,12 @@ func upgradeAdvice(group *v1alpha1.ProxyGroup) string {
 func reportNodes(conditions *status.Conditions, observed observation) {
 	var messages []string
 	if moving := observed.listOnNodes(nodeLeaving); moving != "" {
-		messages = append(messages, moving+": the node is leaving, so these proxies are replaced one at a time; see the Progressing condition")
+		messages = append(messages, moving+": the node is cordoned or tainted for removal, so these proxies "+
+			"are replaced one at a time; see the Progressing condition")
 	}
 	if stuck := observed.listOnNodes(nodeLeavingNoTarget); stuck != "" {
-		messages = append(messages, stuck+": the node is leaving, but no other node can run these proxies, so they keep serving; add or uncordon a suitable node")
+		messages = append(messages, stuck+": the node is cordoned or tainted for removal, but no other node can run these proxies, "+
+			"so they keep serving; add or uncordon a suitable node")
 	}
 	if len(messages) == 0 {
 		conditions.False(v1alpha1.ConditionNodeDraining, v1alpha1.ReasonNoNodesDraining, "no proxy is on a node that is being drained")

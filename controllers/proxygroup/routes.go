@@ -25,7 +25,8 @@ func reportRoutes(conditions *status.Conditions, group *v1alpha1.ProxyGroup, obs
 		conditions.False(condition, v1alpha1.ReasonBehindUpstream, field+" has no effect with spec.upstream; remove the field, and configure "+
 			"Velocity to refuse the unwanted host names")
 	case len(outdated) > 0:
-		conditions.False(condition, v1alpha1.ReasonProxiesOutdated, fmt.Sprintf("these proxies are too old for %s, and admit every host name: %s; to replace them, %s",
+		conditions.False(condition, v1alpha1.ReasonProxiesOutdated, fmt.Sprintf("these proxies are too old to support %s, so they accept every host name: %s; "+
+			"to replace them, %s",
 			field, shorten.Join(outdated, maxListedProblems), upgradeAdvice(group)))
 	case len(routing.ForcedHosts) == 0:
 		conditions.False(condition, v1alpha1.ReasonNoRoute, "no player can join, because "+field+" is set without forcedHosts; add the host names, or remove the field")

@@ -59,7 +59,7 @@ func (h *Handler) moveParty(ctx context.Context, request sessions.Request, respo
 	case response.GetParty() != nil:
 		return describeMove(response.GetParty())
 	case waited != nil:
-		return &partyEvent{refusedEvent, firstName(waited), fmt.Sprintf("requested seats in %s for %s, which waited but did "+
+		return &partyEvent{refusedEvent, firstName(waited), fmt.Sprintf("requested seats in %s for %s; the party waited but did "+
 			"not get the seats: %s", to, describeParty(waited), response.GetDetail())}
 	}
 	return nil

@@ -35,7 +35,7 @@ func TestWaitingPartyIsAnsweredAtOnceAndRecordedAtTheEnd(t *testing.T) {
 				{Player: &agentv1alpha1.Player{Name: "Ben"}, Verdict: agentv1alpha1.Verdict_VERDICT_REFUSED, Detail: "banned"},
 			},
 		}},
-		"with Ada, which waited but did not get the seats: no room": newResponse(agentv1alpha1.Verdict_VERDICT_REFUSED, "no room"),
+		"with Ada; the party waited but did not get the seats: no room": newResponse(agentv1alpha1.Verdict_VERDICT_REFUSED, "no room"),
 	} {
 		recorded := events.NewFakeRecorder(1)
 		f := newFixture(t, recorded, "mc")

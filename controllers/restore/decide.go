@@ -115,7 +115,8 @@ func (o *observation) describeSuccess(success backuprun.Decision, target *int32)
 		}
 	}
 	if o.restore.Spec.Source.Title == "" && o.Group != nil && o.Group.HasPrivateWorlds() {
-		return message + "The claim has no title, so no private world can use it. To give the snapshot to a player, restore it again with source.title"
+		return message + "The claim has no title, so no private world can use it. To use the snapshot for a player's private world, " +
+			"create a new Restore with that world's title in source.title"
 	}
 	ordinal := "<number of the server that gets the world>"
 	if target != nil {
@@ -133,8 +134,8 @@ func (o *observation) describeSoftware(last serverspec.Software) string {
 	if o.Group == nil || last.Image == "" || last.SameSettings(podspec.SoftwareOfGroup(o.Group)) {
 		return ""
 	}
-	return "The group's server software differs from status.software, and may convert the world. To return to the software of the backup, change " +
-		"the group's image and env before the world starts. "
+	return "The group's server software differs from the snapshot's (see status.software), and may convert the world to another version. " +
+		"To roll back to the snapshot's software, change the group's image and env before the world starts. "
 }
 
 // addRemedy says what becomes of the claim of a Restore that fails.

@@ -70,7 +70,7 @@ func finishListing(_ context.Context, o *observation, success backuprun.Decision
 }
 
 func finishFetch(_ context.Context, _ *observation, success backuprun.Decision) (backuprun.Decision, error) {
-	success.Message = strings.TrimSpace(fmt.Sprintf("the files of %s were sent, and no claim was changed. %s", backuprun.Describe(success.Result), success.Message))
+	success.Message = strings.TrimSpace(fmt.Sprintf("the files of %s were sent to the client, and no claim was changed. %s", backuprun.Describe(success.Result), success.Message))
 	return success, nil
 }
 

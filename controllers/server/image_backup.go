@@ -30,7 +30,7 @@ func (r *Reconciler) checkImage(ctx context.Context, group *v1alpha1.ServerGroup
 		return claims.Problem{}, err
 	}
 	return claims.Problem{Reason: v1alpha1.ReasonImageAwaitsBackup, Message: fmt.Sprintf(
-		"the world on claim %s must be backed up before image %s opens the world with the game version in spec.env. A failed backup is retried, "+
-			"and the BackedUp condition of ServerGroup %s shows "+
+		"the world on claim %s must be backed up before the server starts with image %s and the game version in spec.env. "+
+			"A failed backup is retried, and the BackedUp condition of ServerGroup %s shows "+
 			"why the backup failed. %s", mount.Claim, group.Spec.Image, group.Name, backups.HowToSkip)}, nil
 }

@@ -95,7 +95,7 @@ func TestPodState(t *testing.T) {
 		"running but not ready":            {pod(unready), ready, phase.PodRunning, ""},
 		"deleted":                          {pod(func(p *corev1.Pod) { p.DeletionTimestamp = new(metav1.NewTime(now)) }), ready, phase.PodTerminating, ""},
 		"round finished":                   {pod(gameExits(0, "Completed")), ready, phase.PodFinished, ""},
-		"round too short":                  {pod(gameExits(0, "Completed")), now.Add(-59 * time.Second), phase.PodGameExited, "less than 1m0s"},
+		"round too short":                  {pod(gameExits(0, "Completed")), now.Add(-59 * time.Second), phase.PodGameExited, "within 1m0s"},
 		"a round of exactly a minute":      {pod(gameExits(0, "Completed")), now.Add(-time.Minute), phase.PodFinished, ""},
 		"exit 0 without ever being ready":  {pod(gameExits(0, "Completed")), time.Time{}, phase.PodGameExited, "before it was ready. Read the log"},
 		"crashed":                          {pod(gameExits(137, "Error")), ready, phase.PodGameExited, "exited with code 137"},

@@ -82,7 +82,7 @@ func resizeRejectedMessage(err error, claim *corev1.PersistentVolumeClaim) strin
 	case kube.RejectionReason(err) == v1alpha1.ReasonQuotaExceeded:
 		advice = "raise that quota"
 	case kube.RejectionReason(err) == v1alpha1.ReasonPermissionDenied:
-		advice = "grant the operator the RBAC permissions of its release"
+		advice = "grant the operator the RBAC permissions that its version requires"
 	case strings.Contains(message, "must support resize"):
 		advice = fmt.Sprintf("set allowVolumeExpansion: true on StorageClass %q if its storage supports volume expansion; "+
 			"otherwise copy the world to a larger claim", ptr.Deref(claim.Spec.StorageClassName, ""))

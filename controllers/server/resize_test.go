@@ -21,7 +21,7 @@ func TestResizeErrorFitsStatusAndKeepsAdvice(t *testing.T) {
 	}{
 		"quota exceeded":        {"exceeded quota: small", "exceeded quota: small. What", "raise that quota."},
 		"class cannot expand":   {"the storageclass that provisions the pvc must support resize", "must support resize. What", `StorageClass ""`},
-		"permission denied":     {`User "x" cannot patch resource "persistentvolumeclaims"`, "cannot patch", "permissions of its release"},
+		"permission denied":     {`User "x" cannot patch resource "persistentvolumeclaims"`, "cannot patch", "permissions that its version requires"},
 		"other error":           {"no", "no. What", "retries every 30 seconds."},
 		"multi-line error":      {"spec is immutable\n-\"a\"\n+\"b\"", "spec is immutable. What", "retries"},
 		"long error":            {strings.Repeat("words ", 1000), "words", "retries every 30 seconds."},

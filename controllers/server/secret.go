@@ -81,7 +81,7 @@ func reportSecret(conditions *status.Conditions, rs *reconcileState) {
 }
 
 func (p proxySecrets) waitMessage() string {
-	const changed = "the forwarding Secret has changed, and the server is replaced when every proxy has the new value. "
+	const changed = "the forwarding Secret has changed, and the server will be replaced when every proxy has the new value. "
 	switch {
 	case !p.reported:
 		return changed + fmt.Sprintf("Proxy %s has not reported to the manager yet", p.name)

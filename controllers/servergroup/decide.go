@@ -30,7 +30,7 @@ func decidePossible(in plan.Input, observed observation) plan.Plan {
 	switch {
 	case observed.Network == nil:
 		decided.Create, decided.Remove, decided.Retire, decided.Unretire = nil, nil, nil, nil
-		decided.Overrule("no servers are created or deleted without an accepted Network " + in.Group.Spec.NetworkRef.Name)
+		decided.Overrule("no servers are created or deleted while Network " + in.Group.Spec.NetworkRef.Name + " is missing or not accepted")
 		if observed.Unreadable != "" {
 			decided.Overrule("no servers are created or deleted while a value in the spec cannot be read")
 		}

@@ -40,7 +40,7 @@ func reportIgnoredFields(conditions *status.Conditions, group *v1alpha1.ServerGr
 	}
 	if len(missing) > 0 {
 		conditions.True(v1alpha1.ConditionFieldsIgnored, v1alpha1.ReasonOrdinalOutOfRange, fmt.Sprintf(
-			"spec.stoppedOrdinals lists %s, but ordinals start at 0 and are below spec.replicas, which is %d. Correct or remove %s",
+			"spec.stoppedOrdinals lists %s, but ordinals start at 0 and must be less than spec.replicas, which is %d. Correct or remove %s",
 			shorten.Join(missing, maxListedServers), replicas, english.PluralWord(len(missing), "this entry", "these entries")))
 	}
 }

@@ -104,17 +104,17 @@ func reportNodes(conditions *status.Conditions, observed observation, decided pl
 	var messages []string
 	canMove := func(nodeState model.NodeState) bool { return nodeState == model.NodeDeparting }
 	if movable, nodes := observed.listLeaving(canMove); movable != "" {
-		messages = append(messages, fmt.Sprintf("%s: on leaving nodes (%s)", movable, nodes))
+		messages = append(messages, fmt.Sprintf("%s: on nodes that are cordoned or tainted for removal (%s)", movable, nodes))
 		if decided.NodeWait != "" {
 			messages = append(messages, decided.NodeWait+observed.deletionAdvice())
 		}
 	}
 	cannotMove := func(nodeState model.NodeState) bool { return !canMove(nodeState) }
 	if stuck, nodes := observed.listLeaving(cannotMove); stuck != "" {
-		messages = append(messages, fmt.Sprintf("%s: on leaving nodes (%s), but no other node can run these servers, so they keep serving. Add or "+
-			"uncordon a suitable node%s", stuck, nodes, observed.deletionAdvice()))
+		messages = append(messages, fmt.Sprintf("%s: on nodes that are cordoned or tainted for removal (%s), but no other node can run these servers, "+
+			"so they keep serving. Add or uncordon a suitable node%s", stuck, nodes, observed.deletionAdvice()))
 		if standby := observed.standbyServers(); len(standby) > 0 {
-			messages = append(messages, standby[0]+" is waiting for a node, so that a node autoscaler can add a node")
+			messages = append(messages, standby[0]+" is waiting for a node; it was created so that a node autoscaler sees a Pending pod and adds a node")
 		}
 	}
 	conditions.True(v1alpha1.ConditionNodeDraining, v1alpha1.ReasonNodeDraining, strings.Join(messages, ". "))

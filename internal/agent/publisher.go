@@ -74,7 +74,7 @@ func (p *publisher) publish(limit *rate.Limiter, change func(*state) (pluginapi.
 		}
 		if limit != nil && !limit.AllowN(p.agent.clock.Now(), 1) {
 			err = &pluginapi.StatusError{Status: http.StatusTooManyRequests, Message: fmt.Sprintf(
-				"this server has exceeded the limit of %d changes in a burst, followed by one change "+
+				"this server has made too many changes: the rate limit allows a burst of %d changes, and then one change "+
 					"every %s; try again later", publishBurst, publishInterval)}
 			return
 		}

@@ -34,7 +34,7 @@ func (s *State) reportSleep(conditions *status.Conditions, decided plan.Plan) {
 		conditions.False(kind, v1alpha1.ReasonInvalidSchedule, worlds.InvalidWindow+". All worlds stay awake until you correct the window")
 	case failed != "" && group.HasPrivateWorlds():
 		conditions.False(kind, v1alpha1.ReasonWakeFailed, fmt.Sprintf(
-			"the last server of %s has failed. Each world has %d start attempts, which are counted in status.worlds. "+
+			"the last server of %s has failed. The operator tries to start each world up to %d times, and counts the attempts in status.worlds. "+
 				"Fix the cause, then edit the group or change its %s annotation", failed, backoff.GiveUpAfter, v1alpha1.AnnotationRetry))
 	case failed != "":
 		conditions.False(kind, v1alpha1.ReasonWakeFailed, fmt.Sprintf(
@@ -121,7 +121,7 @@ var wakeNotes = map[v1alpha1.AwakeReason]string{
 	v1alpha1.AwakePlayers:         "waking, because a player is waiting",
 	v1alpha1.AwakeWindow:          "waking, because a window of spec.sleep.awake is open",
 	v1alpha1.AwakeRequested:       "waking, because an " + v1alpha1.AnnotationAwakePrefix + "WORLD annotation requests it",
-	v1alpha1.AwakeFirstStart:      "starting once before sleeping, because the world has never started successfully",
+	v1alpha1.AwakeFirstStart:      "starting, because a world must start successfully once before it can sleep",
 	v1alpha1.AwakeProxiesOutdated: "waking, because a proxy is too old to wake worlds",
 	v1alpha1.AwakeInvalidSchedule: "waking, because a window of spec.sleep.awake is invalid",
 }

@@ -18,7 +18,7 @@ var (
 	errOnlineMode     = errors.New("the server is in online mode")
 	errNotForwarding  = errors.New("the server accepts a login without forwarding")
 	errSecretRejected = errors.New("the server rejects the forwarding secret")
-	errSecretMissing  = errors.New("the server asks for forwarding, and the agent has no forwarding secret")
+	errSecretMissing  = errors.New("the server requires Velocity forwarding, but the agent has no forwarding secret")
 )
 
 // refusedError is the error for a login that the server ended for a reason of its own, such as a whitelist.

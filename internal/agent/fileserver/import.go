@@ -92,7 +92,8 @@ func (s *server) checkShape(source files.Entry, world string) error {
 	case s.isMain(world), len(source.Terrain) == 0:
 		return nil
 	case isInsideWorld(s.dir, world) && !slices.Equal(source.Terrain, []string{"."}):
-		return fmt.Errorf("%s is the folder of one dimension; import a folder that has terrain only in its region/ subfolder, or add --force", world)
+		return fmt.Errorf("%s is the folder of one dimension, but the imported folder has a different layout; import "+
+			"a folder that has terrain only in its region/ subfolder, or add --force", world)
 	case isInsideWorld(s.dir, world), len(old.Regions) == 0:
 		return nil
 	case (source.IsDimension || old.IsLoneDimension()) && !slices.Equal(source.Terrain, old.Terrain()):

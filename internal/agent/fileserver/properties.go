@@ -82,7 +82,7 @@ func (s *server) withPreparedKeys(next []byte) ([]byte, error) {
 	current, _ := s.readProperties(datadir.PropertiesFile)
 	merged, overridden, err := gameconfig.ReapplyProperties(s.Prepared.Spec, overlays, current, next)
 	if len(overridden) > 0 {
-		s.note(fmt.Sprintf("In %s, your values of these keys were replaced, because the ServerGroup %s or the operator sets them: %s.",
+		s.note(fmt.Sprintf("In %s, some of your values were replaced, because the ServerGroup %s or the operator sets these keys: %s.",
 			datadir.PropertiesFile, s.Prepared.Spec.Group, strings.Join(overridden, ", ")))
 	}
 	return merged, err

@@ -131,7 +131,8 @@ func (h *sftpHandler) remove(name string) error {
 	}
 	if name == datadir.PropertiesFile && h.isProperties(name) {
 		// An error would stop a client that renames its upload next. rclone removes an upload whose size has changed.
-		h.note("The game is running, so " + name + " stays in place until you upload a replacement. To reset the file, use the files rm command.")
+		h.note("The game is running, so " + name + " was not deleted, and stays in place until you upload a replacement. " +
+			"To reset the file, use the files rm command.")
 		return nil
 	}
 	if h.uploads[name] == nil || h.dir.Exists(name) {

@@ -73,7 +73,7 @@ func (s step) run(dir *files.Dir) error {
 		}
 		return nil
 	}
-	return fmt.Errorf("a newer release has planned the import step %q, which this release does not support; upgrade the operator", s.Action)
+	return fmt.Errorf("a newer release of Spawnery started this import, and this release does not support the import step %q; upgrade the operator", s.Action)
 }
 
 // mergePath replaces a file as Dir.Write does: it keeps its permissions, and a link to it stays a link.

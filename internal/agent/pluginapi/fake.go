@@ -183,7 +183,7 @@ func (f *FakeAgent) connect(response *agentv1alpha1.Answer, request *agentv1alph
 	to := request.GetTo()
 	if len(f.online) > 0 && !slices.ContainsFunc(f.online, func(player Player) bool { return matchesPlayer(player, request.GetPlayer()) }) {
 		response.Verdict = agentv1alpha1.Verdict_VERDICT_NOT_FOUND
-		response.Detail = fmt.Sprintf("the player is not on %s: PUT %s listed %d other players", f.self.Server, PlayersPath, len(f.online))
+		response.Detail = fmt.Sprintf("the player is not on %s: the last PUT %s listed %d players, and did not include this player", f.self.Server, PlayersPath, len(f.online))
 		return
 	}
 	if f.worlds[to] != nil {

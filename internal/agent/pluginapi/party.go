@@ -67,7 +67,7 @@ func serveParty(c call, body Move) (any, error) {
 	result := response.GetParty()
 	if len(result.GetMembers()) != len(body.Players) {
 		// The manager repeats its response to an earlier request with the same key.
-		return nil, badRequest("the response is not for this party; use a new %s for each request", KeyHeader)
+		return nil, badRequest("the idempotency key was already used for a different request; use a new %s for each request", KeyHeader)
 	}
 	move := MoveOutcome{Player: body.Players[0], To: body.To, Labels: body.Labels, Server: result.GetServer(), WaitSeconds: int(result.GetWaitSeconds())}
 	for i, member := range result.GetMembers() {

@@ -23,7 +23,7 @@ func (d dataDir) withEnvFile(files []gameconfig.File, overlays gameconfig.Overla
 	wanted := file.Properties["level-name"]
 	if placed := d.worldOfPack(wanted); placed != "" {
 		overlays.Warn(fmt.Sprintf("level-name %q would open an empty world, so the modpack's world %q is used instead: set level-name to the "+
-			"modpack's world, or to an unused name for a new world", wanted, placed))
+			"modpack's world to keep that world, or to another unused name to generate a new world", wanted, placed))
 		file.Properties["level-name"] = placed
 		settings := &files[slices.IndexFunc(files, func(f gameconfig.File) bool { return f.Path == "server.properties" })]
 		merge := settings.Merge

@@ -42,8 +42,8 @@ func (b *backup) checkCoverage() error {
 		}
 	}
 	if len(gaps) > 0 {
-		b.warn("The snapshot lacks the files of other volumes, and the targets of links that point outside the data directory: %s. Move these "+
-			"files to the server's claim, or add these paths to backup.exclude.", listPaths(gaps))
+		b.warn("The snapshot lacks the files of other volumes and the files that links point to outside the data directory. These paths are affected: %s. "+
+			"Move the files to the server's claim, or add these paths to backup.exclude.", listPaths(gaps))
 	}
 	for _, pattern := range unused {
 		if remedy := mistakeIn(pattern, b.Spec.DataDir); remedy != "" {

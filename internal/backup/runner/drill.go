@@ -114,7 +114,7 @@ func (r *run) readBack(ctx context.Context, all catalog) (job.Result, error) {
 	}
 	read := listed.SizeBytes
 	if recorded := chosen.sizes()[bytesKey]; read < recorded {
-		return job.Result{}, fail(job.VerificationFailed, "Snapshot %s has %d bytes, but its backup recorded %d, so the snapshot was repaired or "+
+		return job.Result{}, fail(job.VerificationFailed, "Snapshot %s has %d bytes, but had %d when it was made, so the snapshot has since been repaired or "+
 			"rewritten. Back up the world, and run the drill again.", chosen, read, recorded)
 	}
 	if room := r.Spec.CapacityBytes; room > 0 && read > room {

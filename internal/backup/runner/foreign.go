@@ -83,6 +83,7 @@ func (r *run) checkLevel(restored files) {
 		r.warn("The snapshot has no %s and no region files, so a server would generate a new world. Check source.snapshotID.", datadir.LevelFile)
 		return
 	}
-	r.warn("A server would look for %s/ and generate a new world, but the snapshot has %s. Move the files, or set level-name, before you use the claim.",
+	r.warn("A server would generate a new world, because it expects the world in %s/, but the snapshot has %s. "+
+		"Move the files, or set level-name, before you use the claim.",
 		main.Folder, listPaths(worlds))
 }

@@ -152,7 +152,7 @@ func (r *run) removeForeignKeys(ctx context.Context) error {
 // findKey returns a client that skips foreign keys. Keys cannot be listed without opening the
 // repository, but restic first tries the key whose ID starts with a hint (internal/repository/key.go).
 func (r *run) findKey(ctx context.Context, cause error) (restic.Client, error) {
-	r.progress.step("Looking for the repository's key, because several backups created the repository at the same time")
+	r.progress.step("Looking for the right encryption key, because several backups created the repository at the same time and each added a key")
 	// A hint must match only one key. So the search also needs longer hints, first near the known key.
 	foreign := resticError(cause).ForeignKey
 	for _, prefix := range append([]string{"", foreign[:1], foreign[:2]}, strings.Split(hexDigits, "")...) {
@@ -163,6 +163,6 @@ func (r *run) findKey(ctx context.Context, cause error) (restic.Client, error) {
 			}
 		}
 	}
-	return r.restic, fail(job.ResticFailed, "No key opens the repository's configuration. "+
+	return r.restic, fail(job.ResticFailed, "restic cannot decrypt the repository's configuration with any of the repository's keys. "+
 		"If the repository has no snapshots yet, delete the repository. Details: %v", cause)
 }

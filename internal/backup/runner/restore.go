@@ -70,8 +70,8 @@ func (r *run) checkContent(chosen snapshot, restored files) {
 	}
 	// restic repair snapshots drops what the repository has lost, and keeps the tags (cmd/restic/cmd_rewrite.go).
 	if has, had := restored.bytes, chosen.sizes()[bytesKey]; has < had {
-		r.warn("The snapshot is %s smaller than its backup recorded, so the snapshot was repaired or rewritten. Check the world, or restore another "+
-			"snapshot.", formatBytes(had-has))
+		r.warn("The snapshot is %s smaller than when it was made, so it has since been repaired or rewritten. Check the restored world, "+
+			"or restore another snapshot.", formatBytes(had-has))
 	}
 }
 
@@ -138,7 +138,7 @@ func (r *run) warnOfID(all catalog, chosen snapshot) {
 // warnOfLoss warns if an older copy of the chosen one's world is much larger.
 func (r *run) warnOfLoss(all catalog, chosen snapshot) {
 	if lost, ok := all.sameWorldAs(chosen).olderThan(chosen).findLoss(chosen.sizes()); ok {
-		r.warn("The restored %s. If this is a newly generated world, restore that snapshot by its ID.", lost)
+		r.warn("The restored %s. If the restored world is a newly generated one, restore that older snapshot by its ID.", lost)
 	}
 }
 
@@ -183,7 +183,7 @@ func (c catalog) overview() string {
 	if len(lines) == 0 {
 		return "The repository has no good snapshots."
 	}
-	return "The repository has these worlds, as namespace/group/ordinal with the newest snapshot: " +
+	return "The repository has these worlds (namespace/group/ordinal), each shown with its newest snapshot: " +
 		strings.Join(shorten.List(lines, maxListedWorlds), ", ") + "."
 }
 
@@ -207,7 +207,7 @@ func (r *run) checkSize(ctx context.Context, chosen snapshot) (int64, error) {
 		room, known = capacity, true
 	}
 	if known && stats.Bytes > room {
-		return 0, fail(job.ClaimTooSmall, "Snapshot %s has %s, but the claim has room for %s. Restore again with a larger size.",
+		return 0, fail(job.ClaimTooSmall, "Snapshot %s needs %s, but the claim has room for %s. Restore again with a larger size.",
 			chosen, formatBytes(stats.Bytes), formatBytes(room))
 	}
 	return stats.Bytes, nil

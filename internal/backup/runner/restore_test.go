@@ -24,7 +24,7 @@ func TestRestoreRefusesBeforeWriting(t *testing.T) {
 		wantMessage string
 	}{
 		"a claim with files": {func(f *fixture) { tree{".hidden": "x"}.write(f.t, f.WorldDir) }, job.ClaimNotEmpty, `".hidden"`},
-		"a small claim":      {func(f *fixture) { f.Spec.CapacityBytes = made.SizeBytes - 1 }, job.ClaimTooSmall, "has 18 B, but the claim has room for 17 B"},
+		"a small claim":      {func(f *fixture) { f.Spec.CapacityBytes = made.SizeBytes - 1 }, job.ClaimTooSmall, "needs 18 B, but the claim has room for 17 B"},
 		"another ordinal":    {func(f *fixture) { f.Spec.World.Ordinal = new(int32(1)) }, job.SnapshotNotFound, "games/smp/0 (" + made.SnapshotID[:8]},
 		"an earlier time":    {func(f *fixture) { f.Spec.Before = made.SnapshotTime.Add(-time.Second) }, job.SnapshotNotFound, "or earlier. Choose a later time"},
 		"an unknown ID":      {func(f *fixture) { f.Spec.SnapshotID = "0123456789" }, job.SnapshotNotFound, "source.snapshotID"},
@@ -82,7 +82,7 @@ func TestRestoreFindsTheWorldInSnapshotOfAnotherTool(t *testing.T) {
 		"two relative paths": {withPlugins, []string{"srv/data/world", "srv/data/plugins"}, withPlugins, ""},
 		"only the world":     {withPlugins, []string{"/srv/data/world"}, tree{"world/level.dat": "level"}, ""},
 		"no world":           {withPlugins, []string{"/srv/data/plugins"}, tree{"a.yml": "a"}, "has no level.dat"},
-		"another level name": {tree{"smp/level.dat": ""}, []string{"/srv/data"}, tree{"smp/level.dat": ""}, "for world/ and generate a new world, but the snapshot has smp/ (1"},
+		"another level name": {tree{"smp/level.dat": ""}, []string{"/srv/data"}, tree{"smp/level.dat": ""}, "expects the world in world/, but the snapshot has smp/ (1"},
 		"regions alone":      {tree{"world/region/r.0.0.mca": "r"}, []string{"/srv/data/world"}, tree{"world/region/r.0.0.mca": "r"}, ""},
 		"a path elsewhere": {
 			tree{"world/level.dat": "", "../etc/a": ""},
@@ -118,7 +118,7 @@ func TestRestoreWarnsIfSnapshotHasLostFilesSinceItsReceipt(t *testing.T) {
 	f := newFixture(t)
 	f.addEarlierBackup("bytes=25")
 	result, _ := f.restore()
-	f.expect(result, "", "is 7 B smaller than its backup recorded")
+	f.expect(result, "", "is 7 B smaller than when it was made")
 }
 
 func TestRestoreNoticesDamagedData(t *testing.T) {

@@ -56,7 +56,7 @@ func (p policy) selectFrom(good catalog) []bool {
 // job.Result.Removed. A failure is only a warning.
 func (b *backup) retain(ctx context.Context, all catalog, made snapshot) []string {
 	if lost, ok := all.lossBefore(made); ok {
-		b.warn("The %s. That snapshot is kept until you remove it with restic forget. Restore that snapshot if the world was lost.", lost)
+		b.warn("The %s. That older snapshot is kept until you remove it with restic forget. If world data was lost, restore the older snapshot.", lost)
 	}
 	surplus := all.surplus(made, b.policy()).oldest(maxRemovedCopies)
 	if len(surplus) == 0 && !b.unpruned || b.Spec.BeforeImageChange {

@@ -32,12 +32,12 @@ var withheld = []string{job.Variable, "RESTIC_REPOSITORY_FILE", "RESTIC_HOST", c
 // configure checks the Secret, and builds restic's environment.
 func (r *run) configure() error {
 	if r.variable(passwordVariable) == "" {
-		return fail(job.RepositoryNotConfigured, "The Secret has no RESTIC_PASSWORD. Add that key to the Secret in repository.secretRef.")
+		return fail(job.RepositoryNotConfigured, "The Secret has no RESTIC_PASSWORD. Add that key to the Secret that repository.secretRef names.")
 	}
 	if !r.Spec.RepositoryOnClaim && !remoteLocation.MatchString(r.location()) {
 		// A directory in the pod would be lost with the pod.
 		return fail(job.RepositoryNotConfigured, "RESTIC_REPOSITORY in the Secret is missing or does not specify remote storage, such as "+
-			"s3:https://HOST/BUCKET. Set that key in the Secret in repository.secretRef, or set repository.claimName.")
+			"s3:https://HOST/BUCKET. Set that key in the Secret that repository.secretRef names, or set repository.claimName.")
 	}
 	var environment []string
 	for _, variable := range r.Environment {

@@ -34,7 +34,7 @@ func CheckBan(prefix netip.Prefix, forwarders []Forwarder) error {
 	case widerThan(prefix, 16, 32):
 		return ErrNeedsManifest
 	case slices.ContainsFunc(internalRanges, prefix.Overlaps):
-		return errors.New("is not public, so all players may share it")
+		return errors.New("is not public, so it may belong to a load balancer or router through which all players connect")
 	}
 	for _, forwarder := range forwarders {
 		for _, text := range forwarder.Ranges {

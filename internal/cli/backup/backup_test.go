@@ -74,7 +74,7 @@ func TestNextStep(t *testing.T) {
 			"    - {ordinal: 0, name: \"new\"}\n    - {ordinal: 1, name: \"old\", subPath: \"it's\"}\n", `"subPath":"it'\''s"`, "Its claim smp-0-data is kept",
 		}},
 		"replaces the ordinal's entry with its subPath": {nextStep{group: group, ordinal: new(int32(1))}, []string{
-			"existingClaims:\n    - {ordinal: 1, name: \"new\"}\n\n", "Its claim old is kept", "without the entry uses smp-1-data",
+			"existingClaims:\n    - {ordinal: 1, name: \"new\"}\n\n", "Its claim old is kept", "would use claim smp-1-data",
 		}},
 		"does not promise a restart of a sleeping world": {nextStep{group: resting, ordinal: new(int32(0))}, []string{"uses the new claim when it wakes"}},
 		"says how to start a stopped world":              {nextStep{group: resting, ordinal: new(int32(1))}, []string{"after kubectl spawnery start smp-1"}},

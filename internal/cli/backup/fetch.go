@@ -39,7 +39,8 @@ func (o *restoreOptions) parsePaths() ([]string, error) {
 	case len(o.paths) == 0 && flags.Changed("to"):
 		return nil, errors.New("--to needs --file, because a whole world is restored to a claim")
 	case len(o.paths) > 0 && (!o.Wait || slices.ContainsFunc([]string{"new-claim", "size", "storage-class"}, flags.Changed)):
-		return nil, errors.New("--file creates no claim, and waits for its files; omit --new-claim, --size, --storage-class and --wait")
+		return nil, errors.New("with --file, the command does not create a claim, and always waits for the files; " +
+			"omit --new-claim, --size, --storage-class and --wait")
 	}
 	var paths []string
 	for _, given := range o.paths {

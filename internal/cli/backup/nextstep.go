@@ -40,7 +40,8 @@ func (n nextStep) text() string {
 	case way == nil:
 		return n.claimOnly()
 	case n.user() != nil:
-		return way.notice() + n.claimOnly() + "If the server has already started on the restored claim, rolling back requires another restore.\n"
+		return way.notice() + n.claimOnly() + "If the server has already started on the restored claim, the world may have been converted.\n" +
+			"In that case, rolling back requires another restore.\n"
 	case n.ordinal == nil || n.lacksTitle():
 		return way.notice() + n.claimOnly() + "\nTo roll back the server software for the whole group, change this in the same edit:\n\n" + way.manifest(nil)
 	case way.hasOtherWorlds(*n.ordinal):
@@ -64,7 +65,8 @@ func (n nextStep) claimOnly() string {
 		return fmt.Sprintf("ServerGroup %s already gives the claim to %s.\n", n.name, naming.PersistentServerName(n.name, *ordinal))
 	}
 	if n.lacksTitle() {
-		return "The restored claim has no world title, so no private world can use it. To give the snapshot to a player, restore it again with --title.\n"
+		return "The restored claim has no world title, so no private world can use it. To use the snapshot for a player's private world,\n" +
+			"restore it again with --title.\n"
 	}
 	if n.ordinal == nil {
 		return n.withoutOrdinal()
@@ -77,8 +79,8 @@ func (n nextStep) claimOnly() string {
 	}
 	patch := fmt.Sprintf("patch servergroup %s --type merge -p %s", n.name,
 		quoteJSON(map[string]any{"spec": map[string]any{"storage": map[string]any{"existingClaims": entries}}}))
-	text += fmt.Sprintf("Unless a tool such as Flux applies that manifest, you can use this command. Edit the manifest too,\n"+
-		"because a group that is recreated without the entry uses %s.\n\n%s\n\n", naming.DataClaimName(server), n.command(patch))
+	text += fmt.Sprintf("If no GitOps tool, such as Flux, manages the group, you can use the command below. Edit the manifest too,\n"+
+		"because the server would use claim %s if the group were recreated without the entry.\n\n%s\n\n", naming.DataClaimName(server), n.command(patch))
 	return text + n.outcome()
 }
 
@@ -113,8 +115,9 @@ func (n nextStep) user() *int32 {
 func (n nextStep) withoutOrdinal() string {
 	entry := fmt.Sprintf("%s    - {ordinal: ORDINAL, name: %q}\n", listStart, n.claim)
 	if n.title != "" {
-		return fmt.Sprintf("The claim holds the private world %s, which has no valid WorldAssignment. Create one with that title and an\n"+
-			"ordinal that no other world has. Then add this entry with that ordinal to the manifest of ServerGroup %s.\n\n%s", n.title, n.name, entry)
+		return fmt.Sprintf("The claim holds the private world %s, which has no valid WorldAssignment. Create a WorldAssignment with\n"+
+			"the world's title and an unused ordinal. Then add the entry below to the manifest of ServerGroup %s,\n"+
+			"and replace ORDINAL with the ordinal that you chose.\n\n%s", n.title, n.name, entry)
 	}
 	return fmt.Sprintf("No server uses the claim yet. Add this entry to the manifest of ServerGroup %s, in place of any other\n"+
 		"entry of that ordinal. Replace ORDINAL with the number of the server that gets the world.\n\n%s", n.name, entry)

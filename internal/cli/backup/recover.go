@@ -58,7 +58,7 @@ func NewRecoverCommand(connection *cluster.Connection) *cobra.Command {
 	}
 	flags := cmd.Flags()
 	flags.StringVarP(&o.file, "filename", "f", "", "the file with the group's manifest, or - for standard input; its other objects are ignored")
-	flags.StringVar(&o.before, "before", "", `ignore snapshots after this local time, such as "2026-10-09 17:00", or newer than an age, such as 3h or 2d`)
+	flags.StringVar(&o.before, "before", "", `ignore snapshots made after this time: a local time, such as "2026-10-09 17:00", or a duration before now, such as 3h or 2d`)
 	flags.StringVar(&o.source.Namespace, "source-namespace", "", "the namespace in which the snapshots were made; the default is the current one")
 	flags.StringVar(&o.source.Group, "source-group", "", "the group in which the snapshots were made; the default is GROUP")
 	flags.BoolVar(&o.allowOtherSoftware, "allow-other-software", false, "continue even if the group's image, version or modpack differs from that of its newest snapshot")
@@ -104,7 +104,7 @@ func (o *recoverOptions) checkSoftware(group *v1alpha1.ServerGroup) error {
 	out := o.Cmd.OutOrStdout()
 	_, _ = fmt.Fprint(out, terminal.CleanLines(way.notice()))
 	if o.allowOtherSoftware || cmp.Or(o.source.Group, group.Name) != group.Name {
-		o.Say("The worlds start with the group's software. The snapshots are not changed.")
+		o.Say("The restored worlds will start with the group's current server software. The snapshots are not changed.")
 		return nil
 	}
 	if way.hasOtherWorlds(0) {
@@ -120,7 +120,7 @@ func (o *recoverOptions) hold(ctx context.Context, name string) (*v1alpha1.Serve
 	probe := &v1alpha1.Restore{ObjectMeta: o.metadata(name, nil, "list"), Spec: podspec.BuildListing(&v1alpha1.ServerGroup{}, 0).Spec}
 	probe.Spec.GroupRef.Name = name
 	if err := o.Client.Create(ctx, probe, strict, client.DryRunAll); err != nil {
-		return nil, fmt.Errorf("checking that the cluster accepts the Restores of Spawnery 0.4.0 or later: %w", explainRefusal(err))
+		return nil, fmt.Errorf("checking that the cluster supports this command, which needs Spawnery 0.4.0 or later: %w", explainRefusal(err))
 	}
 	group, err := readGroup(ctx, o.Client, name)
 	switch {

@@ -99,7 +99,8 @@ func (p *recovery) addUncovered(world *claims.World, stored []v1alpha1.StoredWor
 		p.notes = append(p.notes, fmt.Sprintf("%s has no snapshot: %s.", world.Name, cmp.Or(world.Problem.Message, "it will start as a new world")))
 		return
 	}
-	p.problems = append(p.problems, fmt.Errorf("%s has only a snapshot without a title; if the snapshot belongs to this world, run: kubectl spawnery restore %s --snapshot %s --title %s -n %s",
+	p.problems = append(p.problems, fmt.Errorf("%s is a private world, but its ordinal has only a snapshot without a title; "+
+		"if the snapshot belongs to this world, run: kubectl spawnery restore %s --snapshot %s --title %s -n %s",
 		world.Name, world.Next.Group, stored[untitled].SnapshotID, world.Assignment.Spec.Title, world.Next.Namespace))
 }
 
@@ -125,8 +126,8 @@ func (p *recovery) add(in recoveryInput, world *claims.World, stored v1alpha1.St
 	})
 	switch claim := world.NextClaim; {
 	case world.Next.SubPath != "":
-		p.problems = append(p.problems, fmt.Errorf("%s is restored to the root of its claim; remove subPath from its entry in the cluster's "+
-			"and the manifest's storage.existingClaims", step.name))
+		p.problems = append(p.problems, fmt.Errorf("%s is restored to the root of its claim; remove subPath from the claim's entry in "+
+			"storage.existingClaims, both in the cluster and in your manifest", step.name))
 		return
 	case running >= 0:
 		step.restore = &in.restores[running]
@@ -136,11 +137,13 @@ func (p *recovery) add(in recoveryInput, world *claims.World, stored v1alpha1.St
 		p.problems = append(p.problems, fmt.Errorf("the claim of %s is incomplete or being deleted; to remove the claim, run: kubectl delete pvc %s -n %s", step.name, claim.Name, claim.Namespace))
 		return
 	case naming.GroupOfClaim(claim) != in.group.Name:
-		p.problems = append(p.problems, fmt.Errorf("claim %s does not belong to %s; remove the claim from the cluster's and the manifest's storage.existingClaims",
+		p.problems = append(p.problems, fmt.Errorf("claim %s does not belong to %s; remove the claim from storage.existingClaims, "+
+			"both in the cluster and in your manifest",
 			claim.Name, in.group.Name))
 		return
 	case claim.CreationTimestamp.Before(&in.group.CreationTimestamp):
-		p.notes = append(p.notes, fmt.Sprintf("%s still uses claim %s, which is older than the group. To restore the newest snapshot, use kubectl spawnery restore.", step.name, claim.Name))
+		p.notes = append(p.notes, fmt.Sprintf("%s still uses claim %s, which is older than the group and is not overwritten. "+
+			"To restore the newest snapshot, use kubectl spawnery restore.", step.name, claim.Name))
 	}
 	p.addWithMembers(step, world, stored)
 	p.addEarlier(in, step.name, world)

@@ -60,9 +60,9 @@ func NewRestoreCommand(connection *cluster.Connection) *cobra.Command {
 	}
 	flags := cmd.Flags()
 	flags.Var(&o.ordinal, "ordinal", "restore the newest snapshot of this ordinal of GROUP; with --snapshot, this flag selects the ordinal that will use the restored world")
-	flags.StringVar(&o.title, "title", "", "restore the private world of GROUP that has this title; the default is the title of the world that currently has the ordinal")
+	flags.StringVar(&o.title, "title", "", "restore the private world of GROUP that has this title; the default is the title that is currently assigned to the selected ordinal")
 	flags.StringVar(&o.snapshot, "snapshot", "", "restore the snapshot with this ID for GROUP")
-	flags.StringVar(&o.before, "before", "", `ignore snapshots after this local time, such as "2026-10-09 17:00", or newer than an age, such as 3h or 2d`)
+	flags.StringVar(&o.before, "before", "", `ignore snapshots made after this time: a local time, such as "2026-10-09 17:00", or a duration before now, such as 3h or 2d`)
 	flags.StringVar(&o.sourceNamespace, "source-namespace", "", "the namespace in which the snapshot was made; the default is the current one")
 	flags.StringVar(&o.sourceGroup, "source-group", "", "the group in which the snapshot was made; the default is GROUP")
 	flags.StringVar(&o.claim, "new-claim", "", "the name of the new claim; the default is the name of the Restore")
@@ -144,7 +144,8 @@ func (o *restoreOptions) findServer(ctx context.Context, name string) (string, e
 	if o.snapshot != "" {
 		return name, nil
 	}
-	return "", fmt.Errorf("namespace %s has no Backup, group or world named %q; for a group that was deleted, add --ordinal or --snapshot, or list the Backups: %s",
+	return "", fmt.Errorf("namespace %s has no Backup, group or world named %q; if the group was deleted, add --ordinal or --snapshot; "+
+		"to list the Backups: %s",
 		o.Client.Namespace, name, cluster.Hint(o.Cmd, "backups"))
 }
 
@@ -170,7 +171,7 @@ var (
 func (o *restoreOptions) parse(now time.Time) (v1alpha1.RestoreSpec, error) {
 	spec := v1alpha1.RestoreSpec{ClaimName: o.claim}
 	if serverClaim.MatchString(o.claim) {
-		return spec, fmt.Errorf("--new-claim is %q, but a server creates the claims named GROUP-ORDINAL-data itself; "+
+		return spec, fmt.Errorf("--new-claim is %q, but names of the form GROUP-ORDINAL-data are reserved for the servers' default claims; "+
 			"choose another name, or omit the flag. After the restore, the command shows how to assign the claim to a server", o.claim)
 	}
 	if o.Cmd.Flags().Changed("storage-class") {
@@ -197,7 +198,7 @@ func (o *restoreOptions) parseSource(now time.Time) (v1alpha1.RestoreSource, err
 	}
 	if o.snapshot != "" || o.ordinal.value == nil {
 		if o.before+o.sourceGroup+o.sourceNamespace != "" {
-			return source, errors.New("--before, --source-group and --source-namespace search the snapshots of an ordinal; use them with --ordinal and without --snapshot")
+			return source, errors.New("--before, --source-group and --source-namespace require --ordinal, and cannot be used with --snapshot")
 		}
 		return source, nil
 	}
