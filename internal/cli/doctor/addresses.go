@@ -64,7 +64,7 @@ func checkExternals(namespace *Namespace, found *findings) {
 		external := &namespace.Externals[i]
 		object, conditions := describe("ExternalServer", external), external.Status.Conditions
 		if len(conditions) == 0 {
-			found.warn(object, "No manager has processed it.", "See the results of the manager and roles checks.")
+			found.warn(object, "No manager has processed it.", `See the results of the "manager" and "roles" checks.`)
 		}
 		for _, kind := range []string{v1alpha1.ConditionAccepted, v1alpha1.ConditionReachable, v1alpha1.ConditionForwardingActive, v1alpha1.ConditionReady} {
 			if problem := apimeta.FindStatusCondition(conditions, kind); problem != nil && problem.Status == metav1.ConditionFalse {

@@ -55,7 +55,7 @@ func checkCRDs(facts *Facts, found *findings) {
 			found.fail(object, "It is missing.", applyAgain)
 		case installed.DeletionTimestamp != nil:
 			found.fail(object, "The CRD is being deleted, and waits for the finalizers of its objects.",
-				`Finish the removal, and install the operator again. See "If the operator was removed first" in the manual.`)
+				`Finish uninstalling the operator, and then install it again. See "If the operator was removed first" in the manual.`)
 		case !apihelpers.IsCRDConditionTrue(installed, apiextensionsv1.Established):
 			found.fail(object, "The CRD is not established, so the API server does not serve it.",
 				"To see the cause in the CRD's conditions, run: kubectl describe crd "+installed.Name)

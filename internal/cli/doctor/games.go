@@ -64,7 +64,7 @@ func checkSoftware(group *v1alpha1.ServerGroup, game itzg.Container, found *find
 			"Set "+pin+" in spec.env to the release that runs now. "+seeModpacks)
 	}
 	if problem := game.HeapProblem(); problem != "" {
-		found.fail(object, problem, "Without a heap size in spec.env, the heap gets 75% of the memory limit.")
+		found.fail(object, problem, "You can also remove the heap size from spec.env. The heap then gets 75% of the memory limit.")
 	}
 	if game.LosesProperties() {
 		found.warn(object, "With this old image, a modpack overwrites spec.server.properties, including the whitelist.",

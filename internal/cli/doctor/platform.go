@@ -81,8 +81,8 @@ func checkOpenShift(facts *Facts, namespace *Namespace, found *findings) {
 	}
 	for _, manager := range facts.Selected {
 		if lease := manager.Lease.Object; lease != nil && ptr.Deref(lease.Spec.LeaseDurationSeconds, 0) < openShiftLeaseSeconds {
-			found.warn(describe("Deployment", manager), "The manager restarts if an upgrade of OpenShift interrupts the API server.",
-				"Set its LEADER_ELECT_RENEW_DEADLINE variable to 107s."+platformsPage)
+			found.warn(describe("Deployment", manager), "The manager's leader election timeout is short, so the manager restarts if an upgrade of OpenShift interrupts the API server.",
+				"Set the manager's LEADER_ELECT_RENEW_DEADLINE variable to 107s."+platformsPage)
 		}
 	}
 }

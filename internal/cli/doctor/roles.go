@@ -111,7 +111,8 @@ func checkRoles(facts *Facts, found *findings) {
 		case facts.knowsNeedsOf(manager):
 			found.fail(account, "The manager is not allowed to "+some(missing)+".", "Apply the roles and bindings of the manager's version again.")
 		default:
-			found.warn(account, fmt.Sprintf("The manager is not allowed to %s. Version %s needs this access, but the manager may be older.", some(missing), facts.Client),
+			found.warn(account, fmt.Sprintf("The manager is not allowed to %s. Version %s needs this access, "+
+				"but the manager may be an older version that does not need it.", some(missing), facts.Client),
 				"Apply the roles and bindings of the manager's version again.")
 		}
 		const remove = "Remove the rule or the binding that grants this permission."
@@ -119,7 +120,7 @@ func checkRoles(facts *Facts, found *findings) {
 			found.fail(account, "The manager is allowed to "+some(onClaims)+". Only a user should be able to destroy a world.", remove)
 		}
 		if len(onSecrets) > 0 {
-			found.warn(account, "The manager is allowed to "+some(onSecrets)+". The manager needs to read only its own certificate.", remove)
+			found.warn(account, "The manager is allowed to "+some(onSecrets)+". The only Secret that the manager needs to read is its own certificate.", remove)
 		}
 	}
 }

@@ -81,7 +81,7 @@ func checkSecondMounts(namespace *Namespace, found *findings) {
 		for ordinal := range ptr.Deref(group.Spec.Replicas, 0) {
 			if claim := claims.MountOf(group, ordinal).Claim; obstacles[claim] != "" && group.Spec.Backup.Repository.SecretRef.Name != "" {
 				found.warn(describe("ServerGroup", group),
-					fmt.Sprintf("Claim %s cannot be backed up while its server runs, because %s refuses a second mount.", claim, obstacles[claim]),
+					fmt.Sprintf("Claim %s cannot be backed up while its server runs, because %s does not let a second pod mount the claim.", claim, obstacles[claim]),
 					"Back up the world while it sleeps or is stopped, or move the world to another volume."+platformsPage)
 				break
 			}

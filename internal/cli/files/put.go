@@ -22,7 +22,8 @@ func putCommand(in *invocation) (*cobra.Command, action) {
 	cmd := &cobra.Command{
 		Use:   "put TARGET LOCAL... PATH",
 		Short: "Copy files or folders from this machine",
-		Long: "If PATH is a folder or ends with a slash, the copies go into it. LOCAL/. stands for a folder's content.\n" +
+		Long: "If PATH is a folder or ends with a slash, the copies go into it.\n" +
+			"To copy only the contents of a folder, add \"/.\" to the folder's name.\n" +
 			"All paths and the free space are checked first. Each file and each world is written completely or not at all, so an\n" +
 			"interrupted copy can be repeated. The files belong to the game's user.",
 		Example: "  kubectl spawnery files put survival Chunky.jar plugins/ --restart\n  kubectl spawnery files put pvc/maps lobby /",

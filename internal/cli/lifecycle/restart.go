@@ -36,7 +36,7 @@ func NewRestartCommand(connection *cluster.Connection) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "restart SERVER|GROUP",
 		Short: "Replace a server, or all servers or proxies of a group",
-		Long: "For a server, drains it and waits for its replacement. For a ServerGroup or a ProxyGroup,\n" +
+		Long: "Drains a server and waits for its replacement. For a ServerGroup or a ProxyGroup, the command\n" +
 			"sets the spawnery.cloud/restartedAt annotation, which starts the group's normal rollout.\n" +
 			"The command asks for confirmation if players would have nowhere to go. Ctrl-C does not cancel the operation.",
 		Example: "  kubectl spawnery restart survival-0\n  kubectl spawnery restart hub --timeout 30m\n  kubectl spawnery restart proxygroup/edge",
@@ -127,7 +127,7 @@ func (o *operation) restartGroup(ctx context.Context, group client.Object, read 
 func (o *operation) explainWait(group *v1alpha1.ServerGroup) {
 	switch until := group.Spec.DeferUpdate.Until; {
 	case group.IsEphemeral() && ptr.Deref(group.Status.OnlinePlayers, 0) > 0:
-		o.Say("An old server stays until its players leave. To move them now: %s", cluster.Hint(o.Cmd, "drain", "SERVER"))
+		o.Say("Each old server keeps running until its players leave. To move the players now: %s", cluster.Hint(o.Cmd, "drain", "SERVER"))
 	case !group.IsEphemeral() && until != "":
 		o.Say("Each world waits until it is %s, because of spec.deferUpdate. To restart a world now: %s",
 			strings.ToLower(string(until)), cluster.Hint(o.Cmd, "restart", "SERVER"))

@@ -36,7 +36,7 @@ func NewUnretireCommand(connection *cluster.Connection) *cobra.Command {
 		Use:   "unretire SERVER",
 		Short: "Let a retired server accept players again",
 		Long: "Cancels a retirement that a user or a plugin requested, while the server still runs.\n" +
-			"It cannot cancel a retirement caused by a pin, a rollout or a node drain.",
+			"It cannot cancel a retirement caused by a pin (an Exact ScaleBoost), a rollout or a node drain.",
 		Example: "  kubectl spawnery unretire hub-x7k2",
 		Args:    cluster.Arguments("SERVER"),
 	}, connection, requesting(retirement.Unretire), cluster.Server)

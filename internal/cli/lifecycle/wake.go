@@ -35,9 +35,10 @@ func NewWakeCommand(connection *cluster.Connection) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "wake WORLD|GROUP [--for DURATION | --end]",
 		Short: "Wake a sleeping world, and keep it awake for a while",
-		Long: "Wakes one world of a group with spec.sleep, or all of its worlds that are not stopped, and\n" +
-			"waits until they are ready. The request is an annotation of the group, and replaces an earlier\n" +
-			"one for the same world. Ctrl-C does not cancel the operation.",
+		Long: "Wakes one world, or all worlds of a group. The group must have spec.sleep.\n" +
+			"Worlds in spec.stoppedOrdinals stay stopped. The command waits until the woken worlds are ready.\n" +
+			"The wake request is stored as an annotation of the group, and replaces an earlier\n" +
+			"request for the same world. Ctrl-C does not cancel the operation.",
 		Example: "  kubectl spawnery wake survival-0 --for 2h\n" +
 			"  kubectl spawnery wake survival --for 2d\n" +
 			"  kubectl spawnery wake survival-0 --end",

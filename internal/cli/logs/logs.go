@@ -153,5 +153,5 @@ func DefaultContainer(owner client.Object) string {
 
 // NoServer returns the note for following a world that does not run.
 func NoServer(world string) string {
-	return world + " has no server. The log is shown when a server starts."
+	return world + " is not running. The log is shown when a server starts."
 }

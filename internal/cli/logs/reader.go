@@ -100,7 +100,7 @@ func (r *Reader) check(pods []corev1.Pod) error {
 		return fmt.Errorf("there are %d pods, and --max-log-requests allows %d; raise that limit or specify one server", len(pods), r.MaxPods)
 	}
 	if names := Containers(pods); len(pods) > 0 && !slices.Contains(names, r.Options.Container) {
-		return fmt.Errorf("no pod has a container %q; -c takes %s", r.Options.Container, strings.Join(names, ", "))
+		return fmt.Errorf("no pod has a container %q; set -c to one of: %s", r.Options.Container, strings.Join(names, ", "))
 	}
 	return nil
 }

@@ -141,7 +141,7 @@ func TestFailedLogDoesNotHideOthers(t *testing.T) {
 
 func TestImpossibleRequestsAreExplained(t *testing.T) {
 	for want, change := range map[string]func(*Reader, *fakeKubelet){
-		`no pod has a container "game"; -c takes server`:           func(r *Reader, _ *fakeKubelet) { r.Options.Container = "game" },
+		`no pod has a container "game"; set -c to one of: server`:  func(r *Reader, _ *fakeKubelet) { r.Options.Container = "game" },
 		"--max-log-requests allows 0":                              func(r *Reader, _ *fakeKubelet) { r.MaxPods = 0 },
 		`found no log of container "server" from before a restart`: func(r *Reader, _ *fakeKubelet) { r.Options.Previous = true },
 		"is forbidden": func(r *Reader, k *fakeKubelet) {

@@ -21,8 +21,9 @@ func NewBanAddressCommand(connection *cluster.Connection) *cobra.Command {
 		Use:   "ban-ip ADDRESS [--for DURATION] [--reason TEXT]",
 		Short: "Ban an IP address or a range from the network",
 		Long: "Creates a JoinRule that disconnects players who connect from an address or a range, and refuses their\n" +
-			"logins. The command rejects ranges wider than /16, or /32 for IPv6, and addresses that all players may\n" +
-			"share: private ones, the address and the trustedCIDRs of a ProxyGroup, and those of nodes if you\n" +
+			"logins. The command rejects ranges wider than /16, or /32 for IPv6.\n" +
+			"It also rejects addresses that all players might share:\n" +
+			"private addresses, the address and the trustedCIDRs of a ProxyGroup, and node addresses if you\n" +
 			"can list nodes. Check the address yourself too, because the command does not know every load balancer.",
 		Example: "  kubectl spawnery ban-ip 203.0.113.7 --for 7d\n  kubectl spawnery ban-ip 2001:db8:1::/48",
 		Args:    cluster.Arguments("ADDRESS"),

@@ -20,9 +20,10 @@ func NewAllowlistCommand(connection *cluster.Connection) *cobra.Command {
 		Use:   "allowlist on|off|add PLAYER|remove PLAYER [--for DURATION] [--reason TEXT]",
 		Short: "Turn the allowlist on or off, or add or remove a player",
 		Long: "Creates or deletes a JoinRule of type AllowlistOnly or Allow. While the allowlist is on,\n" +
-			"other players are disconnected after a warning. An enabled allowlist cannot be empty, so its last player\n" +
-			"cannot be removed. The allowlist is not switched on if that would close a group's spec.expose. A rule from\n" +
-			"a manifest is not deleted; the command reports it and fails.",
+			"players who are not on the list are disconnected after a warning.\n" +
+			"An enabled allowlist cannot be empty, so its last player\n" +
+			"cannot be removed. The allowlist is not switched on if that would close direct access to a group (spec.expose).\n" +
+			"A rule from a manifest is not deleted; the command reports it and fails.",
 		Example: "  kubectl spawnery allowlist add Ada\n  kubectl spawnery allowlist on --reason 'The beta is closed.'",
 		Args: func(cmd *cobra.Command, args []string) error {
 			const first = "on, off, add or remove"
@@ -47,7 +48,7 @@ func (r *ruleChange) changeAllowlist(ctx context.Context, args []string) error {
 		return r.add(ctx)
 	case "off", "remove":
 		if r.duration+r.reason != "" {
-			return errors.New("--for and --reason are only for on and add; omit them")
+			return errors.New("--for and --reason are only for allowlist on and allowlist add; omit them")
 		}
 		return r.remove(ctx)
 	}

@@ -140,7 +140,7 @@ func (r *ruleChange) describeKept(kept []joinrules.Kept) string {
 	for _, rule := range kept {
 		names = append(names, rule.Name)
 	}
-	remedy := "change " + names[0] + " at its source, or delete it"
+	remedy := "change " + names[0] + " in the manifest that defines it, or delete it"
 	if undo := kept[0].Undo; undo != nil {
 		remedy = "to delete " + names[0] + ", run: " + r.command(undo)
 	}

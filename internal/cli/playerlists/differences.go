@@ -151,7 +151,7 @@ func (c *comparison) compareMode(e *entry) {
 	foreign := c.onlineMode != nil && e.id.Version() == map[bool]uuid.Version{true: offlineVersion, false: onlineVersion}[*c.onlineMode]
 	switch {
 	case foreign && e.name == "":
-		c.note(e, "the rule does not match any player, because %s, and the UUID is from the other authentication mode", c.describeMode())
+		c.note(e, "the rule does not match any player, because %s, and the UUID comes from a server with the opposite online-mode setting", c.describeMode())
 	case foreign:
 		c.otherMode++
 	case e.name != "":
@@ -188,7 +188,8 @@ func (c *comparison) totals() []string {
 		notes = append(notes, "skipped "+english.Plural(c.expired, "expired ban", ""))
 	}
 	if c.otherMode > 0 {
-		notes = append(notes, fmt.Sprintf("%s, and %s a UUID from the other authentication mode; the rule for each such entry applies to anyone who logs in with the entry's name",
+		notes = append(notes, fmt.Sprintf("%s, and %s a UUID from a server with the opposite online-mode setting; "+
+			"the rule for each such entry applies to anyone who logs in with the entry's name",
 			c.describeMode(), english.Plural(c.otherMode, "entry has", "entries have")))
 	}
 	if c.namesBesideUUIDs > 0 {

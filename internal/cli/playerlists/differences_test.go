@@ -101,8 +101,8 @@ func TestUUIDOfTheOtherModeIsNamed(t *testing.T) {
 		online        bool
 		content, want string
 	}{
-		"an offline server":  {true, listOf("Ada", offlineID), "is in online mode, and 1 entry has a UUID from the other authentication mode"},
-		"an offline network": {false, listOf("Ada", evesID), "is in offline mode, and 1 entry has a UUID from the other authentication mode"},
+		"an offline server":  {true, listOf("Ada", offlineID), "is in online mode, and 1 entry has a UUID from a server with the opposite online-mode setting"},
+		"an offline network": {false, listOf("Ada", evesID), "is in offline mode, and 1 entry has a UUID from a server with the opposite online-mode setting"},
 		"no name":            {false, listOf("", evesID), "whitelist.json:1: the rule does not match any player"},
 		"both offline":       {false, listOf("Ada", offlineID), ""},
 		"both online":        {true, listOf("Ada", evesID), ""},
@@ -110,7 +110,7 @@ func TestUUIDOfTheOtherModeIsNamed(t *testing.T) {
 	} {
 		n := newNetwork()
 		n.onlineMode = &tt.online
-		if notes := importFiles(t, n, "whitelist.json", tt.content); !strings.Contains(notes, tt.want) || strings.Contains(notes, "other authentication mode") != (tt.want != "") {
+		if notes := importFiles(t, n, "whitelist.json", tt.content); !strings.Contains(notes, tt.want) || strings.Contains(notes, "opposite online-mode setting") != (tt.want != "") {
 			t.Errorf("%s: notes = %q, want %q", name, notes, tt.want)
 		}
 	}

@@ -46,7 +46,8 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 		Short: "Import the bans and the whitelist of a Minecraft server",
 		Long: "Creates a JoinRule for each entry of banned-players.json, banned-ips.json, whitelist.json and\n" +
 			"ops.json, or of the older .txt files. Server operators are added to the allowlist. A note reports each\n" +
-			"difference from the game. The command skips expired bans and entries that a rule already covers, so you can run\n" +
+			"case in which a rule behaves differently from the game's own list.\n" +
+			"The command skips expired bans and entries that a rule already covers, so you can run\n" +
 			"it again. It never changes or deletes a rule. If an entry is invalid, nothing is imported.",
 		Example: "  kubectl spawnery import banned-players.json banned-ips.json whitelist.json ops.json\n" +
 			"  kubectl spawnery import banned-players.json --print --network production > bans.yaml",
@@ -144,7 +145,7 @@ func (o *options) read(stdin io.Reader, path string, lists *serverLists) error {
 func (o *options) plan(cmd *cobra.Command, lists *serverLists, into *network) (joinrules.ImportPlan, error) {
 	plan, notes, err := planImport(lists, into, o.uuidOnly)
 	if err != nil {
-		return plan, fmt.Errorf("nothing was imported, because %w; remove entries or JoinRules, or use --uuid-only to count one entry for each player", err)
+		return plan, fmt.Errorf("nothing was imported, because %w; remove entries or JoinRules, or use --uuid-only so that a player's name and UUID do not count as two entries", err)
 	}
 	for _, note := range notes {
 		cmd.PrintErrln("note: " + terminal.Clean(note))
@@ -224,7 +225,7 @@ func create(cmd *cobra.Command, c *cluster.Client, rules []v1alpha1.JoinRule) er
 			remedy := "run the command again to create the rest"
 			switch {
 			case apierrors.IsAlreadyExists(err):
-				remedy = "the rule was edited after an earlier import, so delete the rule or remove its entry from the file, and " + remedy
+				remedy = "an earlier import created this rule, and the rule was edited later; delete the rule or remove its entry from the file, and " + remedy
 			case apierrors.IsInvalid(err), apierrors.IsBadRequest(err):
 				remedy = "if kubectl spawnery version shows an older operator, upgrade the operator, and " + remedy
 			}

@@ -133,7 +133,7 @@ func (r *ruleChange) maintain(ctx context.Context, args []string) error {
 		r.Group = r.Group[strings.LastIndex(r.Group, "/")+1:]
 		return r.remove(ctx)
 	case args[0] != "on":
-		return fmt.Errorf("the first argument is %q; use on, or use off without --for and --reason", args[0])
+		return fmt.Errorf(`the first argument is %q; use "on" or "off", and use --for and --reason only with "on"`, args[0])
 	case r.Group != "":
 		group, err := r.Client.Find(ctx, r.Group, cluster.ServerGroup, cluster.ExternalServer)
 		if err != nil {

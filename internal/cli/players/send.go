@@ -37,7 +37,8 @@ The rules of /cloud send apply: the player needs a free seat and the permission 
 A refused player stays on their server, and the command exits with code 1. If the group
 or the world sleeps, the player keeps playing and is moved when a server is ready.
 
-Several players are a party: all get playable seats on one server, or none is moved.
+If you specify several players, they move together as a party. Either all of them get
+playable (not spectator) seats on the same server, or none of them is moved.
 A party that does not fit on any server waits until the group has started a server. A party has at most
 32 players, does not skip a queue, and needs the manager.`,
 		Example: `  # Move Ada to one server.

@@ -27,7 +27,7 @@ func (r *composeReader) leaveBehind(other types.ServiceConfig) {
 		switch {
 		case !sharesFiles(other, game):
 		case MentionsBackup(other.Name, other.Image):
-			r.Losef(EndsBackups, "the service %s would continue to back up the old files of %s; set spec.backup", other.Name, game.Name)
+			r.Losef(EndsBackups, "the service %s would continue to back up the old files of %s; set spec.backup to back up the new server", other.Name, game.Name)
 		default:
 			r.Notef("%s: this service still uses the old files of %s, which the new server does not read. To change the new files, make the service a sidecar, or use kubectl spawnery files.", other.Name, game.Name)
 		}

@@ -90,7 +90,8 @@ func (r *objectReader) checkUseOfOldPods(object *unstructured.Unstructured) {
 	namesServer := strings.Contains(spec, "kubectl") && slices.ContainsFunc(r.Servers, func(s *Server) bool { return strings.Contains(spec, s.Name) })
 	switch isBackup := MentionsBackup(name, ""); {
 	case namesServer && isBackup:
-		r.Losef(EndsBackups, "the CronJob %s calls kubectl for the old workload; make the CronJob use the pod GROUP-0 and its container named server, or set spec.backup", name)
+		r.Losef(EndsBackups, "the CronJob %s calls kubectl for the old workload; make the CronJob use the pod GROUP-0 and its container named server, "+
+			"or set spec.backup to replace the CronJob's backups", name)
 	case namesServer:
 		r.After.Addf("The CronJob %s calls kubectl for the old workload. If the CronJob restarts the game, put its schedule into the group's spec.scheduledRestart, and remove the "+
 			"CronJob. Otherwise make the CronJob use the pod GROUP-0 and its container named server.", name)

@@ -208,7 +208,8 @@ func (in Input) checkServers(found *Setup, names []string) error {
 	case len(found.Servers) > 0:
 		return nil
 	case len(names) == 0:
-		return errors.New("the input has no server: it has no service, Deployment or StatefulSet; itzg's chart does not render a workload until minecraftServer.eula is set")
+		return errors.New("the input has no server: it has no service, Deployment or StatefulSet; " +
+			"if you use itzg's chart, set minecraftServer.eula, or the chart does not render a workload")
 	}
 	return fmt.Errorf("the input has no server with the image itzg/minecraft-server; if a server's image is based on that image, select that server with --only: %s", list)
 }

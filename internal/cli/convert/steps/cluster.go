@@ -22,7 +22,8 @@ func (w writer) moveInCluster() List {
 	w.addInputChecks(&l)
 	w.addChecks(&l)
 	w.addNewObjects(&l)
-	l.add("Record the settings that the next steps change. If you lose this list of steps, run convert again on the objects of the namespace.", each(w.workloads(), w.record)...)
+	l.add("Record the settings that the next steps change, so that you can go back. "+
+		"If you lose this list of steps, run convert on the objects of the namespace to print the list again.", each(w.workloads(), w.record)...)
 	w.addLeaveGit(&l)
 	w.addHideReleases(&l)
 	l.add("Make the StatefulSet keep its claims. Without this, stopping the StatefulSet can delete the world.", each(w.Servers, w.keepClaims)...)
@@ -134,13 +135,15 @@ func (w writer) neededRefs() []setup.Ref {
 
 func (w writer) backInCluster() List {
 	var l List
-	w.addPackBack(&l, "Stop the game, and archive the world. The old server may start with an empty world, so mount the claim in the old server, or unpack this archive into that server's volume. "+
+	w.addPackBack(&l, "Stop the game, and archive the world. The old server did not keep its world on a claim, and may start with an empty world. "+
+		"To prevent that, mount the new claim in the old server, or unpack this archive into that server's volume. "+
 		"If there is nothing to archive, use the archive that you created during the migration.")
 	if w.usesGit() {
 		l.ask("In Git, remove " + manifestFile + ". Push, and wait until your GitOps tool has applied the commit.")
 	}
 	w.addStopNew(&l)
-	l.ask("These keys of server.properties keep Spawnery's values, unless the old server's variables set them: " + strings.Join(reservedNames(gameconfig.ReservedProperties()), ", ") +
+	l.ask("These keys of server.properties still have the values that Spawnery wrote, " +
+		"unless the old server's environment variables overwrite them: " + strings.Join(reservedNames(gameconfig.ReservedProperties()), ", ") +
 		". If you had set one of these keys in the file, copy the old value from the migration's archive.")
 	w.addStartOld(&l, append(each(append(w.serviceRefs(), w.abandonedServices()...), w.restoreService), each(w.workloads(), func(old setup.Workload) []string {
 		return []string{w.setFence(old, nil), w.kubectl("scale", old.Ref().String(), "--replicas="+strconv.Itoa(int(old.Replicas)))}

@@ -48,7 +48,7 @@ func (w writer) moveFromCompose() List {
 		each(w.Worlds, func(world translate.World) []string {
 			return []string{w.files(world, "rm", "--ignore-not-found", "no-such-file")}
 		})...)...)
-	l.add("Stop the old server. The downtime starts here. Do not start it with docker compose up, or you will have two different worlds.",
+	l.add("Stop the old server. The downtime starts here. Do not start the old server again with docker compose up, or you will have two different versions of the world.",
 		append(w.setRestart("unless-stopped"), w.stopOldServices())...)
 	l.add("Archive the world and each additional mount. Keep the archives as your backup. tar may need sudo.", each(w.Worlds, w.packFolders)...)
 	w.addStart(&l)

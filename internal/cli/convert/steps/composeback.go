@@ -66,7 +66,8 @@ func (w writer) addCopyBack(l *List, world translate.World) {
 	// This takes the operator's keys from the old file, and all other lines from the new one.
 	merge := fmt.Sprintf(`lines=$(LC_ALL=C awk '($0 ~ /^(%s) *[=:]/) == old' old=0 %s old=1 %s) && printf '%%s\n' "$lines" > %[2]s`,
 		reservedPattern(gameconfig.ReservedProperties()), stage+"/server.properties", properties)
-	l.add("Copy the world back, with its old owner and the old values of Spawnery's keys in server.properties. The replaced files are saved in the folder "+world.Group.Name+"-replaced.*. "+
+	l.add("Copy the world back, and restore the files' old owner. In server.properties, the keys that Spawnery manages get their old values again. "+
+		"The replaced files are saved in the folder "+world.Group.Name+"-replaced.*. "+
 		way.caveat+" To keep the old server's own world instead, first rename "+archive+".",
 		ifExists(archive, "rm -rf "+stage, "mkdir "+stage, unpack, way.saveProperties),
 		ifExists(archive, ifExists(properties, merge)),

@@ -70,7 +70,8 @@ func (w writer) leaving(old setup.Workload) []setup.Ref {
 
 // addLeaveGit makes the tools let go of the old server, which keeps running.
 func (w writer) addLeaveGit(l *List) {
-	l.add("Protect the old server, and everything that the new server needs, against pruning. The commands below set an annotation on each object. If an object already has the same annotation key in Git, add the command's value in Git too.",
+	l.add("Protect the old server, and everything that the new server needs, against pruning. The commands below set an annotation on each object. "+
+		"If an object's manifest in Git already sets that annotation, add the value from the command to the manifest too.",
 		each(w.gitWorkloads(), func(old setup.Workload) []string {
 			protection := protectionOf(old.Installer.Tool)
 			return []string{w.annotate(w.neededRefs(), protection), w.annotate([]setup.Ref{old.Ref()}, protection)}
@@ -113,7 +114,7 @@ func (w writer) addEnterGit(l *List) {
 		return
 	}
 	text := "In Git, add " + manifestFile + " to one folder that your GitOps tool applies. List the file in the kustomization.yaml, or put it below templates/ in a chart. " +
-		"Review the file before you commit it, because it has actual values in place of your GitOps variables. Do not remove anything else from Git: the Namespace, the claims, " +
+		"Review the file before you commit it, because it has actual values in place of your GitOps variables. Keep everything else in Git, including the Namespace, the claims, " +
 		"the Secrets and ConfigMaps, and whatever creates them or backs them up."
 	if secrets := each(w.Worlds, func(world translate.World) []string {
 		return each(world.NewSecrets, func(secret translate.NewSecret) []string { return []string{"secret/" + secret.Name} })
@@ -125,7 +126,7 @@ func (w writer) addEnterGit(l *List) {
 
 func (w writer) addReturnToGit(l *List) {
 	if w.usesGit() {
-		l.ask("In Git, revert the other commits of the migration. The annotations that prevent pruning remain until you remove them.")
+		l.ask("In Git, revert the remaining commits that you made for the migration. The annotations that prevent pruning remain until you remove them.")
 	}
 }
 

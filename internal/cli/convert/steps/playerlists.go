@@ -9,7 +9,7 @@ import "github.com/spawnery/spawnery-operator/internal/cli/convert/translate"
 func (w writer) addPlayerLists(l *List) {
 	for _, world := range w.Worlds {
 		if world.HidesAddresses {
-			l.ask("The game " + world.Group.Name + " now sees only the proxy's address. The game's IP bans no longer work, and /ban-ip would ban everyone. " +
+			l.ask("The game " + world.Group.Name + " now sees the proxy's IP address for every player. The game's IP bans no longer work, and /ban-ip would ban everyone. " +
 				"Use kubectl spawnery ban from now on. To keep the old bans, for the whole Network, run: " + w.importList(world, "banned-ips.json"))
 		}
 		if world.Group.Sleeps() {

@@ -22,8 +22,9 @@ func (w writer) addChecks(l *List, prepare ...string) {
 	l.add("Check the online mode while the old server runs; wake the server if it is asleep. The manifest assumes that online-mode is true. If it is not, set ONLINE_MODE to false in the input and run convert again, or players get different UUIDs.",
 		each(w.Worlds, w.checkOnlineMode)...)
 	l.add("Lock the image in "+manifestFile+" to the Java version of the running server. Otherwise the cluster would pull the newest Java, which can break mods. "+
-		"If this fails, run convert again with --image and a tag such as java21.", each(w.Worlds, w.pinJava)...)
-	l.add("Look for variables that envFrom must not set. If this prints a name, add the ConfigMap or Secret with that variable to the input and run convert again.",
+		"If this step fails, run convert again with --image and a tag such as java21.", each(w.Worlds, w.pinJava)...)
+	l.add("Check that envFrom does not set the heap size or a variable that Spawnery reserves. "+
+		"If this command prints a variable's name, add the ConfigMap or Secret with that variable to the input and run convert again.",
 		each(w.Worlds, w.checkUnreadSources)...)
 	l.add("Check that copying the world would not overwrite another world. If this command prints a claim, that claim contains the world from an earlier migration. Delete the claim only if the old server also has a copy of that world.",
 		each(w.copiedWorlds(), w.checkNotReturned)...)
@@ -32,7 +33,7 @@ func (w writer) addChecks(l *List, prepare ...string) {
 	}
 	text := "Check that the cluster accepts the manifest. The manifest must be in " + manifestFile + ", with any edits that you have made."
 	if w.Options.Network == "" {
-		text += " If this prints the name of another Network, run convert again with --network."
+		text += " If this step prints the name of another Network, run convert again with --network to join that Network."
 		prepare = append(prepare, mustNotPrint(w.kubectl("get", "networks."+v1alpha1.GroupName, "-o", "name"), "-v", "/"+w.Worlds[0].Group.Spec.NetworkRef.Name+"$"))
 	}
 	l.add(text, append(prepare, w.anywhere("apply", "--dry-run=server", "-f", manifestFile))...)

@@ -101,7 +101,8 @@ func (w writer) addStart(l *List) {
 func (w writer) addUpstream(l *List) {
 	for _, proxy := range w.Proxies {
 		if secret := proxy.Spec.Upstream.SecretRef.Name; secret != "" {
-			l.add(w.byHand("Connect "+w.Upstream+", and restart it. Configure that proxy with the servers that this command prints in Velocity's format, and with the modern forwarding mode, which Gate calls velocity. "+
+			l.add(w.byHand("Connect "+w.Upstream+" to the new servers, and restart it. This command prints the server list in Velocity's format. "+
+				"Copy the list into that proxy's configuration, and set the forwarding mode to modern (in Gate: velocity). "+
 				"The proxy's new forwarding secret is the key "+translate.UpstreamKey+" of the Secret "+secret+". Servers that you have not migrated need the same forwarding mode and secret."),
 				w.kubectl("spawnery", "velocity", proxy.Name))
 		}
@@ -142,8 +143,8 @@ func (w writer) addStartOld(l *List, commands ...string) {
 	}
 	text := "Start the old server."
 	if slices.ContainsFunc(w.Worlds, func(world translate.World) bool { return world.WasProxied }) {
-		text += " First undo your changes to the old proxy, and Spawnery's changes to the game's files. Restore the old proxy's secret and mode, in spigot.yml, " +
-			"paper-global.yml or the mod's settings. Restore online-mode in server.properties: if it is false without forwarding, anyone can join under any name."
+		text += " First undo your changes to the old proxy, and Spawnery's changes to the game's files. Restore the old forwarding secret and forwarding mode in spigot.yml, " +
+			"paper-global.yml or the mod's settings. Restore online-mode in server.properties. If online-mode is false and forwarding is off, anyone can join under any name."
 	}
 	l.add(text, commands...)
 }

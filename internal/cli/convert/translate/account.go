@@ -23,7 +23,7 @@ var generatedName = regexp.MustCompile(`-[24-9bcdfghkmt]{10}$`)
 func (t *translation) need(kind, name string, optional *bool) string {
 	ref := setup.Ref{Kind: kind, Name: name}
 	if _, known := t.Objects[ref]; !known && ptr.Deref(optional, false) {
-		t.Notef("The new server uses %s if it exists. Keep it in the cluster and in Git.", ref)
+		t.Notef("The new server uses %s if it exists. Keep that object in the cluster and in Git.", ref)
 	} else if !slices.Contains(t.needed, ref) {
 		t.needed = append(t.needed, ref)
 	}
@@ -54,7 +54,8 @@ func (t *translation) checkNotMoved() error {
 	for _, ref := range t.Refs(setup.Service) {
 		group := strings.TrimSuffix(t.Objects[ref].Service.Selector[naming.LabelGroup], proxySuffix)
 		if slices.ContainsFunc(t.Servers, func(old *setup.Server) bool { return groupName(old.Name) == group }) {
-			return fmt.Errorf("the Service %s already routes to a group named %s, and its old selector is not recorded; continue with the steps that "+
+			return fmt.Errorf("the Service %s already routes to a group named %s, and its old selector is not recorded; "+
+				"if you have already started the migration, continue with the steps that "+
 				"convert printed before, or convert the files or the chart that you installed the old server from", ref.Name, group)
 		}
 	}
@@ -76,7 +77,7 @@ func (g *group) checkPolicies() {
 		case len(g.proxies) > 0 || g.losesLabels:
 			g.Losef(setup.Opens, "the %s might not select the pods that players now connect to; unless the policy selects all pods, add a copy of the policy that selects the label %s=%s", policy, naming.LabelNetwork, g.network)
 		default:
-			g.Notef("The Network has networkPolicy: Disabled, so that only your own policies admit clients.")
+			g.Notef("The Network has networkPolicy: Disabled, so that only your own network policies decide which clients can connect.")
 		}
 	}
 }

@@ -76,7 +76,7 @@ func (g *group) shareRCONPassword(sidecar *v1alpha1.Container, variables setting
 	case hasPassword(g.settings):
 		return
 	case len(g.unreadSources()) > 0 || hasPassword(variables) && !variables.has(rconPassword):
-		g.notef("unless the game has a fixed %s, %s cannot make backups. Set the same value in both containers.", rconPassword, sidecar.Name)
+		g.notef("the game needs a fixed %s, or the sidecar %s cannot make backups. Set the same value in both containers.", rconPassword, sidecar.Name)
 		return
 	}
 	shared := v1alpha1.ContainerEnvVar{Name: rconPassword, ValueFrom: &v1alpha1.EnvVarSource{SecretKeyRef: v1alpha1.KeyReference{Name: g.name + rconSuffix, Key: rconPassword}}}

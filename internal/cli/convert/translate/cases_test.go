@@ -140,7 +140,7 @@ func TestConversions(t *testing.T) {
 		},
 		"Paper behind Velocity is online, and gets no Service": {
 			input: service(`ports: ["25570:25565"], environment: {TYPE: paper, `+offline+"}", velocity), options: online,
-			want: []string{"kind: ProxyGroup", "!onlineMode", "!authentication: Game", "port 25570 is left out", "stop --timeout 300 proxy mc", "old proxy's secret"},
+			want: []string{"kind: ProxyGroup", "!onlineMode", "!authentication: Game", "port 25570 is left out", "stop --timeout 300 proxy mc", "old forwarding secret"},
 		},
 		"an old version behind Velocity logs its players in": {
 			input: service("environment: {TYPE: paper, VERSION: 1.16.5, "+offline+"}", velocity), options: online,

@@ -33,7 +33,7 @@ func (g *group) addContainers() error {
 		}
 		switch command := strings.Join(slices.Concat(old.Command, old.Args), " "); {
 		case strings.Contains(command, "chown") && onlyOwnership.MatchString(command):
-			g.notef("the container %s is left out, because it needs root. Kubernetes sets the files' group to server.user.fsGroup.", old.Name)
+			g.notef("the container %s is left out, because it needs root to run chown. Instead, Kubernetes sets the files' group to server.user.fsGroup.", old.Name)
 		case setup.IsBackup(old) && into == &g.spec.Sidecars:
 			g.addBackup(old)
 		default:
@@ -56,7 +56,8 @@ func (g *group) addContainer(into *[]v1alpha1.Container, old corev1.Container) b
 		if mounts[i], err = g.mountsFor(mount); err != nil {
 			g.notef("the container %s is left out because of its mount %s: %s.", old.Name, mount.MountPath, err)
 			if into == &g.spec.Sidecars && setup.MentionsBackup(old.Name, old.Image) {
-				g.Losef(setup.EndsBackups, "the container %s is left out, because %s; put its mount %s on a claim of its own, or set spec.backup", old.Name, err, mount.MountPath)
+				g.Losef(setup.EndsBackups, "the container %s is left out, because %s; put its mount %s on a claim of its own, "+
+					"or set spec.backup to replace the container's backups", old.Name, err, mount.MountPath)
 			}
 			return false
 		}

@@ -92,7 +92,8 @@ func (g *group) checkWayIn(own entrance) error {
 	case g.listensOnNode():
 		return fmt.Errorf("players connect to a port of the server's node, but a group does not support hostPort or hostNetwork; %s", chooseExposure)
 	case g.Front != nil || g.wasProxied:
-		return fmt.Errorf("no player could reach the server, because the migration removes the old route, and the input has no host name for the server; to give the server its own address, %s", chooseExposure)
+		return fmt.Errorf("no player could reach the server, because the migration removes the route through the old proxy or router, "+
+			"and the input has no host name for the server; to give the server its own address, %s", chooseExposure)
 	case g.Compose != "" || own.service == nil:
 		g.notef("the input has no public port for the game, so only clients inside the cluster can reach the new Service. Point your tunnel or route at that Service, or use --expose.")
 	}

@@ -115,7 +115,8 @@ func (g *group) checkWorkload() error {
 	case g.spec.Image == "":
 		return errors.New("the server has no image that a cluster can pull; push an image to a registry, and specify it with --image")
 	case slices.ContainsFunc(slices.Concat(game.Command, game.Args), func(word string) bool { return strings.Contains(word, "lazymc") }):
-		return errors.New("lazymc starts the game inside its container; remove that command from the input, and add spec.sleep to the generated manifest")
+		return errors.New("lazymc starts the game inside its container, which Spawnery does not support; " +
+			"remove the lazymc command from the input, and add spec.sleep to the generated manifest")
 	case g.old.Replicas == 0:
 		g.notef("the old workload is scaled to 0, but the new group starts the server.")
 	}
@@ -180,7 +181,7 @@ func (g *group) addSleep() {
 		return
 	}
 	if shared := g.sharedService(); shared != "" {
-		g.notef("the world no longer pauses without players. Only a proxy can wake a sleeping world, and the Service %s cannot route to both a proxy and the "+
+		g.notef("the world no longer pauses when it has no players. spec.sleep needs a proxy to wake the world, but the Service %s cannot route to both a proxy and the "+
 			"pod's other ports. To let the world sleep, give the game a Service of its own, and convert again.", shared)
 		return
 	}

@@ -101,7 +101,7 @@ func (g *group) warnOfUpgrade() {
 		g.warnf("the input does not set a fixed VERSION, so a start may upgrade the world, and that cannot be undone. Specify the world's current Minecraft version with --version.")
 	} else if pin != "" {
 		g.warnf("the input does not set a fixed %s, so a start may upgrade the world, and that cannot be undone. A step below sets that variable.", pin)
-		g.Before.Addf("%s: add %s to the manifest's spec.env, or the first start may upgrade the world irreversibly. Use %s.",
+		g.Before.Addf("%s: add %s to the manifest's spec.env, or the first start may upgrade the world irreversibly. Set the variable to %s.",
 			g.old.Name, pin, cmp.Or(installedPins[pin], "the release that runs now"))
 	}
 	if old := g.settings.text(itzg.VersionVariable); releaseNumber.MatchString(old) && old != g.version() {
@@ -171,7 +171,7 @@ func (g *group) askToRemoveForwarding() {
 		places = append(places, "the mount /config")
 	}
 	if len(places) > 0 {
-		g.Before.Addf("%s: remove settings.bungeecord, proxies.velocity and online-mode from %s. These keys would override the new settings, and the game would refuse every player.",
+		g.Before.Addf("%s: remove settings.bungeecord, proxies.velocity and online-mode from %s. These keys would override Spawnery's forwarding settings, and the game would refuse every player.",
 			g.old.Name, strings.Join(places, " and "))
 	}
 }
@@ -220,7 +220,8 @@ func (g *group) checkOnlineFlag(mode string) error {
 	isVanilla := g.flavor() == v1alpha1.FlavorVanilla
 	switch {
 	case !g.online && itzg.IsTrue(mode) && !g.isBehindProxy(mode):
-		return errors.New("the server runs in online mode, so --online-mode=false would give its players different UUIDs; convert this server separately, with --only")
+		return errors.New("the server runs in online mode, so --online-mode=false would give its players different UUIDs; " +
+			"omit that flag, and convert this server separately, with --only")
 	case g.online && isVanilla && itzg.IsFalse(mode):
 		return errors.New("vanilla has no forwarding of player identities, so its players have offline UUIDs even behind a proxy; use --online-mode=false")
 	}

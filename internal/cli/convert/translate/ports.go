@@ -28,7 +28,7 @@ func (g *group) addPorts(gameService *corev1.Service) {
 		for _, old := range container.Ports {
 			g.addPort(old.Name, old.ContainerPort, old.Protocol)
 			if old.HostPort != 0 {
-				g.notef("the hostPort %d is left out. Use --expose, or a Service.", old.HostPort)
+				g.notef("the hostPort %d is left out. To make the port reachable, use --expose or create a Service.", old.HostPort)
 			}
 		}
 	}
@@ -74,7 +74,8 @@ func (g *group) freePort(number int32, protocol corev1.Protocol) int32 {
 		return number
 	}
 	moved := number + 100
-	g.Before.Addf("%s: the operator uses port %d. Reconfigure the program on that port to listen on %d, as in the manifest. For FabricExporter, set server-port in config/exporter.properties.",
+	g.Before.Addf("%s: the operator uses port %d in the game's pod. Reconfigure your program that uses this port to listen on %d, which is the port in the manifest. "+
+		"For FabricExporter, set server-port in config/exporter.properties.",
 		g.old.Name, number, moved)
 	return moved
 }

@@ -16,7 +16,8 @@ func (g *group) keepReloads() {
 	watched := slices.Clone(reloads.NamedSecrets)
 	for _, name := range watched {
 		if g.old.Installer.FromChart && !slices.Contains(used, name) {
-			g.Before.Addf("%s: Reloader watches the Secret %s, which the pod does not read. If the chart copies a value from that Secret, as with valuesFrom, that copy is no longer updated. "+
+			g.Before.Addf("%s: Reloader watches the Secret %s, which the pod does not read. If the chart copies a value from that Secret into a variable, "+
+				"for example with valuesFrom, the variable is no longer updated. "+
 				"In the manifest, point that variable's secretKeyRef at %[2]s and its key.", g.old.Name, name)
 		}
 	}

@@ -94,9 +94,10 @@ func (g *group) dropLabelsOfOldServices() {
 		}
 		g.losesLabels = true
 		remedy := "select " + naming.LabelGroup + "=" + g.name
-		g.notef("the Service %s no longer routes to the game, so the pod loses the labels %s. Policies and monitors must now %s.", service.Name, strings.Join(keys, ", "), remedy)
+		g.notef("the Service %s no longer routes to the game. To prevent that Service from selecting the new pod, "+
+			"the pod loses the labels %s. Policies and monitors must now %s.", service.Name, strings.Join(keys, ", "), remedy)
 		for _, job := range g.Followers {
-			g.Losef(setup.EndsBackups, "the CronJob %s may look for a label that the new pod lacks; make the CronJob's podAffinity %s", job, remedy)
+			g.Losef(setup.EndsBackups, "the CronJob %s may look for a label that the new pod does not have; change the CronJob's podAffinity to %s", job, remedy)
 		}
 	}
 }

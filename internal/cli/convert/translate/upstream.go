@@ -30,7 +30,7 @@ func (t *translation) addBehindUpstream(routed []*group) {
 	}})
 	t.Notef(`%s keeps its address and its plugins, and sends its players to the ProxyGroup %s. Old clients, Bedrock and voice chat have limited support in this setup, `+
 		`and Gate has not been tested. See "Keep Velocity: Bedrock, old clients and proxy plugins" in the manual.`, t.Upstream, name)
-	t.Before.Addf("In the manifest's ProxyGroup, name each entry in upstream.entries as %s names the same server, in lower case. Copy the old proxy's fallback servers into "+
+	t.Before.Addf("In the manifest's ProxyGroup, give each entry in upstream.entries the name that %s uses for that server, in lower case. Copy the old proxy's fallback servers into "+
 		"routing.fallbackGroups, and its forced hosts into routing.forcedHosts. Use group names in both fields. Restrict upstream.trustedCIDRs to the IP range of your pods. "+
 		"If the old proxy uses ping passthrough, put the game's MOTD and icon into config.motd and config.favicon.", t.Upstream)
 }

@@ -168,7 +168,7 @@ func (g *group) splitSources(sources []corev1.EnvFromSource) ([]corev1.EnvVar, [
 			kept = append(kept, source)
 			continue
 		}
-		g.notef("spec.env lists the keys of %s one by one. To add a key, or to change a value that was copied to spec.env, edit the manifest.", ref)
+		g.notef("spec.env lists the keys of %s one by one, instead of loading them with envFrom. To add a key, or to change a value that was copied to spec.env, edit the manifest.", ref)
 		for _, key := range keys {
 			variables = append(variables, g.variableFor(source.Prefix+key, ref, key))
 		}

@@ -102,7 +102,7 @@ func (g *group) addMounts() error {
 		converted, err := g.mountsFor(mount)
 		switch {
 		case err != nil && isBelow(mount.MountPath, setup.DataDir) && !g.world.isCopied:
-			return fmt.Errorf("%w, and the world's directory would lack %s; copy the mount's files onto the claim, and remove the mount from the input", err, mount.MountPath)
+			return fmt.Errorf("%w, so the new server would lack %s; copy the mount's files onto the claim, and remove the mount from the input", err, mount.MountPath)
 		case err != nil:
 			g.notef("the mount %s is left out: %s.", mount.MountPath, err)
 		}
@@ -152,7 +152,7 @@ func (g *group) addOverlay(mount corev1.VolumeMount) bool {
 	if file == "server.properties" {
 		g.properties, g.hidesProperties = gameconfig.ReadProperties([]byte(content)), !known
 	}
-	g.notef("the mount %s becomes an overlay. The server fails to start if the overlay changes a key "+
+	g.notef("the mount %s becomes an overlay in spec.configOverlay. The server fails to start if the overlay changes a key "+
 		`that the operator owns. See "Keys that the operator owns" in the manual.`, mount.MountPath)
 	return true
 }

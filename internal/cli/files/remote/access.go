@@ -43,7 +43,7 @@ func (t *Target) Check(access Access) error {
 	case t.writer != nil && (access == ReadStill || t.writer.Labels[naming.LabelManagedBy] != naming.ManagedBy):
 		return errors.New(t.mount.InUseBy(t.writer).Message)
 	case access == ReadStill && server != nil && !podstatus.Ready(server):
-		return fmt.Errorf("%s is not ready, so it cannot pause autosave; wait until the server is ready, or stop it: kubectl spawnery stop %[1]s", server.Name)
+		return fmt.Errorf("%s is not ready, so it cannot pause autosave for the export; wait until the server is ready, or stop it: kubectl spawnery stop %[1]s", server.Name)
 	}
 	return nil
 }
@@ -72,7 +72,7 @@ func (t *Target) place(access Access) files.Place {
 	}
 	switch {
 	case t.Server() != "":
-		place.InUse = "Add --restart to the put, rm, edit or import command. Or stop the game, and then connect or try again: kubectl spawnery stop " + t.Server()
+		place.InUse = "Add --restart to the put, rm, edit or import command. Or stop the game, and then repeat the command or reconnect your SFTP client: kubectl spawnery stop " + t.Server()
 	case t.writer != nil:
 		place.InUse = "The " + t.mount.InUseBy(t.writer).Message
 	}

@@ -168,7 +168,7 @@ func (c Connector) whyNotAdmitted(ctx context.Context, t *Target, pod *corev1.Po
 	case t.mount.CheckBackups(pods).Found():
 		return "a Backup is copying this world; to see the Backup: kubectl spawnery backups", nil
 	}
-	return "the manager has not confirmed that the world stays stopped; to check the manager: kubectl spawnery doctor", nil
+	return "the manager has not confirmed that the world stays stopped while you access its files; to check the manager: kubectl spawnery doctor", nil
 }
 
 // describe returns the most specific message in a pod's status.
