@@ -14,7 +14,7 @@ import (
 )
 
 // errRoundTrip is returned when the merged file does not parse to the intended values.
-var errRoundTrip = errors.New("the file was not written, because the merged values cannot be saved in a form that is read back correctly: provide " +
+var errRoundTrip = errors.New("the file was not written, because some values would be read incorrectly from the merged file: provide " +
 	"this file with spec.server.template instead")
 
 // withoutBOM removes a byte-order mark and converts UTF-16 to UTF-8. Editors on Windows write such

@@ -56,7 +56,7 @@ func reservedInEnvFrom(spec serverspec.Spec) []ReservedKey {
 		reserved = append(reserved, ReservedKey{"FABRIC_PROXY_SECRET*", "use the Network's forwardingSecretRef"})
 	}
 	for _, name := range spec.EnvFrom.Shadowed {
-		reserved = append(reserved, ReservedKey{name, "set it in spec.env; otherwise the operator overrides it with a value of its own"})
+		reserved = append(reserved, ReservedKey{name, "set it in spec.env; otherwise the operator overrides your value"})
 	}
 	return reserved
 }

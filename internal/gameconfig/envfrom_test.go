@@ -47,7 +47,7 @@ func TestCheckEnvFrom(t *testing.T) {
 		"all problems are listed": {
 			environment: []string{"SPAWNERY_FROM_0_MEMORY=6G", "SPAWNERY_FROM_0_EULA="},
 			want: "spec.envFrom[0]: remove EULA from the ConfigMap settings: use spec.server.acceptEula; " +
-				"spec.envFrom[0]: remove MEMORY from the ConfigMap settings: set it in spec.env; otherwise the operator overrides it with a value of its own",
+				"spec.envFrom[0]: remove MEMORY from the ConfigMap settings: set it in spec.env; otherwise the operator overrides your value",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -44,7 +44,7 @@ func ReservedVariables() []ReservedKey {
 		{"MANAGEMENT_SERVER_*", "the agent uses the management server; to turn that server off, set spec.server.managementServer to Disabled"},
 		{"STOP_DURATION", "use spec.terminationGracePeriodSeconds"},
 		{"ENABLE_AUTOPAUSE", "a paused game does not respond; to stop idle servers, use spec.sleep, or scaling.minReplicas in an Ephemeral group"},
-		{"ENABLE_AUTOSTOP", "servers are stopped by the operator; to stop idle servers, use spec.sleep, or scaling in an Ephemeral group"},
+		{"ENABLE_AUTOSTOP", "servers are stopped by the operator; to stop idle servers, use spec.sleep, or spec.scaling in an Ephemeral group"},
 		{"PAPER_VELOCITY_SECRET", "use the Network's forwardingSecretRef"},
 	}
 }
@@ -59,7 +59,7 @@ func reservedPaperKeys() map[string][]ReservedKey {
 			{"proxies.proxy-protocol", "the proxies do not send the PROXY protocol to servers"},
 		},
 		spigotPath: {{"settings.bungeecord", "use spec.server.forwarding"}},
-		bukkitPath: {{"settings.connection-throttle", "all players come from the proxies' addresses"}},
+		bukkitPath: {{"settings.connection-throttle", "all players come from the proxies' addresses, so a limit per address would block them"}},
 	}
 }
 

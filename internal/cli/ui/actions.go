@@ -112,7 +112,7 @@ var actions = map[string]action{
 	"pin": {
 		Label: "Pin", Help: "Holds the group at an exact size for a while.", command: boost.NewPinCommand, words: "pin", needs: mayBoost, preview: previewBoost(v1alpha1.BoostExact),
 		Fields: []field{{Name: "servers", Label: "Servers", Default: "1", Type: "number"}, lasting},
-		effect: "The players stay connected, but servers above the pinned size do not accept new players.",
+		effect: "The players stay connected. If the group has more servers than the pinned size, the extra servers do not accept new players.",
 	},
 	"unboost": {
 		Label: "End", Help: "Ends the boost or pin. The group then scales as usual.",
@@ -160,7 +160,7 @@ var actions = map[string]action{
 		command: backup.NewRestoreCommand, words: "restore", needs: mayRestore,
 		Steps: []string{
 			"The snapshot is copied to a new claim, and its files are verified. The world keeps running.",
-			"You assign the new claim to the world, in the group's storage.existingClaims. The world's page then shows the exact change.",
+			"You assign the new claim to the world, in the group's storage.existingClaims. After the first step, the world's page shows the exact change to make.",
 			"The world is drained, and restarts on the new claim. The old claim is kept, so you can roll back.",
 		},
 	},

@@ -55,7 +55,7 @@ func checkManager(s *survey) error {
 	for _, o := range s.networks {
 		for _, other := range s.Watching(o.Namespace) {
 			if other != s.manager {
-				return fmt.Errorf("the manager in namespace %s also watches namespace %s; correct --watch-namespaces first", other.Namespace, o.Namespace)
+				return fmt.Errorf("the manager in namespace %s also watches namespace %s; first change --watch-namespaces so that only one manager watches each namespace", other.Namespace, o.Namespace)
 			}
 		}
 	}

@@ -102,7 +102,7 @@ func (r *removal) drain(ctx context.Context, s *survey) (string, error) {
 	}
 	left, why := ofKind(objects, "Server"), "A server stops when its players have left, or after its group's drain.timeoutSeconds."
 	if len(left) == 0 {
-		left, why = ofKind(objects, "Pod"), "Players stay connected to a proxy until routing.holdSeconds has passed. Other pods stop within their grace period, unless their node is down."
+		left, why = ofKind(objects, "Pod"), "A proxy pod keeps running while players wait on it, for up to routing.holdSeconds. Other pods stop within their grace period, unless their node is down."
 	} else if problem := r.managerProblem(ctx, s.namespace); problem != "" {
 		why = "They need the manager, but " + problem + "."
 	}

@@ -151,7 +151,7 @@ func (k *comparison) checkList(list string, names []string) {
 	if len(distinct) < 2 {
 		k.fail(fmt.Sprintf("The server list of %s has no second server, so players are disconnected when a proxy is replaced.", list), k.copyTables)
 	} else if found := k.countFailovers(distinct); found < failoverServers {
-		k.warn(fmt.Sprintf("The server list of %s starts with only %d of the %d network-* servers, so a player who is waiting for a seat can be disconnected when the proxies are replaced.",
+		k.warn(fmt.Sprintf("The server list of %s starts with only %d of the %d network-* servers. When the proxies are replaced, Velocity can run out of servers to try, and then disconnects a player who is waiting for a seat.",
 			list, found, failoverServers), k.copyTables)
 	}
 }

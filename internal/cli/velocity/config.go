@@ -123,7 +123,7 @@ func (d *decoder) wrongType(key string, want any) {
 	case []any:
 		kind = "a list of names in quotes"
 	}
-	d.err = fmt.Errorf("the value of %q must be %s; a key with dots needs quotes too", key, kind)
+	d.err = fmt.Errorf("the value of %q must be %s; if the key contains dots, put the key in quotes", key, kind)
 }
 
 // value returns the value of a key, or Velocity's default.

@@ -184,7 +184,7 @@ func TestBadFilesAreRefused(t *testing.T) {
 		{"online-mode = \"hidden\"\n[servers]", `"online-mode" must be true or false`},
 		{"[servers]\nlobby = 25601", `"lobby" must be a string`},
 		{"[servers]\ntry = [1]", `"try" must be a list`},
-		{"[servers]\n[forced-hosts]\nsmp.example.org = []", "a key with dots needs quotes"},
+		{"[servers]\n[forced-hosts]\nsmp.example.org = []", "put the key in quotes"},
 	} {
 		if _, err := ReadConfig(strings.NewReader(tc.file)); err == nil || !strings.Contains(err.Error(), tc.want) || strings.Contains(err.Error(), "hidden") {
 			t.Errorf("ReadConfig(%.40q) = %v, want %q and no value", tc.file, err, tc.want)

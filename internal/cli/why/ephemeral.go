@@ -37,7 +37,7 @@ func (g groupExplainer) explainBounds() {
 	}
 	g.explainBoosts()
 	if others := int(ptr.Deref(g.object.Status.Replicas, 0)) - d.Alive; others > 0 {
-		g.reason("The size is %s. This does not include %s failed, being removed, on a draining node or on standby.",
+		g.reason("The size is %s. This does not include %s in the Failed phase, being removed, on a draining node or on standby.",
 			servers(d.Alive), english.Plural(others, "server that is", "servers that are"))
 	} else {
 		g.reason("The size is %s.", servers(d.Alive))
@@ -86,8 +86,8 @@ func (g groupExplainer) explainDemand() {
 	}
 	switch {
 	case d.PartiesWithoutRoom > 0:
-		g.reason("%s. Of %s, %d %s on none of the current servers, so the group needs %s.", has, english.Plural(d.Parties, "waiting party", "waiting parties"),
-			d.PartiesWithoutRoom, english.PluralWord(d.PartiesWithoutRoom, "fits", "fit"), serversForParties(d.Wanted))
+		g.reason("%s. Of %s, %d %s on any current server, so the group needs %s.", has, english.Plural(d.Parties, "waiting party", "waiting parties"),
+			d.PartiesWithoutRoom, english.PluralWord(d.PartiesWithoutRoom, "does not fit", "do not fit"), serversForParties(d.Wanted))
 	case d.Wanted > 0:
 		g.reason("%s, so the group needs %s.", has, english.Plural(d.Wanted, "more server", ""))
 	case d.Headroom() < 0:
@@ -96,7 +96,7 @@ func (g groupExplainer) explainDemand() {
 		g.reason("%s, so the group needs no more servers.", has)
 	}
 	if d.Parties > 0 && d.PartiesWithoutRoom == 0 {
-		g.reason("%s for seats on one server. The group does not need an additional server for these players.", english.Plural(d.Parties, "party waits", "parties wait"))
+		g.reason("%s for seats together on the same server. The group does not need an additional server for these players.", english.Plural(d.Parties, "party waits", "parties wait"))
 	}
 }
 
@@ -157,8 +157,8 @@ func (g groupExplainer) suggestShrinking() {
 	case d.Alive > d.Ceiling:
 		g.change("Servers that exceed the group's maximum size are deleted as soon as they are empty.")
 	case d.Alive > d.Floor:
-		g.change("A server is deleted when it has been empty for %d s (spec.scaling.scaleDownStabilizationSeconds), "+
-			"if no server is starting and the others have %s.", ptr.Deref(spec.ScaleDownStabilizationSeconds, 0), freeSeats(d.MinFree()))
+		g.change("A server is deleted when it has been empty for %d s (spec.scaling.scaleDownStabilizationSeconds). "+
+			"This happens only if no server is starting and the others have %s.", ptr.Deref(spec.ScaleDownStabilizationSeconds, 0), freeSeats(d.MinFree()))
 		g.suggestConsolidation()
 	case g.boosted() > 0:
 		g.suggest("The group does not shrink below its minimum size. The minimum drops when a boost ends. You can end the boosts now.", "spawnery unboost "+g.Name)
@@ -174,11 +174,11 @@ func (g groupExplainer) suggestConsolidation() {
 	}
 	switch g.object.Spec.Scaling.Consolidation {
 	case v1alpha1.ConsolidationEnabled, v1alpha1.ConsolidationReversible:
-		g.change("An occupied server is retired when the other servers have had room for its players for scaleDownStabilizationSeconds (spec.scaling.consolidation).")
+		g.change("An occupied server is retired when its players fit on the other servers (spec.scaling.consolidation). This must first remain true for scaleDownStabilizationSeconds.")
 	case v1alpha1.ConsolidationDisabled:
 		capacity := model.Capacity(int(g.object.Spec.PlayableSlots), int(g.object.Spec.MaxPlayers))
 		if g.Decision.Headroom() >= capacity {
-			g.change("No server is empty, although the group has enough free seats to remove a server. Set spec.scaling.consolidation to Enabled to retire an occupied server.")
+			g.change("The group has enough free seats to remove a server, but no server is empty. Set spec.scaling.consolidation to Enabled to retire an occupied server.")
 		}
 	}
 }

@@ -149,9 +149,9 @@ func (e *explainer) describeKept(group *v1alpha1.ServerGroup, kept v1alpha1.Kept
 		v1alpha1.KeepOccupied:        {"a server with players is not deleted", "A server with players keeps running until the players have left."},
 		v1alpha1.KeepConsolidating: {
 			"consolidation waits until the other servers have had enough free seats for " + wait,
-			from + ", the server with the fewest players among these may be retired, unless the group has an empty server.",
+			from + ", the server with the fewest players among these may be retired. No server is retired in this way while the group has an empty server.",
 		},
-		v1alpha1.KeepStabilizing: {"a server must first be empty for " + wait, from + ", a scale-down may delete an empty server, one every five seconds."},
+		v1alpha1.KeepStabilizing: {"a server must first be empty for " + wait, from + ", a scale-down may delete an empty server. It deletes at most one server every five seconds."},
 	}
 	return cmp.Or(texts[kept.Reason], keptText{because: "of " + string(kept.Reason)})
 }

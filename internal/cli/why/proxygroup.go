@@ -49,7 +49,7 @@ func (e *explainer) explainProxyGroup(object *v1alpha1.ProxyGroup) {
 	if object.Scales() {
 		e.change("Change spec.scaling to run more or fewer proxies.")
 		e.change("A proxy that is being removed is cordoned first, and is deleted when it is empty. If it still has players after %d s (spec.drain.timeoutSeconds), "+
-			"a surplus proxy returns to service, and a proxy that was replaced is deleted anyway.", podspec.ProxyDrainSeconds(object))
+			"there are two cases. In a scale-down, the proxy returns to service. If the proxy was replaced, it is deleted anyway.", podspec.ProxyDrainSeconds(object))
 	} else {
 		e.change("Change spec.replicas to run more or fewer proxies.")
 		e.change("A proxy that is being removed is cordoned first. It is deleted when it is empty, or after %d s (spec.drain.timeoutSeconds).",
@@ -62,11 +62,11 @@ func (e *explainer) explainProxyGroup(object *v1alpha1.ProxyGroup) {
 
 func (e *explainer) explainProxyCount(object *v1alpha1.ProxyGroup) {
 	if !object.Scales() {
-		e.reason("The group needs %s (spec.replicas). Players do not change that number.", english.Plural(int(object.Spec.Replicas), "proxy", ""))
+		e.reason("The group needs %s (spec.replicas). That number does not depend on the player count.", english.Plural(int(object.Spec.Replicas), "proxy", ""))
 		return
 	}
 	scaling := object.Spec.Scaling
-	e.reason("The group has one proxy for every %s, at least %d and at most %d (spec.scaling).",
+	e.reason("The group has one proxy for every %s, with a minimum of %d and a maximum of %d (spec.scaling).",
 		english.Plural(int(scaling.PlayersPerProxy), "player", ""), scaling.MinReplicas, scaling.MaxReplicas)
 	if decision := object.Status.Scaling; decision.Reason != "" {
 		e.reason("Its size (%s): %s", decision.Reason, sentence(decision.Message))
@@ -77,5 +77,5 @@ func describeForcedHosts(hosts []v1alpha1.ForcedHost) string {
 	if len(hosts) == 0 {
 		return ""
 	}
-	return " The groups of a matching entry in forcedHosts come first."
+	return " If the player's host name matches an entry in forcedHosts, the groups of that entry are tried first."
 }

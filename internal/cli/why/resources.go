@@ -103,7 +103,7 @@ func describeMemory(measured usage.Usage) string {
 	}
 	text += " of " + humanize.IBytes(uint64(measured.MemoryLimitBytes)) + "."
 	if measured.MemoryBytes >= measured.MemoryLimitBytes/100*fullFrom {
-		text += " This alone does not indicate a shortage, because Java keeps heap that it is not using."
+		text += " High usage alone does not indicate a shortage, because Java keeps heap memory even when that memory is unused."
 	}
 	return text
 }

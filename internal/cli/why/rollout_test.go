@@ -33,7 +33,7 @@ func TestServerWithChangedConfigMap(t *testing.T) {
 	check(t, target{overview.KindServer, "mc", "hub-a"}, map[string]situation{
 		"changed": {
 			server:  `status: {conditions: [{type: ConfigMapsCurrent, status: "False", reason: ConfigMapChanged, message: "ConfigMap files has changed"}]}`,
-			want:    []string{"ConfigMap files has changed since it started, so its group replaces it."},
+			want:    []string{"ConfigMap files has changed since the server started, so the group replaces the server."},
 			wantNot: []string{"Problems"},
 		},
 	})

@@ -100,7 +100,7 @@ func (s serverExplainer) explainState(server overview.Server) {
 		s.reason("It was retired because %s.", cause)
 	}
 	if configMaps := conditionOf(s.object.Status.Conditions, v1alpha1.ConditionConfigMapsCurrent); configMaps.Reason == v1alpha1.ReasonConfigMapChanged {
-		s.reason("%s since it started, so its group replaces it.", configMaps.Message)
+		s.reason("%s since the server started, so the group replaces the server.", configMaps.Message)
 	}
 	if ready.Reason == v1alpha1.ReasonSurplusOrdinal {
 		s.reason("The group no longer needs this server, because its ordinal is equal to or higher than spec.replicas. The server's claim is kept.")
@@ -180,7 +180,7 @@ func (s serverExplainer) drainEffect() string {
 // suggestStop suggests a command that ends the pod, unless that would delete the world.
 func (s serverExplainer) suggestStop(text, arguments string) {
 	if s.isClaimDeleted() {
-		text, arguments = "Its claim is being deleted, so its world is lost when its pod ends. Save the world now.", "spawnery files export "+s.Name
+		text, arguments = "The server's claim is being deleted, so the world will be lost when the pod stops. Save the world now.", "spawnery files export "+s.Name
 	}
 	s.suggest(text, arguments)
 }
@@ -235,7 +235,7 @@ func (s serverExplainer) explainFailed() {
 		return
 	}
 	if s.isClaimDeleted() {
-		s.change("The Server is kept for as long as its claim is being deleted.")
+		s.change("The Server is kept for as long as its claim is being deleted, because deleting the pod would also delete the world.")
 	} else if deadline := s.deadline(); deadline != "" {
 		s.change("The Server is kept for diagnosis until %s (the group's spec.failedRetentionSeconds).", deadline)
 	}

@@ -76,7 +76,7 @@ func (g groupExplainer) explainDecision() {
 // explainSeats says what players meet, because a decision that changes nothing can hide it.
 func (g groupExplainer) explainSeats() {
 	if g.hasOnlyFutureSeats() {
-		g.reason("No server is Ready, so no player can take those seats yet. The scaling decision covers only the number of servers.")
+		g.reason("No server is Ready, so no player can take those seats yet. The scaling decision says how many servers are needed, not whether they are Ready.")
 	}
 	list := g.hints.Command(g.Namespace, "spawnery players servergroup/"+g.Name)
 	full := ptr.Equal(g.group.FreeSeats, new(int32(0))) && ptr.Deref(g.group.Players, 0) > 0
@@ -156,10 +156,10 @@ func (g groupExplainer) suggestForBlockedStart() {
 	case blocked.Reason == v1alpha1.ReasonGameExited, blocked.Reason == v1alpha1.ReasonServerFailed && g.hasDeadGame():
 		g.change("Its game crashes or exits during startup. If an edit caused this, apply the previous spec again.")
 		if crashed := g.object.Status.RecentCrashes; len(crashed) > 0 && !g.object.IsEphemeral() {
-			g.suggest("If a file caused the crash, read the crash report with files cat, and remove the file with files rm.", "spawnery files ls "+crashed[0].Server)
+			g.suggest("If a file caused the crash, read the crash report with the files cat command, and remove the faulty file with the files rm command.", "spawnery files ls "+crashed[0].Server)
 		}
 	case blocked.Reason == v1alpha1.ReasonOutdatedStart:
-		g.change("The new spec is applied after the current start has finished. Delete the Server only if its log shows that the game is stuck.")
+		g.change("A server is still starting with the old spec. The new spec is applied after the current start has finished. Delete the Server only if its log shows that the game is stuck.")
 	case blocked.Reason == v1alpha1.ReasonServerFailed:
 		g.change("Read the log of the failed server. If its game only needs more time, as a modpack does, raise spec.startupDeadlineSeconds.")
 	default:

@@ -111,11 +111,11 @@ func TestServerGroup(t *testing.T) {
 		},
 		"a party fits nowhere": {
 			group: `status: {decision: {provisional: 6, spare: 2, waiting: 4, parties: 1, partiesWithoutRoom: 1, wanted: 1, alive: 3, ceiling: 7, outcome: create 1}}`,
-			want:  []string{"Of 1 waiting party, 1 fits on none of the current servers, so the group needs 1 more server."},
+			want:  []string{"Of 1 waiting party, 1 does not fit on any current server, so the group needs 1 more server."},
 		},
 		"a party waits for a starting server": {
 			group: `status: {decision: {provisional: 56, spare: 2, waiting: 4, parties: 1, alive: 4, ceiling: 7, outcome: no change needed}}`,
-			want:  []string{"1 party waits for seats on one server. The group does not need an additional server"},
+			want:  []string{"1 party waits for seats together on the same server. The group does not need an additional server"},
 		},
 		"players are spread thinly": {
 			group: `status: {lastDecision: "provisional 80, spare 30, waiting 0, wanted 0, alive 3, floor 2, ceiling 8: no change needed"}`,
@@ -245,7 +245,7 @@ func TestProxyGroup(t *testing.T) {
 		"a group that scales": {
 			proxies: `spec: {scaling: {minReplicas: 1, maxReplicas: 4, playersPerProxy: 100}},
 status: {scaling: {desiredReplicas: 3, reason: CountsUnknown, message: the group keeps 3 proxies}}`,
-			want:    []string{"one proxy for every 100 players, at least 1 and at most 4", "(CountsUnknown)", "group keeps 3 proxies.", "Change spec.scaling"},
+			want:    []string{"one proxy for every 100 players, with a minimum of 1 and a maximum of 4", "(CountsUnknown)", "group keeps 3 proxies.", "Change spec.scaling"},
 			wantNot: []string{"spec.replicas"},
 		},
 		"a group that is limited to other groups": {

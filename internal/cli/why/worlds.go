@@ -49,7 +49,7 @@ func describeWorld(world cluster.World) string {
 	case status.State == v1alpha1.WorldStopping && world.IsStopped():
 		return "stopping, because of spec.stoppedOrdinals"
 	case status.State == v1alpha1.WorldFailed, status.State == v1alpha1.WorldStopping && status.FailedAt != nil:
-		return "not needed now, but its failed Server object still exists"
+		return "not required to run now, but its failed Server object still exists"
 	case status.State == v1alpha1.WorldStopping:
 		return "going to sleep"
 	case status.Delay != "":

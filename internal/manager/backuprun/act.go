@@ -89,7 +89,7 @@ func (l *Lock) Release() {
 // run never gets a second pod, and it fails if the manager stops between the two writes.
 func (d *Driver) Launch(ctx context.Context, lock *Lock, observed *Observation, objects Objects) (Decision, error) {
 	if !slices.Equal(lock.mounts, observed.lockedMounts()) {
-		return Queue("another pod is being created for claim " + observed.Claim + " or for the repository"), nil
+		return Queue("waiting, because another pod is being created for claim " + observed.Claim + " or for the repository"), nil
 	}
 	if name := observed.Repository.ClaimName; name != "" && observed.RepositoryClaim == nil {
 		decision := Block(v1alpha1.ReasonClaimNotFound, fmt.Sprintf("claim %s of the repository does not exist; create it", name))

@@ -91,7 +91,7 @@ func (d *Driver) markLost(ctx context.Context, observed *Observation, result job
 		if i == maxMarks {
 			return errOutdated
 		}
-		message := fmt.Sprintf("%s %s did not find snapshot %s, or the receipt that marks the snapshot as good, in the repository", kind, run.GetName(), shortID(backup))
+		message := fmt.Sprintf("%s %s did not find snapshot %s in the repository, or did not find the record (receipt) that marks the snapshot as good", kind, run.GetName(), shortID(backup))
 		if err := d.markGone(ctx, backup.DeepCopy(), v1alpha1.ReasonSnapshotLost, message); err != nil {
 			return err
 		}

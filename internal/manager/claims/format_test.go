@@ -64,7 +64,7 @@ The operator never deletes claims. Use --commands to print the delete commands.
 
 Required by their groups and waiting for a server (not orphans):
 NAMESPACE   SERVER       CLAIM             REASON   WHY
-minecraft   skyblock-0   none yet          Due      not created yet and no reason is reported; check that the operator is running
+minecraft   skyblock-0   none yet          Due      not created yet, and the group does not report why; check that the operator is running
 minecraft   survival-1   survival-1-data   GaveUp   6 attempts in a row failed
 
 Being deleted:

@@ -252,7 +252,7 @@ func (idx *index) classifyOrdinal(ordinal Ordinal, claim string) (State, string)
 		return Orphaned, fmt.Sprintf("ServerGroup %s has replicas %d", ordinal.Group, replicas(group))
 	case staysWithoutServer(group, ordinal.Ordinal) && WorldStatus(group, ordinal.Ordinal).State == v1alpha1.WorldUnassigned:
 		// The assignment may only be waiting to be restored.
-		return InService, naming.PersistentServerName(ordinal.Group, ordinal.Ordinal) + " has no valid WorldAssignment, and the claim prevents its ordinal from being assigned to other players"
+		return InService, naming.PersistentServerName(ordinal.Group, ordinal.Ordinal) + " has no valid WorldAssignment, and its ordinal is not assigned to other players while this claim exists"
 	case staysWithoutServer(group, ordinal.Ordinal):
 		return InService, naming.PersistentServerName(ordinal.Group, ordinal.Ordinal) + " sleeps or is stopped"
 	}

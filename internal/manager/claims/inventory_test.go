@@ -323,7 +323,7 @@ func TestWaitingOrdinalHasReason(t *testing.T) {
 		},
 		"without an operator": {
 			group("survival", 1),
-			claims.Due, "not created yet and no reason is reported; check that the operator is running",
+			claims.Due, "not created yet, and the group does not report why; check that the operator is running",
 		},
 		"group is being deleted": {
 			group("survival", 1, failed(6), func(g *v1alpha1.ServerGroup) { g.DeletionTimestamp = new(ago(time.Minute)) }),

@@ -89,7 +89,7 @@ func (m Mount) Check(claim *corev1.PersistentVolumeClaim) Problem {
 		return problem
 	}
 	return Problem{v1alpha1.ReasonClaimTerminating, fmt.Sprintf(
-		"claim %s is being deleted, together with its world. No new pod mounts the claim. After the deletion, an empty claim is created. The claim's finalizers (%s) delay the deletion. If the world's server still runs, export the world now; "+
+		"claim %s is being deleted, together with its world. New pods cannot mount the claim. The claim's finalizers (%s) delay the deletion. After the deletion, an empty claim is created. If the world's server still runs, export the world now; "+
 			"otherwise check for other pods that mount the claim",
 		claim.Name, strings.Join(claim.Finalizers, ", "))}
 }
@@ -228,8 +228,8 @@ func (m Mount) InUseBy(pod *corev1.Pod) Problem {
 	case naming.IsFilesPod(pod):
 		detail = ", because someone is working on its files with the files command of kubectl-spawnery. That pod stops when the command ends, or a minute after the last connection to the pod. To free the claim now, delete the pod"
 	case m.isWorldOf(pod):
-		detail = fmt.Sprintf(" of ServerGroup %s, and only one server can use a world. Give that ordinal another claim and wait "+
-			"until its server has stopped, or delete its Server", pod.Labels[naming.LabelGroup])
+		detail = fmt.Sprintf(" of ServerGroup %s, and only one server can use a world. Give that pod's ordinal another claim. Then wait "+
+			"until that pod has stopped, or delete its Server", pod.Labels[naming.LabelGroup])
 	case isServer(pod):
 		detail = fmt.Sprintf(" of ServerGroup %s, which can write to the world. Remove the claim from that group's volumes, or make the mount "+
 			"read-only there. Then wait until that server is replaced, or delete its Server", pod.Labels[naming.LabelGroup])

@@ -43,9 +43,9 @@ func CheckTitle(claim *corev1.PersistentVolumeClaim, title string) Problem {
 	case title == "":
 		remedy = "holds a private world, but the group has no spec.privateWorlds. Set that field, or open the world to all players by removing the claim's annotation "
 	case TitleOf(claim) == "":
-		remedy = "holds a world without a title. Use another ordinal, or assign this world by writing the WorldAssignment's title to the claim's annotation "
+		remedy = "holds a world without a title. Use another ordinal, or, to use this world, copy the WorldAssignment's title to the claim's annotation "
 	default:
-		remedy = "holds a world with another title. Use another ordinal, or recreate the WorldAssignment with the title that is stored in the claim's annotation "
+		remedy = "holds a world whose title differs from the title in the WorldAssignment. Use another ordinal, or recreate the WorldAssignment with the title that is stored in the claim's annotation "
 	}
 	return Problem{v1alpha1.ReasonClaimOfAnotherWorld, "claim " + claim.Name + " " + remedy + v1alpha1.AnnotationWorldTitle}
 }

@@ -39,7 +39,7 @@ func whyNeeded(ordinal int32, title string, worlds []World) string {
 		if slices.ContainsFunc(worlds, func(w World) bool { return w.Title() == title && !w.Problem.Found() }) {
 			return ""
 		}
-		return "no ordinal has another usable claim with the title " + title
+		return "the group has no other usable claim for the world with the title " + title
 	}
 	for i := range worlds {
 		if w := &worlds[i]; (ordinal < 0 || w.Ordinal == ordinal) && w.Next.Existing && w.Problem.Found() {

@@ -60,7 +60,7 @@ func waitReason(group *v1alpha1.ServerGroup, world v1alpha1.WorldStatus) (WaitRe
 	case group.Status.LastDecision != "":
 		return Due, "not created yet; last decision: " + group.Status.LastDecision
 	}
-	return Due, "not created yet and no reason is reported; check that the operator is running"
+	return Due, "not created yet, and the group does not report why; check that the operator is running"
 }
 
 func describeFailures(count int32, last *metav1.Time) string {

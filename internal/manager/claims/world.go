@@ -142,10 +142,10 @@ func (s *Survey) checkIdentity(w *World) Problem {
 		remedy = fmt.Sprintf("Write the WorldAssignment with ordinal %d", ordinal)
 	}
 	if w.NextClaim == nil {
-		return Problem{v1alpha1.ReasonDuplicateTitle, fmt.Sprintf("claim %s holds the world with this title, so a new world is not created. %s", holder.Name, remedy)}
+		return Problem{v1alpha1.ReasonDuplicateTitle, fmt.Sprintf("claim %s already holds the world with the WorldAssignment's title, so a new world is not created. %s", holder.Name, remedy)}
 	}
 	return Problem{v1alpha1.ReasonClaimOfAnotherWorld, fmt.Sprintf(
-		"claim %s holds another world, and the world with this title is on claim %s. %s", w.Next.Claim, holder.Name, remedy)}
+		"claim %s holds another world, and the world with the WorldAssignment's title is on claim %s. %s", w.Next.Claim, holder.Name, remedy)}
 }
 
 // ordinalOf returns the ordinal that names a claim in storage.existingClaims, or that it is named after.

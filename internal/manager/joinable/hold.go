@@ -126,7 +126,7 @@ func DescribeHold(group authentication.Group, record v1alpha1.AllowedVersion, pr
 	}
 	meanwhile := "The worlds keep running and starting with " + cmp.Or(record.Value, "their earlier version")
 	if !MayStart(group, record) {
-		meanwhile = "Running servers are kept. No world starts, because other settings of the pods have changed too"
+		meanwhile = "Running servers are kept. No world starts, because other settings of the pods have changed too, and those settings may need the new version"
 	}
 	return fmt.Sprintf("the change of VERSION to %s is held, because the proxies admit only %s and the game would convert the worlds permanently. %s. "+
 		"Undo the change, or upgrade Spawnery and restart the proxies. To continue anyway, for example with ViaBackwards, "+

@@ -93,7 +93,7 @@ var (
 	rulesEnforcedMetric = define(Gauge, "spawnery_network_join_rules_enforced",
 		"0 while the Network's JoinRulesEnforced condition is False, otherwise 1.", namespaceLabel, networkLabel)
 	peersMetric = perGroup(Gauge, "spawnery_channel_peers",
-		"Number of the manager's peers, which are the running proxies, and the agents of Ready, Retiring and Draining servers. A peer counts as silent if it is connected but its player count is more than ten seconds old.", roleLabel, stateLabel)
+		"Number of the manager's peers. A peer is a running proxy, or the agent of a Ready, Retiring or Draining server. The state label is silent if the peer is connected but its player count is more than ten seconds old.", roleLabel, stateLabel)
 	drainsMetric = perGroup(Counter, "spawnery_drains_total",
 		"Finished drains of servers and proxies, including drains without players. A drain counts as timed out if players may still have been connected at its deadline, and as interrupted if the pod stopped first.", roleLabel, outcomeLabel)
 
@@ -133,13 +133,13 @@ var (
 	readyMetric   = perGroup(Histogram, "spawnery_servergroup_time_to_ready_seconds",
 		"Time from the creation of a Server until it is Ready for the first time.")
 	failedServersMetric = perGroup(Counter, "spawnery_servergroup_server_failures_total",
-		"Servers that have entered the Failed phase, and Persistent servers restarted after a freeze or a crash, by the reason of their Ready condition.", reasonLabel)
+		"Servers that have entered the Failed phase, and Persistent servers restarted after a freeze or a crash. The reason label comes from the Server's Ready condition.", reasonLabel)
 	failuresMetric = perGroup(Gauge, "spawnery_servergroup_consecutive_failures",
-		"Number of failed starts since the group's last successful start, from its status.", typeLabel)
+		"Number of failed starts since the group's last successful start. The value comes from the group's status.", typeLabel)
 	degradedMetric = perGroup(Gauge, "spawnery_servergroup_degraded",
 		"1 if the group has stopped retrying failed starts and needs a user's action, otherwise 0.", typeLabel)
 	crashingMetric = perGroup(Gauge, "spawnery_servergroup_crashing",
-		"1 while the group's servers keep crashing or freezing after they were Ready, from its Crashing condition, otherwise 0.")
+		"1 while the group's servers keep crashing or freezing after they were Ready, otherwise 0. The value comes from the group's Crashing condition.")
 	unjoinableMetric = perGroup(Gauge, "spawnery_servergroup_unjoinable",
 		"1 if players cannot join a Ready server of the group, otherwise 0. The reason label comes from the group's Joinable condition.",
 		enum("reason", unjoinableReasons()...))

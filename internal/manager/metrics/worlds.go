@@ -23,7 +23,7 @@ var (
 	longestWakeMetric = perGroup(Gauge, "spawnery_servergroup_longest_wake_seconds",
 		"Longest time that any world of the group has spent in its current Waking state, or 0 if no world is Waking. The timer restarts when another manager becomes the leader.")
 	diskMetric = perGroup(Gauge, "spawnery_servergroup_disk_used_percent",
-		"Usage in percent of the fullest disk among the running and sleeping worlds of a Persistent group, or 0 if none is known. Below 90, the value changes in steps of 5.")
+		"Highest disk usage, in percent, among the running and sleeping worlds of a Persistent group, or 0 if the usage is unknown. Below 90, the value changes in steps of 5.")
 )
 
 // beforeWake has the states that a world leaves by a wake.

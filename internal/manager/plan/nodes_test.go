@@ -53,7 +53,7 @@ func TestServersOnLeavingNodesAreReplacedThenDeleted(t *testing.T) {
 	if len(got.Remove) > 0 {
 		t.Errorf("removals = %v, want none before a replacement is Ready", got.Remove)
 	}
-	if got.NodeWait != "a is waiting for ready servers on other nodes: 0 of 2" || len(got.Retire) > 0 {
+	if got.NodeWait != "a is waiting for ready servers on other nodes: 0 of 2 required servers are ready" || len(got.Retire) > 0 {
 		t.Errorf("NodeWait = %q, Retire = %v, want a wait for ready servers and no retirement", got.NodeWait, got.Retire)
 	}
 	got = Decide(drained(playing("a", 5, onLeavingNode), playing("b", 0, onLeavingNode), playing("c", 0)))

@@ -266,7 +266,7 @@ func pruneFailed(in Input) []model.Action {
 		switch s := &in.Servers[i]; {
 		case s.Phase != v1alpha1.ServerFailed || s.Deletion != model.DeletionNone:
 		case hasValidSpec && s.Spec == model.SpecOld && s.Hangs():
-			pruned = append(pruned, model.Action{Name: s.Name, Note: s.Name + " is unresponsive and has an old spec, and its pod still uses resources"})
+			pruned = append(pruned, model.Action{Name: s.Name, Note: s.Name + " is unresponsive and has an old spec, so it is deleted to free its pod's resources"})
 		default:
 			failed = append(failed, *s)
 		}

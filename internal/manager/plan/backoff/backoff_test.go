@@ -155,7 +155,7 @@ func TestDecideBackoff(t *testing.T) {
 		"waits 40 s after the third failure":  {streak(3, 0), at(39), backoff.BackingOff, at(40), model.WaitUntil(at(40)), "attempt 3 of 6"},
 		"waits 80 s after the fourth failure": {streak(4, 0), at(79), backoff.BackingOff, at(80), model.WaitUntil(at(80)), "attempt 4 of 6"},
 		"waits 160 s after the fifth failure": {streak(5, 0), at(159), backoff.BackingOff, at(160), model.WaitUntil(at(160)), "attempt 5 of 6"},
-		"retries when the delay has ended":    {streak(5, 0), at(160), backoff.Retrying, time.Time{}, model.Gate{}, "no server has failed to start recently; 5 of 6 attempts failed"},
+		"retries when the delay has ended":    {streak(5, 0), at(160), backoff.Retrying, time.Time{}, model.Gate{}, "no server has failed to start recently; earlier, 5 of 6 attempts failed"},
 		"gives up after the sixth failure":    {streak(6, 0), at(1), backoff.GaveUp, time.Time{}, model.GivenUp(), "gave up after 6 failed attempts"},
 		"stays given up and suggests an edit": {streak(6, 0), at(1e8), backoff.GaveUp, time.Time{}, model.GivenUp(), "edit the group's spec"},
 		"stays given up and suggests a retry": {streak(7, 0), at(1e8), backoff.GaveUp, time.Time{}, model.GivenUp(), "change the value of its spawnery.cloud/retry annotation"},

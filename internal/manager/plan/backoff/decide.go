@@ -72,7 +72,7 @@ func DecideBackoff(s Streak, now time.Time) Decision {
 		d.Note = fmt.Sprintf("attempt %d of %d failed; next attempt at %s", s.Failures, GiveUpAfter, model.FormatTime(d.NextAttempt))
 	default:
 		d.State = Retrying
-		d.Note = fmt.Sprintf("no server has failed to start recently; %d of %d attempts failed, the last at %s",
+		d.Note = fmt.Sprintf("no server has failed to start recently; earlier, %d of %d attempts failed, the last at %s",
 			s.Failures, GiveUpAfter, model.FormatTime(s.LastFailureAt))
 	}
 	return d

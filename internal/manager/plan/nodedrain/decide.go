@@ -199,9 +199,9 @@ func remainingCapacity(servers []model.Server) capacity {
 func (c capacity) waitReason(next *model.Server, floor int) string {
 	switch need := seatsNeeded(next); {
 	case c.ready < max(1, floor):
-		return fmt.Sprintf("%s is waiting for ready servers on other nodes: %d of %d", next.Name, c.ready, max(1, floor))
+		return fmt.Sprintf("%s is waiting for ready servers on other nodes: %d of %d required servers are ready", next.Name, c.ready, max(1, floor))
 	case c.free < need:
-		return fmt.Sprintf("%s is waiting for free seats on other nodes: %d of %d", next.Name, c.free, need)
+		return fmt.Sprintf("%s is waiting for free seats on other nodes: %d of %d required seats are free", next.Name, c.free, need)
 	}
 	return ""
 }
