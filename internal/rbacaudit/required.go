@@ -56,7 +56,7 @@ func apiPermissions() []Permission {
 		{
 			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "backups", Verbs: []string{"get", "list", "watch", "create", "patch", "delete"},
 			Reason: "The manager runs each Backup. It creates the Backups that a group's spec.backup specifies, and deletes old Backups. Deleting " +
-				"a Backup does not delete its snapshot. The manager patches one annotation to detect copies of a Backup object.",
+				"a Backup does not delete its snapshot. The manager sets an annotation on each Backup, so that it can later recognize a copy of that object.",
 		},
 		{
 			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "restores", Verbs: []string{"get", "list", "watch", "create", "delete"},
@@ -83,9 +83,9 @@ func workloadPermissions() []Permission {
 			Verbs: []string{"get", "list", "watch", "create", "patch", "delete"},
 			Reason: "Servers and proxies run as bare pods. The manager creates them, labels them while they have players, and deletes them. It " +
 				"sets an annotation on the pods of `kubectl spawnery files` to let them proceed, and deletes those pods if they are " +
-				"abandoned. Each Backup and Restore runs one pod. The manager gives each server pod a second owner, so that a foreground " +
-				"deletion waits for the drain. Before it starts a server on an existing claim, it lists the namespace's other pods to find " +
-				"any pod that still mounts the claim.",
+				"abandoned. Each Backup and Restore runs one pod. The manager gives each server pod a second owner reference, so that a foreground " +
+				"deletion of the Server does not delete the pod before it is drained. Before it starts a server on an existing claim, it lists the " +
+				"namespace's other pods to find any pod that still mounts the claim.",
 		},
 		{
 			// The verbs delete and update are omitted on purpose. Without delete, a bug can leave
@@ -123,7 +123,7 @@ func workloadPermissions() []Permission {
 		},
 		{
 			Scope: Cluster, Resource: "persistentvolumes", Verbs: []string{"get"},
-			Reason: "A world's PersistentVolume shows whether its server can move to another node, or must wait for a node that is down.",
+			Reason: "The manager reads a world's PersistentVolume to learn whether the world's server can move to another node, or must wait for a node that is down.",
 		},
 	}
 }
@@ -161,7 +161,7 @@ func supportPermissions() []Permission {
 		},
 		{
 			Scope: Cluster, Resource: "events", Verbs: []string{"create", "patch"},
-			Reason: "Leader election records events in the core API group.",
+			Reason: "The leader election code records its events through the core API group.",
 		},
 		{
 			Scope: Cluster, Group: "events.k8s.io", Resource: "events", Verbs: []string{"create", "patch"},
@@ -217,8 +217,8 @@ func managerNamespacePermissions() []Permission {
 		},
 		{
 			Scope: OwnNamespace, Group: "policy", Resource: "poddisruptionbudgets", Names: []string{"spawnery-manager"}, Verbs: []string{"get"},
-			Reason: "The manager does not add its own PodDisruptionBudget if a budget already exists for a standby manager, because a pod with " +
-				"two budgets cannot be evicted.",
+			Reason: "The manager checks for the PodDisruptionBudget that is installed with a standby manager. If that budget exists, the manager does " +
+				"not create another, because a pod with two budgets cannot be evicted.",
 		},
 	}
 }

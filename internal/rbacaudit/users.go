@@ -80,8 +80,8 @@ func adminPermissions() []Permission {
 		},
 		{
 			Scope: Cluster, Resource: "pods", Verbs: []string{"create", "delete"},
-			Reason: "`files` runs a short-lived pod on a claim. A pod can use any ServiceAccount and Secret of the namespace. If the namespace " +
-				"does not enforce a Pod Security level, a pod can take over its node.",
+			Reason: "`files` runs a short-lived pod on a claim. This permission is powerful, because a pod can use any ServiceAccount and Secret of " +
+				"the namespace. If the namespace does not enforce a Pod Security level, a pod can take over its node.",
 		},
 		{
 			Scope: Cluster, Resource: "configmaps", Names: []string{"spawnery-channel"}, Verbs: []string{"get"},
@@ -101,7 +101,8 @@ func adminPermissions() []Permission {
 		{Scope: Cluster, Group: "events.k8s.io", Resource: "events", Verbs: []string{"list", "watch"}, Reason: events},
 		{
 			Scope: Cluster, Resource: "namespaces", Verbs: []string{"get"},
-			Reason: "`orphans` checks that the namespace exists, and `doctor` reads its Pod Security level. A RoleBinding covers only its own namespace.",
+			Reason: "`orphans` checks that the namespace exists, and `doctor` reads its Pod Security level. With a RoleBinding, the user can read only " +
+				"the namespace of that binding.",
 		},
 		{
 			Scope: Cluster, Resource: "persistentvolumeclaims", Verbs: inspect,

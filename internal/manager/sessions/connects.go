@@ -156,7 +156,7 @@ func (p *proxy) refuseConnect(from, to string) string {
 
 // tooOld returns the message for a proxy that lacks a feature. purpose continues "too old".
 func (p *proxy) tooOld(purpose string) string {
-	return fmt.Sprintf("proxy %s (version %s) is too old %s; this will work after the proxy is replaced", p.pod.Pod.Name, p.version, purpose)
+	return fmt.Sprintf("proxy %s (version %s) is too old %s; try again after the proxy is replaced", p.pod.Pod.Name, p.version, purpose)
 }
 
 func (p *proxy) tooOldToMove() string { return p.tooOld("to move players on request") }

@@ -94,7 +94,7 @@ func TestMovePlayersExplainsWhyNoPlayerMoved(t *testing.T) {
 		"player already there": {moveRequest("duels", onePlayer("Ben")), supportsConnect, done, "the selected players are already on duels"},
 		"empty server":         {moveRequest("duels", onServer("lobby-b")), supportsConnect, missing, "there are no players to move"},
 		"no selector":          {moveRequest("duels", &agentv1alpha1.MovePlayers{}), supportsConnect, missing, "there are no players to move"},
-		"outdated proxy":       {moveRequest("duels", onePlayer("Cem")), old, refused, "proxy front-proxy-q (version 0.1.0) is too old to move players on request; this will work after the proxy is replaced"},
+		"outdated proxy":       {moveRequest("duels", onePlayer("Cem")), old, refused, "proxy front-proxy-q (version 0.1.0) is too old to move players on request; try again after the proxy is replaced"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(t)

@@ -33,7 +33,7 @@ func InjectCommands(tree []byte, literals ...string) ([]byte, error) {
 	r := NewReader(tree)
 	count := int32(r.Count(1))
 	if count == 0 || count > maxCommandNodes {
-		return nil, fmt.Errorf("%w: a command tree of %d nodes in %d bytes", ErrMalformed, count, len(tree))
+		return nil, fmt.Errorf("%w: the command tree is empty or too large (%d nodes in %d bytes)", ErrMalformed, count, len(tree))
 	}
 	added, indexes := commandNodes(count, literals)
 	total := count + int32(2*len(literals))

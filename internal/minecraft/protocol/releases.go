@@ -38,7 +38,7 @@ var releaseName = regexp.MustCompile(`^(\d{1,4})\.(\d{1,4})(\.\d+)?`)
 // NewestBuiltIn is accepted only for a patch release, which is assumed not to change the login.
 func (p *Version) checkLogin() error {
 	if p.Number < oldestLogin {
-		return fmt.Errorf("the login of protocols before %d (Minecraft 1.20.5) is not supported; remove the row", oldestLogin)
+		return fmt.Errorf("the login sequence of protocols before %d (Minecraft 1.20.5) is not supported; remove the row", oldestLogin)
 	}
 	newestLogin, release := NewestBuiltIn()
 	newestLoginMajor, newestLoginMinor, _ := parseRelease(release)

@@ -19,12 +19,13 @@ func problemOf(group *v1alpha1.ServerGroup) string {
 	case !group.GameAuthenticates():
 		return ""
 	case group.IsEphemeral():
-		return needs + "requires a Persistent group, because its players cannot be moved. Remove the field, or create a Persistent group"
+		return needs + "requires a Persistent group, because players cannot be moved between servers in this mode. Remove server.authentication, or " +
+			"create a Persistent group"
 	case group.HasPrivateWorlds():
-		return needs + "does not work with privateWorlds, because its players cannot be moved to their worlds. Remove one of the two fields"
+		return needs + "does not work with privateWorlds, because players cannot be moved to their worlds in this mode. Remove one of the two fields"
 	case ptr.Deref(group.Spec.Replicas, 0) > 1:
-		return needs + "allows only one world, because its players cannot choose among several worlds. Set replicas to 1, and give each other " +
-			"world its own group"
+		return needs + "allows only one world, because players cannot choose among several worlds in this mode. Set replicas to 1, and create a " +
+			"separate group for each additional world"
 	case group.Spec.JoinPermission.Mode != "":
 		return needs + "does not work with joinPermission, because the proxies do not learn the players' UUIDs. Remove joinPermission, and use " +
 			"the game's whitelist"

@@ -63,7 +63,7 @@ func (g Group) held(field, value string) Group {
 			field, value, meanwhile, g.Name, g.Namespace, v1alpha1.AnnotationConfirmAuthentication)
 	}
 	g = g.with(withSource(g.Spec.Server, g.Record.Identity))
-	g.Hold = describe("The worlds keep running and starting with their earlier setting")
+	g.Hold = describe("The worlds keep running, and use the earlier setting when they start")
 	cannotForward := g.Spec.Server.Flavor == v1alpha1.FlavorVanilla && g.Record.Identity == v1alpha1.IdentityFromForwarding
 	if cannotForward || problemOf(g.ServerGroup) != "" {
 		g.Hold = describe("Running servers are kept. No world starts, because the rest of the spec is incompatible with the earlier setting")

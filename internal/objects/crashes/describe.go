@@ -46,14 +46,14 @@ var remedies = map[v1alpha1.CrashCause]string{
 		"Otherwise, check the CPU and memory limits, and pregenerate the world.",
 	v1alpha1.CrashTickingEntity: "The game crashed while it updated an entity or a block. A mod or plugin named in the error may be the cause, so " +
 		"update that mod or plugin. If the crash repeats, remove the entity or block at the reported position, or restore a backup.",
-	v1alpha1.CrashSuspectedMod: "The error names a mod or plugin whose code was running. That code may be the cause. Update the mod or plugin, or " +
-		"try a copy of the world without it.",
+	v1alpha1.CrashSuspectedMod: "The error names a mod or plugin whose code was running when the game crashed. That code may be the cause. " +
+		"Update the mod or plugin, or try a copy of the world without it.",
 }
 
 // Remedy explains a cause and says what to do about it. It returns "" for an unknown cause.
 func Remedy(cause v1alpha1.CrashCause, group *v1alpha1.ServerGroup) string {
 	if cause == v1alpha1.CrashDiskFull && group.IsEphemeral() {
-		return "A disk is full. Free space on the node, or on the volume to which the game writes."
+		return "A disk is full. Free up space on the node, or on the volume to which the game writes."
 	}
 	return remedies[cause]
 }

@@ -84,7 +84,7 @@ func Problem(spec *v1alpha1.JoinRuleSpec) string {
 	case len(spec.Names) == 0 && Kind(spec) != spec.Type:
 		return "spec.names is required for type " + string(spec.Type)
 	case len(spec.Addresses) > 0 && spec.Type != v1alpha1.JoinRuleBanAddress:
-		return "spec.addresses has no effect with type " + string(spec.Type) + " and needs a BanAddress rule"
+		return "spec.addresses has no effect with type " + string(spec.Type) + "; to ban addresses, use type BanAddress"
 	case len(spec.Addresses) == 0 && spec.Type == v1alpha1.JoinRuleBanAddress:
 		return "spec.addresses is required for type BanAddress"
 	}

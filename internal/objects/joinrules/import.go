@@ -49,7 +49,7 @@ func (s *State) PlanImport(wanted []v1alpha1.JoinRule) (ImportPlan, error) {
 	}
 	plan.Covered, plan.Warnings = len(accepted)-len(plan.Create), s.warningsAbout(plan.Create...)
 	if omitted := countOmitted(s.Rules, plan.Create...); omitted > 0 {
-		return ImportPlan{}, fmt.Errorf("%d of the %d rules would exceed the limit of a network (%s)", omitted, len(s.Rules)+len(plan.Create), Limit)
+		return ImportPlan{}, fmt.Errorf("%d of the %d rules would exceed the limit for one network (%s)", omitted, len(s.Rules)+len(plan.Create), Limit)
 	}
 	return plan, nil
 }

@@ -151,8 +151,8 @@ func (s *State) PlanRemoval(subject Subject) Plan {
 	own, others := s.split(subject)
 	if AllowsAnyone(own) && !AllowsAnyone(others) && s.AllowlistIsOn() {
 		return refuse(Subject{Kind: v1alpha1.JoinRuleAllowlistOnly}.Undo(),
-			"%s is the last player on the allowlist, and no player could join if the allowlist were empty; add another player, or to admit all "+
-				"players", subject.Entry)
+			"%s is the last player on the allowlist, and no player could join if the allowlist were empty; add another player first; "+
+				"or, to admit all players", subject.Entry)
 	}
 	if refused := s.guardNames(others); refused.Refusal != nil && allowsAName(own) && s.AllowlistIsOn() {
 		return refused

@@ -134,7 +134,7 @@ func (e encounter) bypassed() bool {
 const (
 	bypassText = "the players who join %s through spec.expose bypass all JoinRules"
 	ownLists   = "use the game's own whitelist and bans"
-	queueText  = "the players of %s cannot wait in a queue, because of server.authentication: Game"
+	queueText  = "the players of %s cannot wait in a queue, because server.authentication: Game does not support queues"
 )
 
 // gapKinds lists all gaps. Each text takes the names of the groups.
@@ -163,8 +163,8 @@ var gapKinds = []struct {
 	},
 	{
 		Note, func(e encounter) bool { return e.passed && e.grantsByUUID && e.kind == v1alpha1.JoinRuleMaintenance },
-		"maintenance also closes %s to staff whose bypass permission is granted by UUID or by LuckPerms; to let them join, list them by name in " +
-			"the Network's spec.permissions",
+		"maintenance also closes %s to staff whose bypass permission is granted by UUID or by LuckPerms, because the proxies see only player names " +
+			"with server.authentication: Game; to let them join, list them by name in the Network's spec.permissions",
 	},
 }
 

@@ -35,7 +35,7 @@ func Describe(server *v1alpha1.Server, change serverspec.VersionChange) string {
 			"permanently. Set VERSION to %[2]s, or upgrade Spawnery and restart the proxies. To upgrade anyway, run: %[4]s %[5]s=%[3]s",
 			server.Name, change.From, change.To, annotate, v1alpha1.AnnotationConfirmVersion)
 	}
-	return fmt.Sprintf("the downgrade of %s to %s is held, because %s has written to its world, and an older version can corrupt the world. Set "+
+	return fmt.Sprintf("the downgrade of %s to %s is held, because version %s has already saved the world, and an older version can corrupt the world. Set "+
 		"VERSION to %[3]s, or restore a backup from before the update: kubectl spawnery restore BACKUP -n %[4]s. To downgrade anyway, "+
 		"run: %[5]s %[6]s=%[7]s",
 		server.Name, change.To, change.From, server.Namespace, annotate, v1alpha1.AnnotationConfirmDowngrade, change)

@@ -96,7 +96,7 @@ func TestStaffCommandsSendRequestsToManager(t *testing.T) {
 		"stop without boosts": {
 			"cloud stop lobby", &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_StopBoosts{StopBoosts: group("lobby")}},
 			&agentv1alpha1.CloudAnswer{Verdict: done},
-			[]string{"lobby has no matching boost from a command or plugin."},
+			[]string{"lobby has no matching boost that was created by a command or plugin."},
 		},
 		"retire": {
 			"cloud retire lobby-a",
@@ -235,7 +235,7 @@ func TestInfoAndStatus(t *testing.T) {
 		},
 		{Name: "survival", Type: "Persistent", MinServers: 1, MaxServers: 1, JoinPermission: &agentv1alpha1.JoinPermission{Node: "spawnery.join.survival", Mode: agentv1alpha1.JoinMode_JOIN_MODE_DENY_ONLY}},
 	}})
-	grants := "A server's permission plugin applies here only if it is LuckPerms and the Network sets luckPerms."
+	grants := "The proxy ignores permission plugins on servers. It uses LuckPerms only if the Network sets luckPerms."
 	for line, want := range map[string][]string{
 		"cloud info lobby": {
 			"lobby: 20 players, 9 free seats, 3 servers", "  Display name: Lobby, type: ephemeral, servers: 1 to 8",
@@ -244,7 +244,7 @@ func TestInfoAndStatus(t *testing.T) {
 		},
 		"cloud info survival": {
 			"survival: 0 players, 0 free seats, 1 server", "  Display name: survival, type: persistent, servers: 1",
-			"  Anyone can join unless they are denied spawnery.join.survival", grants,
+			"  Anyone can join unless they are denied the permission spawnery.join.survival", grants,
 		},
 		"cloud info lobby-b": {"  lobby-b: 2/20 players, 0 free seats, Draining", "  Group: lobby, moving players out"},
 		"cloud info nowhere": {"There is no server or group named nowhere."},

@@ -89,7 +89,7 @@ func TestAllowlistCommandsDoNotLockOutTheCaller(t *testing.T) {
 func TestUnbanNamesTheManifestThatStillBans(t *testing.T) {
 	c, manager := newRuleConsole(t)
 	manager.response.ByHand = []string{"griefers"}
-	want := []string{"Deleted JoinRule rule-x.", "JoinRule griefers also applies. This command does not change it; edit or delete its manifest."}
+	want := []string{"Deleted JoinRule rule-x.", "JoinRule griefers also applies. This command does not change that rule; edit or delete its manifest."}
 	if got := run(t, c, &fakeCaller{}, "cloud unban Eve"); !slices.Equal(got, want) {
 		t.Errorf("reply = %q, want %q", got, want)
 	}

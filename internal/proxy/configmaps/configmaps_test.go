@@ -129,7 +129,7 @@ func TestFaviconIsLoadedOrReported(t *testing.T) {
 		},
 		"an image pasted as base64": {
 			files: map[string]string{"icon.png": base64.StdEncoding.EncodeToString(good) + "\n"}, key: "icon.png",
-			want: []string{"favicon icon.png: the file is not a PNG but a PNG's base64 text, which belongs under binaryData; " +
+			want: []string{"favicon icon.png: the file is not a PNG but the base64 encoding of a PNG, which belongs under binaryData; " +
 				"create the ConfigMap with kubectl create configmap --from-file=icon.png=FILE"},
 		},
 		"a key above the mount": {
@@ -259,7 +259,7 @@ func TestRowWithUnsupportedLoginIsSkipped(t *testing.T) {
 		"a new name for an old number": {newestNumber, tenth, "versions: the login of Minecraft " + tenth + upgrade},
 		"an old name for a new number": {"9001", newestRelease, "versions: " + strconv.Quote(newestRelease) + noPatch},
 		"a name that is not a release": {"9001", "latest", `versions: "latest"` + noPatch},
-		"a release before 1.20.5":      {"765", "1.20.4", "the login of protocols before 766 (Minecraft 1.20.5) is not supported; remove the row"},
+		"a release before 1.20.5":      {"765", "1.20.4", "the login sequence of protocols before 766 (Minecraft 1.20.5) is not supported; remove the row"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()

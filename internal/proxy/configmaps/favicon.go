@@ -68,7 +68,7 @@ func dataURL(found mount, key string) (string, string) {
 func base64Hint(content []byte) string {
 	decoded, err := base64.StdEncoding.DecodeString(string(bytes.TrimSpace(content)))
 	if err == nil && bytes.HasPrefix(decoded, []byte("\x89PNG")) {
-		return " but a PNG's base64 text, which belongs under binaryData"
+		return " but the base64 encoding of a PNG, which belongs under binaryData"
 	}
 	return ""
 }

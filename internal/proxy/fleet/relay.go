@@ -88,7 +88,7 @@ func (r *Relay) Start(request *agentv1alpha1.Errand) (*Call, *agentv1alpha1.Erra
 	if !r.limiter.AllowN(r.clock.Now(), 1) {
 		return nil, &agentv1alpha1.ErrandResult{
 			Verdict: agentv1alpha1.Verdict_VERDICT_TOO_OFTEN,
-			Detail:  fmt.Sprintf("the servers of this proxy exceed the limit of %d requests per second", relaysPerSecond),
+			Detail:  fmt.Sprintf("requests from servers exceed this proxy's limit of %d requests per second", relaysPerSecond),
 		}
 	}
 	r.lastID++

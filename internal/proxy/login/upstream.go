@@ -61,7 +61,7 @@ func requestForwarded(conn *protocol.Conn) ([]byte, error) {
 	}
 	response, err := protocol.ParsePluginResponse(payload)
 	if err == nil && response.ID != request.ID {
-		err = fmt.Errorf("%w: response to request %d, which was not sent", protocol.ErrMalformed, response.ID)
+		err = fmt.Errorf("%w: received a response to request %d, but the proxy did not send that request", protocol.ErrMalformed, response.ID)
 	}
 	return response.Data, err
 }
@@ -77,7 +77,7 @@ func verifyForwarded(data []byte, secrets [][]byte) (protocol.ForwardedPlayer, n
 		return forwarded, netip.Addr{}, err
 	}
 	if !forwarded.Profile.Valid() {
-		return forwarded, netip.Addr{}, fmt.Errorf("servers do not accept the name %q or the UUID %s", forwarded.Profile.Name, forwarded.Profile.ID)
+		return forwarded, netip.Addr{}, fmt.Errorf("the name %q or the UUID %s is not valid for a game server", forwarded.Profile.Name, forwarded.Profile.ID)
 	}
 	address, err := netip.ParseAddr(forwarded.Address)
 	if err != nil {

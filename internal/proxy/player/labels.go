@@ -27,8 +27,8 @@ func (p *Player) SwitchByLabels(ctx context.Context, target string, labels map[s
 	req.placement.Labels = labels
 	err := p.submitMove(ctx, req)
 	if errors.Is(err, errOthersQueue) {
-		return &SwitchError{Reason: protocol.Plain("players are in the queue for " + target + "; connect without labels " +
-			"to join the queue"), Cause: err}
+		return &SwitchError{Reason: protocol.Plain("players are in the queue for " + target + "; to add the player to the queue, repeat the request " +
+			"without labels"), Cause: err}
 	}
 	if noPlace, ok := errors.AsType[*placement.NoPlaceError](err); ok && (noPlace.Reason == placement.NoServers || noPlace.Reason == placement.NoSeats) {
 		reason := fmt.Sprintf("%s has no free seat on an open server with the labels %s", target, agentv1alpha1.FormatLabels(labels))

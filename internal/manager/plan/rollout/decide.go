@@ -65,7 +65,7 @@ func (g *group) pauseReason() string {
 	case g.syncState == model.Syncing:
 		return "waiting for the servers to report to a new leader"
 	case !g.noticeDeadline().IsZero():
-		return "waiting until " + model.FormatTime(g.noticeDeadline()) + " at most for the other servers to notice the change"
+		return "waiting until " + model.FormatTime(g.noticeDeadline()) + " at the latest for the other servers to detect the ConfigMap change"
 	}
 	switch g.Gate.State() {
 	case model.GateWaiting:
@@ -84,7 +84,7 @@ func (g *group) requestFirstServer(plan *Plan) {
 		plan.Note = "creating the first server with the new spec"
 		return
 	}
-	plan.Note = "there is no room for the first server with the new spec; raise maxReplicas or the boost that pins the group"
+	plan.Note = "there is no room for the first server with the new spec; raise maxReplicas or, if a boost pins the group, the size of that boost"
 }
 
 // retire selects the servers to retire within maxUnavailable and sets the note.
@@ -140,7 +140,7 @@ func (g *group) waitNote(plan *Plan, candidates int) string {
 	leaving := len(g.leaving) + len(plan.Retirements)
 	switch {
 	case leaving > 0 && len(plan.Retirements) < candidates:
-		return pluralize(leaving, "1 server is", "%d servers are") + " being removed, which is the limit of maxUnavailable"
+		return pluralize(leaving, "1 server is", "%d servers are") + " being removed, and maxUnavailable does not allow more"
 	case leaving > 0:
 		return pluralize(leaving, "1 server is", "%d servers are") + " being removed"
 	case candidates == 0 && len(plan.Removals) < len(g.old):

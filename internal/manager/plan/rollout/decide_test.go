@@ -69,14 +69,14 @@ func TestRetirementOfOldServers(t *testing.T) {
 		surge int
 		note  string
 	}{
-		"retires the oldest server":                                      {group(servers{spare, oldServer("a", 5), oldServer("b", 5, aged(2*time.Hour))}), []string{"b"}, 0, "1 server is being removed, which is the limit of maxUnavailable"},
+		"retires the oldest server":                                      {group(servers{spare, oldServer("a", 5), oldServer("b", 5, aged(2*time.Hour))}), []string{"b"}, 0, "1 server is being removed, and maxUnavailable does not allow more"},
 		"breaks ties by name":                                            {group(servers{spare, oldServer("b", 5), oldServer("a", 5)}), []string{"a"}, 0, ""},
 		"prefers an empty server":                                        {group(servers{spare, oldServer("a", 5, aged(2*time.Hour)), oldServer("b", 0)}), []string{"b"}, 0, ""},
 		"a server with a connecting player is not empty":                 {group(servers{spare, oldServer("a", 0, aged(2*time.Hour), playerConnecting), oldServer("b", 0)}), []string{"b"}, 0, ""},
 		"a server with a stale count is not empty":                       {group(servers{spare, oldServer("a", 0, aged(2*time.Hour), staleCount), oldServer("b", 0)}), []string{"b"}, 0, ""},
-		"retires up to maxUnavailable servers":                           {group(servers{spare, oldServer("a", 0), oldServer("b", 0), oldServer("c", 5)}, maxUnavailable(2)), []string{"a", "b"}, 0, "2 servers are being removed, which is the limit"},
+		"retires up to maxUnavailable servers":                           {group(servers{spare, oldServer("a", 0), oldServer("b", 0), oldServer("c", 5)}, maxUnavailable(2)), []string{"a", "b"}, 0, "2 servers are being removed, and maxUnavailable does not allow more"},
 		"retires all old servers if maxUnavailable allows it":            {group(servers{spare, oldServer("a", 0), oldServer("b", 0)}, maxUnavailable(9)), []string{"a", "b"}, 0, "2 servers are being removed"},
-		"a Retiring server counts against maxUnavailable":                {group(servers{spare, oldServer("a", 0), oldServer("b", 5, retiring())}), nil, 0, "1 server is being removed, which is the limit"},
+		"a Retiring server counts against maxUnavailable":                {group(servers{spare, oldServer("a", 0), oldServer("b", 5, retiring())}), nil, 0, "1 server is being removed, and maxUnavailable does not allow more"},
 		"a retired Ready server counts against maxUnavailable":           {group(servers{spare, oldServer("a", 0), oldServer("b", 5, retiredFor(v1alpha1.RetireChangeover, v1alpha1.ServerReady))}), nil, 0, "1 server is being removed"},
 		"a Draining server counts against maxUnavailable":                {group(servers{spare, oldServer("a", 0), oldServer("b", 5, retiredFor(v1alpha1.RetireChangeover, v1alpha1.ServerDraining))}), nil, 0, "1 server is being removed"},
 		"a Terminating server counts against maxUnavailable":             {group(servers{spare, oldServer("a", 0), oldServer("b", 0, retiredFor(v1alpha1.RetireChangeover, v1alpha1.ServerTerminating))}), nil, 0, "1 server is being removed"},

@@ -12,8 +12,12 @@ import (
 func gameAuthentication(kind string) []Entry {
 	return slices.Concat(
 		entries(kind, v1alpha1.ConditionAccepted,
-			isFalse(v1alpha1.ReasonAuthenticationUnsupported, Error, "`server.authentication: Game` conflicts with another field, so no server is created or removed. While a change of authentication awaits confirmation, the previous setting still applies and can cause the conflict. This reason is also used if `expose` is set without `Game`."),
-			isFalse(v1alpha1.ReasonConfirmationRequired, Outage, "The `expose` Service does not admit players, because an allowlist, `sleep` or the Network's offline mode needs a proxy. To allow direct connections anyway, set `expose.confirmBypass`."),
+			isFalse(v1alpha1.ReasonAuthenticationUnsupported, Error, "`server.authentication: Game` conflicts with another field, so no server is "+
+				"created or removed. While a change of authentication awaits confirmation, the previous setting still applies and can cause the conflict. "+
+				"This reason is also used if `expose` is set without `server.authentication: Game`."),
+			isFalse(v1alpha1.ReasonConfirmationRequired, Outage, "The `expose` Service does not admit players, because they would bypass the proxies. "+
+				"A proxy is needed if the allowlist is on, the group sets `sleep`, or the Network is in offline mode. To allow direct connections anyway, "+
+				"set `expose.confirmBypass`."),
 		),
 		entries(kind, v1alpha1.ConditionProgressing,
 			isTrue(v1alpha1.ReasonAuthenticationHeld, Error, "A change of `server.authentication` or `server.forwarding` would give the players different UUIDs. The message names the annotation that confirms the change."),

@@ -16,7 +16,8 @@ func startBlocked(kind string) []Entry {
 		isTrue(v1alpha1.ReasonImagePullFailed, Error, "A node cannot pull an image. The message quotes the kubelet."),
 		isTrue(v1alpha1.ReasonContainerNotStarted, Error, "A container cannot be created or started, for example because an environment variable references a missing Secret. The message quotes the kubelet."),
 		isTrue(v1alpha1.ReasonOutOfMemory, Error, "A container was killed because it ran out of memory."),
-		isTrue(v1alpha1.ReasonCrashLoopBackoff, Error, "A proxy or an agent exited and is not ready again, or a sidecar exited before the game started. The message gives the exit code."),
+		isTrue(v1alpha1.ReasonCrashLoopBackoff, Error, "A proxy or an agent exited and has not become ready again, or a sidecar exited before the "+
+			"game started. The message gives the exit code."),
 	)
 }
 
@@ -26,11 +27,13 @@ func serverStartBlocked(kind string) []Entry {
 		isTrue(v1alpha1.ReasonClaimNotUsable, Error, "A running, sleeping or stopped world cannot use the claim that it needs for its next start. The message gives the cause and the remedy."),
 		isTrue(v1alpha1.ReasonNodeNotReady, Error, "A persistent server's pod or volume is on a node that is not ready. The message repeats the Server's Ready condition.").temporary(),
 		isTrue(v1alpha1.ReasonPrepareFailed, Error, "The game's files could not be prepared. The message names the layer, the file and key, the envFrom variable, or the init container."),
-		isTrue(v1alpha1.ReasonVersionHeld, Error, "The game would downgrade its world, or convert the world to a version that no proxy admits. The message gives the remedies."),
+		isTrue(v1alpha1.ReasonVersionHeld, Error, "The game would downgrade its world, or convert the world to a version that no proxy supports. "+
+			"The message gives the remedies."),
 		isTrue(v1alpha1.ReasonGameExited, Error, "The game crashed, or exited before it was ready. The message gives the exit code."),
 		isTrue(v1alpha1.ReasonNotForwarding, Error, "A server does not use player info forwarding. The message names the setting to change."),
 		isTrue(v1alpha1.ReasonServerNotAccepted, Error, "A Server's pod cannot be created for another reason. The message repeats the Server's Accepted condition.").temporary(),
-		isTrue(v1alpha1.ReasonOutdatedStart, Warning, "A world's server is still starting for the first time, with an outdated spec. The message gives the command that restarts the server with the new spec.").temporary(),
+		isTrue(v1alpha1.ReasonOutdatedStart, Warning, "The group's spec has changed, but a world's server is still in its first start with the old "+
+			"spec. The message gives the command that restarts the server with the new spec.").temporary(),
 		isTrue(v1alpha1.ReasonServerFailed, Error, "A Server failed for another reason, such as a missed startup deadline. The message repeats the Server's Ready condition."),
 	)...)
 }

@@ -87,10 +87,13 @@ func networkConditions() []Entry {
 		isFalse(v1alpha1.ReasonSecretInUse, None, "No server reports that it still uses an old value of the forwarding secret."),
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionTicketKeyEnforced,
-		isTrue(v1alpha1.ReasonKeyRequired, None, "The proxies accept only transfer tickets that are signed with the ticket key. Game servers do not have that key."),
-		isFalse(v1alpha1.ReasonProxiesOutdated, Warning, "Some proxies lack the ticket key, so all proxies accept tickets that are signed with the forwarding secret. "+
+		isTrue(v1alpha1.ReasonKeyRequired, None, "The proxies accept only transfer tickets that are signed with the ticket key. Game servers do not "+
+			"have that key, so they cannot forge a ticket."),
+		isFalse(v1alpha1.ReasonProxiesOutdated, Warning, "Some proxies lack the ticket key, so all proxies also accept transfer tickets that are "+
+			"signed with the forwarding secret, which game servers know. "+
 			"The message names the outdated proxies. Restart their ProxyGroup."),
-		isUnknown(v1alpha1.ReasonTicketsExpiring, "All proxies now have the ticket key. Transfer tickets that the last proxy without the key signed are accepted for one more minute."),
+		isUnknown(v1alpha1.ReasonTicketsExpiring, "All proxies now have the ticket key. For one more minute, they still accept the transfer tickets "+
+			"that older proxies signed with the forwarding secret."),
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionOnlineModeSettled,
 		isTrue(v1alpha1.ReasonOnlineModeInForce, None, "The online mode in the spec is in effect."),
@@ -134,7 +137,8 @@ func proxyGroupConditions() []Entry {
 	rows = append(rows, progressing(kind)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionProgressing,
 		isTrue(v1alpha1.ReasonRollingOut, None, "Proxies that are outdated or on draining nodes are being replaced one at a time. The message gives their number and the next step."),
-		isFalse(v1alpha1.ReasonNoNodeToSurge, Warning, "No node has a free host port for a replacement proxy. The message names the proxy that is removed first, or gives a remedy."),
+		isFalse(v1alpha1.ReasonNoNodeToSurge, Warning, "No node has a free host port for a replacement proxy. The message names the old proxy that "+
+			"is removed to free a port, or gives a remedy."),
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionDegraded,
 		isTrue(v1alpha1.ReasonCrashLoopBackoff, Error, "A proxy has restarted at least three times, last ran for less than ten minutes, and is not ready. "+
@@ -221,13 +225,14 @@ func serverGroupConditions() []Entry {
 	rows = append(rows, entries(kind, v1alpha1.ConditionProgressing,
 		isTrue(v1alpha1.ReasonRollingOut, None, "Outdated servers are being replaced. The message gives the progress and the next step."),
 		isTrue(v1alpha1.ReasonUpdateDeferred, None, "`deferUpdate` lets the remaining old servers keep running. The message names the servers, and gives the deadline for their update."),
-		isTrue(v1alpha1.ReasonVersionHeld, Error, "`VERSION` was changed to a version that no proxy admits, or to a version older than a world's data. The message names the annotation that confirms the change."),
+		isTrue(v1alpha1.ReasonVersionHeld, Error, "`VERSION` was changed to a version that no proxy supports, or to a version that would downgrade "+
+			"a world. The message names the annotation that confirms the change."),
 		isTrue(v1alpha1.ReasonRolloutQueued, None, "The rollout waits for another group's rollout, because of the Network's `maxConcurrentRollouts`. The message names the groups that roll out first."),
 	)...)
 	rows = append(rows, progressing(kind)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionScalingLimited,
 		isTrue(v1alpha1.ReasonMaxReplicasReached, Warning, "The desired size exceeds maxReplicas. The message gives the desired size and its cause."),
-		isTrue(v1alpha1.ReasonPinned, Warning, "The desired size exceeds the size of an Exact boost. The message gives the boost and the desired size."),
+		isTrue(v1alpha1.ReasonPinned, Warning, "An Exact boost pins the group to fewer servers than its desired size. The message gives the boost and the desired size."),
 		isFalse(v1alpha1.ReasonWithinLimits, None, "The desired size is within the group's limits."),
 	)...)
 	rows = append(rows, boostsScheduled(kind)...)
@@ -255,7 +260,8 @@ func serverConditions() []Entry {
 		isFalse(v1alpha1.ReasonPodNameTerminating, Warning, "A pod with the same name is still terminating. The message names the pod."),
 		isFalse(v1alpha1.ReasonPodNameConflict, Error, "A pod with the same name exists and does not belong to this server. The message names the pod."),
 		isFalse(v1alpha1.ReasonClaimNotOurs, Error, "The claim is not managed by the operator, or belongs to another group. The message names the labels that assign the claim to this group."),
-		isFalse(v1alpha1.ReasonClaimOfAnotherWorld, Error, "The title on the claim does not match the title in the world's WorldAssignment, or the group has no `spec.privateWorlds`."),
+		isFalse(v1alpha1.ReasonClaimOfAnotherWorld, Error, "The claim's world title does not match the title in the WorldAssignment. This reason is "+
+			"also used if the claim holds a private world, but the group has no `spec.privateWorlds`."),
 		isFalse(v1alpha1.ReasonWorldNotAssigned, Error, "A private world has no WorldAssignment. The operator does not create a claim or a pod for it."),
 		isFalse(v1alpha1.ReasonClaimTerminating, Error, "The claim and its world are being deleted, so no new pod mounts the claim. The message explains why the "+
 			"deletion is waiting and what happens next."),
@@ -268,7 +274,8 @@ func serverConditions() []Entry {
 		isFalse(v1alpha1.ReasonClaimNotRestored, Warning, "The claim was created by a Restore that has not succeeded yet. The server starts when the Restore succeeds."),
 		isFalse(v1alpha1.ReasonVersionHeld, Error, "The group's new `VERSION` is not yet approved for existing worlds, or the pod's version check has blocked the start."),
 		isFalse(v1alpha1.ReasonAuthenticationUnsupported, Error, "The group's `server.authentication` conflicts with another field, so the server does not start."),
-		isFalse(v1alpha1.ReasonImageAwaitsBackup, Warning, "`backup.beforeImageChange` requires a backup of the world before the group's new image or game version opens that world."),
+		isFalse(v1alpha1.ReasonImageAwaitsBackup, Warning, "The group has a new image or game version, and `backup.beforeImageChange` requires a "+
+			"backup of the world before the server starts."),
 		isFalse(v1alpha1.ReasonDuplicateOrdinal, Error, "Another Server has the same ordinal."),
 		isFalse(v1alpha1.ReasonNamespaceNotPrepared, Warning, "The ServiceAccounts and the channel ConfigMap do not exist in the namespace yet.").temporary(),
 		isFalse(v1alpha1.ReasonPodRefused, Error, "The API server rejected the pod, or a value in the spec of the group or the Network cannot be read. The message contains the error."),

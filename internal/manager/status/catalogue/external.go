@@ -12,7 +12,8 @@ func externalServerConditions() []Entry {
 	const kind = "ExternalServer"
 	return slices.Concat(
 		entries(kind, v1alpha1.ConditionAccepted,
-			isTrue(v1alpha1.ReasonAccepted, None, "The Network is accepted, and the ExternalServer's name is not taken. If a group will take over the name once the group is ready, the message names that group."),
+			isTrue(v1alpha1.ReasonAccepted, None, "The Network is accepted, and the ExternalServer's name is not taken. If a group has the same name "+
+				"but is not ready yet, the message says so. That group takes over the name when it becomes ready."),
 			isFalse(v1alpha1.ReasonNetworkNotFound, Error, "The Network does not exist. If the agent pod is already running, it is kept.").temporary(),
 			isFalse(v1alpha1.ReasonNetworkNotAccepted, Warning, "The Network is not accepted. If the agent pod is already running, it is kept.").temporary(),
 			isFalse(v1alpha1.ReasonPodEvicted, Error, podEvicted).temporary(),

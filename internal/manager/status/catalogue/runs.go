@@ -27,9 +27,11 @@ func backupConditions() []Entry {
 		isFalse(v1alpha1.ReasonClaimNotOurs, Error, "The claim is not managed by the operator, or belongs to another group."),
 		isFalse(v1alpha1.ReasonClaimNotUsable, Error, "The claim has no volume, is being deleted, is not completely restored, or cannot be mounted a second time while its server runs."),
 		isFalse(v1alpha1.ReasonCopiedObject, Error, "The object is a copy of an earlier Backup, for example from a restored namespace. The copy does not start a backup."),
-		isFalse(v1alpha1.ReasonAutosaveNotPaused, Error, "The game's autosave could not be turned off or did not stay off until the copy had ended, or region files kept changing."),
+		isFalse(v1alpha1.ReasonAutosaveNotPaused, Error, "The game's autosave could not be turned off, or did not stay off while the world was "+
+			"copied. This reason is also used if region files kept changing."),
 		isFalse(v1alpha1.ReasonWorldEmpty, Error, "The claim has no files, so there is nothing to back up."),
-		isFalse(v1alpha1.ReasonWorldUnreadable, Error, "Files of the world could not be read, the world is on another volume, or the snapshot lacks the main world folder."),
+		isFalse(v1alpha1.ReasonWorldUnreadable, Error, "Files of the world could not be read, the world folder is outside the server's claim, or "+
+			"the snapshot lacks the main world folder."),
 		isFalse(v1alpha1.ReasonRepositoryFull, Error, "The repository has no space left."),
 	}, runFailures())...)
 }
@@ -37,7 +39,8 @@ func backupConditions() []Entry {
 func restoreConditions() []Entry {
 	return entries("Restore", v1alpha1.ConditionSucceeded, slices.Concat([]Entry{
 		isTrue(v1alpha1.ReasonCompleted, None, "The new claim holds the verified files. The message gives the entry to add to `storage.existingClaims`."),
-		isTrue(v1alpha1.ReasonDrillPassed, None, "The Restore is a drill. It has verified the whole snapshot, listed the worlds, or checked the repository. It has not restored any files."),
+		isTrue(v1alpha1.ReasonDrillPassed, None, "The Restore is a drill (a test), and has passed. It has verified the whole snapshot, listed the "+
+			"worlds, or checked the repository. It has not restored any files."),
 		isUnknown(v1alpha1.ReasonGroupNotFound, "The group does not exist, and the Restore lacks `repository` or `size`."),
 		isUnknown(v1alpha1.ReasonClaimInUse, "A pod or a group would mount the new claim before the restore has finished. The message names the pod or group."),
 		isUnknown(v1alpha1.ReasonPermissionDenied, "The files are verified, but the operator is not permitted to mark the claim as complete. The admission policy may be outdated."),
@@ -68,7 +71,8 @@ func runWaits() []Entry {
 
 func runFailures() []Entry {
 	return []Entry{
-		isFalse(v1alpha1.ReasonRepositoryNotConfigured, Error, "No repository is set, the repository's Secret lacks a key, or the repository's claim holds a world."),
+		isFalse(v1alpha1.ReasonRepositoryNotConfigured, Error, "No repository is set, the repository's Secret lacks a key, or the claim that is "+
+			"specified for the repository is a world's claim."),
 		isFalse(v1alpha1.ReasonWrongPassword, Error, "`RESTIC_PASSWORD` does not open the repository."),
 		isFalse(v1alpha1.ReasonRepositoryUnreachable, Error, "The repository's storage does not respond, or its certificate is not trusted."),
 		isFalse(v1alpha1.ReasonRepositoryAccessDenied, Error, "The repository's storage rejects the credentials or the user."),

@@ -114,7 +114,7 @@ func OfClaim(worlds, message string) Cause {
 // message, but leaves the condition False, so that a normal start records no warning.
 func Report(conditions *status.Conditions, cause Cause) {
 	if !cause.Found() {
-		message := "no pod is known to be blocked"
+		message := "no blocked pod was detected"
 		if !cause.Recheck.IsZero() {
 			message = "a wait of up to a minute is normal: " + cause.Message()
 		}

@@ -57,7 +57,7 @@ func ofWaitingPod(pod *corev1.Pod, now time.Time) Cause {
 // the node searches several (cri-o/cri-o, pull request 9401).
 func pullRemedy(message, image string) string {
 	if strings.Contains(message, "short name mode is enforcing") {
-		return "Write " + image + " with its registry, which is docker.io for Docker Hub"
+		return "Write " + image + " with its registry as a prefix, such as docker.io for Docker Hub"
 	}
 	return "Correct " + image + ", or set defaults.imagePullSecrets in the Network"
 }
@@ -68,9 +68,9 @@ func (c Cause) WithStorageClass(class *string) Cause {
 	switch {
 	case c.Reason != v1alpha1.ReasonClaimNotBound:
 	case class == nil:
-		c.remedy += ". The group's claims need a default StorageClass: kubectl get storageclass"
+		c.remedy += ". The group's claims need a default StorageClass. To list the classes, run: kubectl get storageclass"
 	case *class != "":
-		c.remedy += fmt.Sprintf(". The group's claims need StorageClass %q: kubectl get storageclass", *class)
+		c.remedy += fmt.Sprintf(". The group's claims need StorageClass %q. To list the classes, run: kubectl get storageclass", *class)
 	}
 	return c
 }

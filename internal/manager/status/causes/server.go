@@ -53,7 +53,7 @@ func (c Cause) WithOldSpec(server *v1alpha1.Server) Cause {
 func OfOutdatedStart(server *v1alpha1.Server) Cause {
 	return Cause{
 		Reason:  v1alpha1.ReasonOutdatedStart,
-		problem: fmt.Sprintf("server %s is still starting, and is not interrupted, because its game may be converting the world", server.Name),
+		problem: fmt.Sprintf("server %s is still starting; the operator does not interrupt the start, because the game may be converting the world", server.Name),
 	}.WithOldSpec(server)
 }
 

@@ -52,7 +52,7 @@ func (e *ForwardingError) Error() string {
 	if e.State == agentv1alpha1.ForwardingState_FORWARDING_STATE_ONLINE_MODE {
 		return "the server tries to authenticate players itself because online-mode is true"
 	}
-	return "the server accepted the player without requesting their identity because forwarding is off"
+	return "the server accepted the player without requesting the player's identity, which means that forwarding is off"
 }
 
 // Target describes the server to log in to.
