@@ -20,8 +20,8 @@ type WorldSoftware struct {
 	// +kubebuilder:validation:MaxLength=64
 	Version string `json:"version,omitempty"`
 
-	// variables are the entries of the group's env that chose the version, the server software and the
-	// modpack. A value that may hold a secret is replaced with "hidden:" and a short hash.
+	// variables are the entries of the group's env that selected the version, the server software and
+	// the modpack. A value that may hold a secret is replaced with "hidden:" and a short hash.
 	//
 	// +optional
 	// +kubebuilder:validation:MaxProperties=64

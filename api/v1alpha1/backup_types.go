@@ -38,7 +38,7 @@ type BackupSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Group"
 	GroupRef GroupReference `json:"groupRef,omitzero"`
 
-	// ordinal selects the world of this ordinal. Its server may be running or stopped.
+	// ordinal is the number of the world to back up. Its server may be running or stopped.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=0
@@ -90,8 +90,8 @@ type BackupStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Phase"
 	Phase RunPhase `json:"phase,omitempty"`
 
-	// blockedSince is the time since which the backup cannot create its pod, for another reason than
-	// waiting for its turn. The backup fails 15 minutes later.
+	// blockedSince is when the backup became unable to create its pod. If it is still blocked 15 minutes
+	// later, it fails. Waiting in the queue does not count as blocked.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Blocked since"
@@ -125,13 +125,13 @@ type BackupStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Snapshot ID"
 	SnapshotID string `json:"snapshotID,omitempty"`
 
-	// snapshotTime is the time of the world that the snapshot holds.
+	// snapshotTime is the time at which the snapshot was taken.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Snapshot time"
 	SnapshotTime *metav1.Time `json:"snapshotTime,omitempty"`
 
-	// software is what last ran the world in the snapshot. It is unset if that is unknown.
+	// software describes the server software that last ran the world in the snapshot, if known.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Software"
@@ -166,7 +166,8 @@ type BackupStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Backed-up claim"
 	ClaimName string `json:"claimName,omitempty"`
 
-	// repository names the Secret of the repository that is used, and after a slash its claim, if it has one.
+	// repository identifies the repository by the name of its Secret, or as SECRET/CLAIM if the
+	// repository is on a claim.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1
@@ -174,7 +175,8 @@ type BackupStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Used repository"
 	Repository string `json:"repository,omitempty"`
 
-	// repositoryID is restic's ID of the repository. It is set at the end, if the pod could open it.
+	// repositoryID is restic's ID of the repository. It is set when the backup ends, if the repository
+	// could be opened.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1

@@ -16,8 +16,8 @@ type ExternalServerSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Network"
 	NetworkRef NetworkReference `json:"networkRef,omitzero"`
 
-	// address is the server's host and port, such as modded.example.org:25565 or [2001:db8::7]:25565.
-	// A name is resolved for each connection, without SRV records. Loopback and link-local addresses
+	// address is the server's host and port, such as modded.example.org:25565 or [2001:db8::7]:25565. A
+	// host name is resolved for each connection, without SRV records. Loopback and link-local addresses
 	// are refused.
 	//
 	// +required
@@ -36,15 +36,15 @@ type ExternalServerSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Maximum players"
 	MaxPlayers int32 `json:"maxPlayers,omitempty"`
 
-	// forwarding is Velocity or None. With None, the server accepts any name from anyone who reaches
-	// it. Defaults to Velocity.
+	// forwarding is Velocity or None. With None, the server accepts any player name from anyone who can
+	// connect to it. Defaults to Velocity.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Forwarding"
 	Forwarding Forwarding `json:"forwarding,omitempty"`
 
 	// forwardingSecretRef names a Secret whose key "secret" holds this server's own forwarding secret.
-	// It is required unless forwarding is None. A new value in the Secret restarts nothing.
+	// It is required unless forwarding is None. Editing the Secret does not restart any pod.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Forwarding secret"
@@ -58,7 +58,7 @@ type ExternalServerSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Display name"
 	DisplayName string `json:"displayName,omitempty"`
 
-	// joinPermission limits who may join. If unset, all players may.
+	// joinPermission limits who may join. If unset, all players may join.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Join permission"
@@ -103,9 +103,9 @@ type ExternalServerStatus struct {
 	PodUID string `json:"podUID,omitempty"`
 }
 
-// ExternalServer is a game server outside the cluster. Its name works like that of a ServerGroup. The
-// operator runs a pod that grants its seats and relays its players, and never starts or stops the
-// server itself.
+// ExternalServer is a game server outside the cluster. Routes and commands refer to it by name, like
+// a ServerGroup. The operator runs a pod that assigns seats and relays the players' connections. The
+// operator never starts or stops the game server.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status

@@ -6,7 +6,8 @@ package v1alpha1
 //
 // +kubebuilder:validation:MinProperties=1
 type GameVersion struct {
-	// version is the Minecraft version, such as 26.1.2. It is unset if the game names none.
+	// version is the Minecraft version, such as 26.1.2. It is unset if the game does not report a
+	// version.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1
@@ -31,7 +32,7 @@ const (
 
 // GameStart has the settings with which a game's container started.
 type GameStart struct {
-	// version is the value of the variable VERSION. It is unset if spec.env had no such value.
+	// version is the value of the VERSION variable. It is unset if spec.env did not specify a value.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1
@@ -46,30 +47,33 @@ type GameStart struct {
 
 // AllowedVersion records the value of the variable VERSION with which worlds may start.
 type AllowedVersion struct {
-	// value is the last value that the operator has allowed. It is unset if spec.env had no such value.
-	// A version that only server.authentication: Game allows is recorded when its game has started.
+	// value is the last value of VERSION that the operator allowed. It is unset if spec.env did not
+	// specify a value. A version that requires server.authentication: Game is recorded only after a game
+	// has started with it.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=64
 	Value string `json:"value,omitempty"`
 
-	// previous is the value that ran before that of lastStart, with server.authentication: Proxy. Going
-	// back to it is not held.
+	// previous is the version that ran before status.lastStart.version, if it ran with
+	// server.authentication: Proxy. A rollback to this version skips the check for proxy support, but
+	// can still be held as a downgrade.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=64
 	Previous string `json:"previous,omitempty"`
 
-	// specHash is a digest of the group's pod settings with that value.
+	// specHash is a digest of the group's pod settings with the allowed version.
 	//
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=64
 	SpecHash string `json:"specHash,omitempty"`
 
-	// held is the value in spec.env, if its rollout is held because no proxy admits that version.
+	// held is the VERSION in spec.env that the operator is not applying, because no proxy supports that
+	// version.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1

@@ -59,8 +59,9 @@ type JoinRuleSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Players"
 	Players []string `json:"players,omitempty"`
 
-	// names lists players by any name that can log in, such as *Bedrock or max-m. It is required for
-	// the types BanName and AllowName, and optional for Ban and Allow.
+	// names lists players by name. Unlike the players field, it accepts any name that can log in, such
+	// as *Bedrock or max-m. It is required for the types BanName and AllowName, and optional for Ban and
+	// Allow.
 	//
 	// +optional
 	// +listType=set
@@ -85,8 +86,8 @@ type JoinRuleSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Addresses"
 	Addresses []string `json:"addresses,omitempty"`
 
-	// groupRef names a ServerGroup. It is required for the type Queue, and limits the type Maintenance
-	// to one group.
+	// groupRef names a ServerGroup. It is required for the type Queue, and optional for the type
+	// Maintenance, which then applies only to this group.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Group"
@@ -126,8 +127,8 @@ type JoinRuleSpec struct {
 	ExpiresAt *metav1.Time `json:"expiresAt,omitempty"`
 }
 
-// JoinRule is a ban, an entry of the allowlist, the switch of the allowlist, a maintenance mode or a
-// queue. The proxies apply it at once. It has no status.
+// JoinRule bans players, adds players to the allowlist, or turns on the allowlist, maintenance mode
+// or a queue. The proxies apply it immediately. It has no status.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:resource:categories=minecraft

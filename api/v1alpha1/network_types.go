@@ -48,17 +48,17 @@ type NetworkSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Permissions"
 	Permissions []PermissionGroup `json:"permissions,omitempty"`
 
-	// luckPerms makes the proxies ask LuckPerms for each permission that the field permissions
-	// neither grants nor denies. Its grants apply only to authenticated players. Setting or removing
-	// it replaces the proxies one at a time.
+	// luckPerms makes the proxies ask LuckPerms for each permission that spec.permissions neither grants
+	// nor denies. Grants from LuckPerms apply only to authenticated players. Setting or removing this
+	// field replaces the proxies one at a time.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="LuckPerms",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	LuckPerms LuckPerms `json:"luckPerms,omitzero"`
 
 	// maxConcurrentRollouts limits how many Ephemeral groups may run extra servers for a rollout at the
-	// same time. The other groups wait for their turn. A group that makes no progress for ten minutes
-	// loses its turn. If unset, there is no limit.
+	// same time. The other groups wait. If a rollout does not make progress for ten minutes, the next
+	// group may start. If unset, there is no limit.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=1
@@ -66,11 +66,11 @@ type NetworkSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Maximum concurrent rollouts",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:number","urn:alm:descriptor:com.tectonic.ui:advanced"}
 	MaxConcurrentRollouts int32 `json:"maxConcurrentRollouts,omitempty"`
 
-	// networkPolicy selects the NetworkPolicy that the operator creates for each ServerGroup.
-	// Ingress allows only this Network's proxies to reach the game and the agent, and opens the
-	// group's additional ports. Strict also blocks outgoing traffic, except to DNS, the manager and
+	// networkPolicy selects the NetworkPolicy that the operator creates for each ServerGroup. Ingress
+	// allows only this Network's proxies to reach the game and the agent, and opens the group's
+	// additional ports. Strict also blocks outgoing traffic, except to DNS, the manager and
 	// networkPolicyEgress. Disabled creates no policy. The cluster must enforce NetworkPolicies. A
-	// change restarts no pods. Defaults to Ingress.
+	// change does not restart pods. Defaults to Ingress.
 	//
 	// +optional
 	// +default="Ingress"
@@ -156,9 +156,9 @@ type NetworkDefaults struct {
 	Resources *corev1.ResourceRequirements `json:"resources,omitempty"`
 
 	// agentResources are the compute resources of the agent and of the operator's init containers in
-	// server pods. Naming a resource in requests or limits replaces both of its defaults. The
-	// defaults are requests of 10m CPU and 32Mi of memory, and a memory limit of 128Mi (256Mi for
-	// copying a template). A memory limit must be at least 128Mi.
+	// server pods. If you set a request or a limit for a resource, neither its default request nor its
+	// default limit applies. The defaults are requests of 10m CPU and 32Mi of memory, and a memory limit
+	// of 128Mi (256Mi for copying a template). A memory limit must be at least 128Mi.
 	//
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="!has(self.claims)",message="claims are not allowed: the operator's containers use no devices"
@@ -178,9 +178,9 @@ type NetworkDefaults struct {
 	User *ServerUser `json:"user,omitempty"`
 
 	// seLinuxLevel is the SELinux level of the pods of servers, Backups and Restores, such as
-	// s0:c25,c565. On nodes that enforce SELinux, a backup can read a world only with the level of its
-	// server. Leave it unset on OpenShift, which assigns a level to each namespace. A change replaces
-	// the servers.
+	// s0:c25,c565. On nodes that enforce SELinux, a backup can read a world only if it has the same
+	// level as the server. Leave it unset on OpenShift, which assigns a level to each namespace. A
+	// change replaces the servers.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=2
@@ -188,9 +188,9 @@ type NetworkDefaults struct {
 	// +kubebuilder:validation:XValidation:rule="self.matches('^s[0-9]+(:c[0-9]+([,.]c[0-9]+)*)?$')",message="use a level such as s0:c25,c565"
 	SELinuxLevel string `json:"seLinuxLevel,omitempty"`
 
-	// storagePods holds labels, annotations and the priority for the pods of Backups, Restores, drills
-	// and "kubectl spawnery files". These pods do not inherit those of the servers. A change applies to
-	// new pods, and restarts none.
+	// storagePods holds labels, annotations and the priority class for the pods of Backups, Restores,
+	// drills and "kubectl spawnery files". These pods do not inherit the servers' values. A change
+	// applies only to new pods.
 	//
 	// +optional
 	StoragePods *StoragePods `json:"storagePods,omitempty"`
@@ -252,9 +252,9 @@ type PermissionGroup struct {
 // +kubebuilder:validation:MinProperties=1
 type NetworkStatus struct {
 	// conditions describe the state of the Network. The types are Accepted, NamespacePrepared,
-	// ForwardingSecretReady, ForwardingSecretRotating, TicketKeyEnforced, OnlineModeSettled and
-	// ChannelDegraded.
-	// Reconciling and Stalled are present only while they are True.
+	// ForwardingSecretReady, ForwardingSecretRotating, TicketKeyEnforced, OnlineModeSettled,
+	// JoinRulesEnforced and ChannelDegraded. Reconciling and Stalled are present only while they are
+	// True.
 	//
 	// +optional
 	// +listType=map
@@ -297,16 +297,16 @@ type NetworkStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Players online"
 	OnlinePlayers *int32 `json:"onlinePlayers,omitempty"`
 
-	// lastHeartbeatTime is when the manager last wrote this status. It does so at least once a minute.
-	// After three minutes without it, all statuses in the namespace are stale. It is unset unless the
-	// Network is accepted.
+	// lastHeartbeatTime is when the manager last wrote this status. It is updated at least once a
+	// minute. If it is older than three minutes, all statuses in the namespace are stale. It is unset
+	// unless the Network is accepted.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Last heartbeat"
 	LastHeartbeatTime *metav1.Time `json:"lastHeartbeatTime,omitempty"`
 
-	// observedJoinRules is an opaque digest of the JoinRules that this status is based on. Commands
-	// such as ban wait for it. It is unset if the Network has no JoinRules.
+	// observedJoinRules is an opaque digest of the JoinRules that this status is based on. Commands such
+	// as "kubectl spawnery ban" wait for it to be updated. It is unset if the Network has no JoinRules.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1

@@ -18,9 +18,9 @@ type PodMetadata struct {
 	// +kubebuilder:validation:XValidation:rule="!self.exists(key, key.matches('^([^/]*[.])?spawnery[.]cloud/'))",message="labels of spawnery.cloud belong to the operator"
 	Labels map[string]LabelValue `json:"labels,omitempty"`
 
-	// annotations are added to each pod. Keys in the domain spawnery.cloud are rejected. So are the
-	// annotations with which the operator protects players from node autoscalers, and those that
-	// select an AppArmor or seccomp profile.
+	// annotations are added to each pod. Keys in the domain spawnery.cloud are rejected. Annotations
+	// that select an AppArmor or seccomp profile, or that the operator uses to protect players from node
+	// autoscalers, are also rejected.
 	//
 	// +optional
 	// +kubebuilder:validation:MaxProperties=32
@@ -35,9 +35,9 @@ type PodMetadata struct {
 type StoragePods struct {
 	PodMetadata `json:",inline"`
 
-	// priorityClassName is the name of the pods' PriorityClass. Give that class preemptionPolicy: Never,
-	// or these pods can preempt servers and proxies of a lower priority. If unset, the cluster's default
-	// applies.
+	// priorityClassName is the name of the pods' PriorityClass. Set preemptionPolicy: Never in that
+	// class. Otherwise these pods can preempt servers and proxies of a lower priority. If unset, the
+	// cluster's default applies.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1

@@ -62,9 +62,8 @@ type ServerPort struct {
 	// +default="TCP"
 	Protocol Protocol `json:"protocol,omitempty"`
 
-	// from selects the clients that the NetworkPolicy allows on this port. Cluster allows all pods
-	// in the cluster, and Anywhere allows any address. A change restarts no pods. Defaults to
-	// Cluster.
+	// from selects the clients that the NetworkPolicy allows on this port. Cluster allows all pods in
+	// the cluster, and Anywhere allows any address. A change does not restart pods. Defaults to Cluster.
 	//
 	// +optional
 	// +default="Cluster"

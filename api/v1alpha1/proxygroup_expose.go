@@ -85,8 +85,8 @@ type Expose struct {
 	HostPort ExposeByHostPort `json:"hostPort,omitzero"`
 
 	// ipFamilyPolicy is the IP family policy of the Service: SingleStack, PreferDualStack or
-	// RequireDualStack. A change keeps the Service's primary address and restarts no pods. If unset,
-	// a new Service is SingleStack and an existing Service keeps its policy.
+	// RequireDualStack. A change keeps the Service's primary address and does not restart pods. If
+	// unset, a new Service is SingleStack and an existing Service keeps its policy.
 	//
 	// +optional
 	IPFamilyPolicy IPFamilyPolicy `json:"ipFamilyPolicy,omitempty"`

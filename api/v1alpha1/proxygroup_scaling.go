@@ -6,8 +6,8 @@ package v1alpha1
 //
 // +kubebuilder:validation:XValidation:rule="self.minReplicas <= self.maxReplicas",message="minReplicas must not exceed maxReplicas"
 type ProxyScaling struct {
-	// minReplicas is the smallest number of proxies. The group is available while that many are
-	// ready. Defaults to 1.
+	// minReplicas is the smallest number of proxies. The group is available while at least this many
+	// proxies are ready. Defaults to 1.
 	//
 	// +optional
 	// +default=1
@@ -15,7 +15,7 @@ type ProxyScaling struct {
 	// +kubebuilder:validation:Maximum=1000
 	MinReplicas int32 `json:"minReplicas,omitempty"`
 
-	// maxReplicas is the largest number of proxies. A rollout adds one more.
+	// maxReplicas is the largest number of proxies. A rollout temporarily adds one more proxy.
 	//
 	// +required
 	// +kubebuilder:validation:Minimum=1
@@ -30,8 +30,8 @@ type ProxyScaling struct {
 	// +kubebuilder:validation:Maximum=1000000
 	PlayersPerProxy int32 `json:"playersPerProxy,omitempty"`
 
-	// scaleDownStabilizationSeconds is how long the players must fit on fewer proxies, at 90 % of
-	// playersPerProxy, before the group scales down. Defaults to 300.
+	// scaleDownStabilizationSeconds is how long the group must have more proxies than it needs before it
+	// scales down. For a scale-down, the capacity of a proxy is 90% of playersPerProxy. Defaults to 300.
 	//
 	// +optional
 	// +default=300
@@ -61,14 +61,14 @@ const (
 
 // ProxyScalingStatus is the latest decision about the size of a ProxyGroup.
 type ProxyScalingStatus struct {
-	// desiredReplicas is the number of proxies that the group runs instead of spec.replicas.
+	// desiredReplicas is the number of proxies that the group should run. It overrides spec.replicas.
 	//
 	// +required
 	// +kubebuilder:validation:Minimum=1
 	DesiredReplicas int32 `json:"desiredReplicas,omitempty"`
 
-	// reason is FollowsPlayers, or else says why the group does not scale down now: Stabilizing,
-	// CountsUnknown, ProxiesChanging or NoEmptyProxy.
+	// reason is FollowsPlayers when the player count determines the group's size. The other values
+	// explain why a scale-down is delayed: Stabilizing, CountsUnknown, ProxiesChanging or NoEmptyProxy.
 	//
 	// +required
 	Reason ProxyScalingReason `json:"reason,omitempty"`

@@ -87,15 +87,15 @@ type Routing struct {
 	// +kubebuilder:validation:MaxItems=64
 	ForcedHosts []ForcedHost `json:"forcedHosts,omitempty"`
 
-	// refuseUnknownHosts closes a connection whose host name matches none of forcedHosts, so that it gets
-	// no login and no server list entry. Players who are online stay. It has no effect with
-	// spec.upstream. The RoutesAllowed condition names proxies that are too old for it.
+	// refuseUnknownHosts refuses logins and server list requests whose host name does not match an entry
+	// of forcedHosts. Connected players are not affected. The field has no effect with spec.upstream.
+	// The RoutesAllowed condition names proxies that are too old to support it.
 	//
 	// +optional
 	RefuseUnknownHosts *bool `json:"refuseUnknownHosts,omitempty"`
 
-	// allowedGroups limits the proxies to these groups. Their players cannot join or see any other
-	// group. Players who are on a group when it leaves the list stay until they move or are
+	// allowedGroups limits the proxies to these groups. Players on these proxies cannot join or see any
+	// other group. If you remove a group from the list, its current players stay until they move or are
 	// transferred. A change takes effect without a restart. The RoutesAllowed condition names unknown
 	// groups, and routes to groups outside the list. If unset, all groups are allowed.
 	//
@@ -108,10 +108,10 @@ type Routing struct {
 	AllowedGroups []string `json:"allowedGroups,omitempty"`
 
 	// strategy selects how a proxy picks a server within a group. Spread picks the server with the
-	// fewest players, counted across all proxies. Fill picks the fullest server that has a free
-	// playable seat, so that an Ephemeral group needs fewer servers. Adaptive spreads players over
-	// the servers that are expected to stay, and lets the others become empty. A change applies from
-	// the next join. Defaults to Spread.
+	// fewest players, counted across all proxies. Fill picks the fullest server that has a free playable
+	// seat, so that an Ephemeral group needs fewer servers. Adaptive spreads players over the servers
+	// that are expected to keep running, and lets the others become empty. A change applies from the
+	// next join. Defaults to Spread.
 	//
 	// +optional
 	// +default="Spread"
@@ -156,11 +156,12 @@ type ProxyConfig struct {
 	Favicon FaviconSource `json:"favicon,omitzero"`
 
 	// protocols names a ConfigMap with packet IDs for Minecraft patch releases that this operator
-	// release does not know. Each key holds a row or a list of rows in the format of the built-in
-	// table. A row replaces the built-in row of the same version. Invalid rows are ignored and
-	// reported in the ConfigApplied condition. Rows for later versions are also ignored, because
-	// those versions use a different login. Edits apply to new connections within about a minute.
-	// Changing name replaces the proxies one at a time. If unset, only the built-in table is used.
+	// release does not know. Each key holds a row or a list of rows in the format of the built-in table.
+	// A row replaces the built-in row of the same version. Invalid rows are ignored and reported in the
+	// ConfigApplied condition. Rows for versions outside the supported range are also ignored, except
+	// for patch releases of the newest supported version. Edits apply to new connections within about a
+	// minute. Changing name replaces the proxies one at a time. If unset, only the built-in table is
+	// used.
 	//
 	// +optional
 	Protocols LocalReference `json:"protocols,omitzero"`
@@ -271,8 +272,8 @@ type ProxyGroupSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Proxies",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:podCount"}
 	Replicas int32 `json:"replicas,omitempty"`
 
-	// scaling makes the number of proxies follow the number of their players. Scaling down
-	// disconnects no player. If unset, the group runs replicas proxies.
+	// scaling adjusts the number of proxies to the player count. Scaling down does not disconnect
+	// players. If unset, spec.replicas applies.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Scaling",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
@@ -293,10 +294,10 @@ type ProxyGroupSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Exposure"
 	Expose Expose `json:"expose,omitzero"`
 
-	// upstream puts the group behind a Velocity proxy with modern forwarding. The proxies then take
-	// each player's name, UUID, skin and address from Velocity, and refuse all other logins. Instead
-	// of transferring a player, they let Velocity reconnect the player to the next entry of its try
-	// list. It can only be set when the group is created. If unset, players connect directly.
+	// upstream puts the group behind a Velocity proxy with modern forwarding. The proxies then take each
+	// player's name, UUID, skin and address from Velocity, and refuse all other logins. Instead of
+	// transferring a player, they let Velocity reconnect the player to the next entry of its try list.
+	// This field can only be set when the group is created. If unset, players connect directly.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Upstream proxy",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
@@ -358,9 +359,9 @@ type ProxyGroupSpec struct {
 type ProxyGroupStatus struct {
 	// conditions describe the state of the group. The types are Accepted, Available, Progressing,
 	// StartBlocked, Degraded, NodeDraining, ClientAddressHidden, ConfigApplied and LuckPermsConnected.
-	// ScalingLimited needs spec.scaling, and RoutesAllowed needs allowedGroups or refuseUnknownHosts.
-	// EntriesReady needs spec.upstream.entries.
-	// Reconciling and Stalled are present only while they are True.
+	// ScalingLimited is present only with spec.scaling, RoutesAllowed with allowedGroups or
+	// refuseUnknownHosts, and EntriesReady with spec.upstream.entries. Joinable is present only while it
+	// is False. Reconciling and Stalled are present only while they are True.
 	//
 	// +optional
 	// +listType=map

@@ -25,9 +25,9 @@ type Upstream struct {
 	// +kubebuilder:validation:items:XValidation:rule="isCIDR(self)",message="trustedCIDRs must be ranges of addresses such as 10.0.0.0/8"
 	TrustedCIDRs []string `json:"trustedCIDRs,omitempty"`
 
-	// entries let Velocity see groups as servers of their own. Each entry gets a port on the proxies
-	// and on the Service. A move to a listed group then goes through Velocity. A change restarts no
-	// proxy. The EntriesReady condition reports problems.
+	// entries expose groups to Velocity as separate servers. Each entry gets a port on the proxies and
+	// on the Service. Players then switch to a listed group through Velocity. A change does not restart
+	// proxies. The EntriesReady condition reports problems.
 	//
 	// +optional
 	// +listType=map
@@ -49,7 +49,7 @@ type UpstreamEntry struct {
 	// +kubebuilder:validation:XValidation:rule="!self.matches('^(try|network-[0-9]+)$')",message="the names try and network-N are needed for Velocity's failover: choose another name"
 	Name string `json:"name,omitempty"`
 
-	// group names the ServerGroup or ExternalServer that a login on the port joins.
+	// group names the ServerGroup or ExternalServer that players join through this entry's port.
 	//
 	// +required
 	// +kubebuilder:validation:MinLength=1

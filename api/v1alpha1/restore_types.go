@@ -39,8 +39,9 @@ type RestoreSource struct {
 	// +kubebuilder:validation:Maximum=999
 	Ordinal *int32 `json:"ordinal,omitempty"`
 
-	// title is the title of a private world. A snapshot that has a title is restored only with that title,
-	// and the new claim gets it. If the ordinal has no snapshot with the title, the other ordinals are searched.
+	// title is the title of a private world. A snapshot that has a title is restored only if this field
+	// matches. The new claim gets the same title. If the ordinal has no snapshot with the title, the
+	// other ordinals are searched.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1
@@ -89,8 +90,8 @@ type RestoreSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Repository"
 	Repository BackupRepository `json:"repository,omitzero"`
 
-	// claimName is the name of the new claim. No claim with this name may exist, and it must not end
-	// like an ordinal's default claim, as in -0-data. Defaults to the name of the Restore.
+	// claimName is the name of the new claim. The claim must not exist yet. Suffixes such as -0-data are
+	// reserved for the default claims of ordinals. Defaults to the name of the Restore.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1
@@ -115,17 +116,17 @@ type RestoreSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Storage class"
 	StorageClassName *string `json:"storageClassName,omitempty"`
 
-	// drill makes this Restore a test that restores nothing. It reads the whole snapshot, compares it
-	// with what its backup recorded, and checks that it fits into size. It creates no claim, so
-	// claimName and storageClassName have no effect. Defaults to false.
+	// drill makes this Restore test the snapshot without restoring it. A drill reads the whole snapshot,
+	// compares it with what the backup recorded, and checks that it fits into spec.size. A drill does
+	// not create a claim, so claimName and storageClassName have no effect. Defaults to false.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Drill"
 	Drill *bool `json:"drill,omitempty"`
 
-	// targetOrdinal is the ordinal that is to get the world. Without claimName, the new claim is that
-	// ordinal's default claim, such as survival-0-data, which needs no entry in storage.existingClaims.
-	// That claim must not exist.
+	// targetOrdinal is the ordinal that will use the restored world. Without claimName, the new claim is
+	// that ordinal's default claim, such as survival-0-data, which needs no entry in
+	// storage.existingClaims. That claim must not exist.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=0
@@ -133,15 +134,17 @@ type RestoreSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Target ordinal"
 	TargetOrdinal *int32 `json:"targetOrdinal,omitempty"`
 
-	// listWorlds makes this Restore a drill that reads no snapshot. It lists the worlds of the source's
-	// group in status.worlds, from source.ordinal on. Defaults to false.
+	// listWorlds makes this Restore only list the source group's worlds in status.worlds, starting at
+	// source.ordinal. The Restore runs as a drill, but does not read the files in any snapshot. Defaults
+	// to false.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="List worlds"
 	ListWorlds *bool `json:"listWorlds,omitempty"`
 
-	// paths makes this Restore a drill that reads only these files, and hands them to kubectl spawnery
-	// restore --file. They are relative to the data directory. It fails if nothing fetches them.
+	// paths makes this Restore a drill that reads only these files, and sends them to "kubectl spawnery
+	// restore --file". The paths are relative to the data directory. The Restore fails if no client
+	// fetches the files.
 	//
 	// +optional
 	// +listType=atomic
@@ -161,7 +164,7 @@ type StoredWorld struct {
 	// +kubebuilder:validation:Maximum=999
 	Ordinal *int32 `json:"ordinal,omitempty"`
 
-	// snapshotID is the start of restic's ID of the snapshot.
+	// snapshotID is a prefix of restic's ID of the snapshot.
 	//
 	// +required
 	// +kubebuilder:validation:MinLength=1
@@ -213,8 +216,8 @@ type RestoreStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Phase"
 	Phase RunPhase `json:"phase,omitempty"`
 
-	// blockedSince is the time since which the restore cannot create its pod, for another reason than
-	// waiting for its turn. The restore fails 15 minutes later.
+	// blockedSince is when the restore became unable to create its pod. If it is still blocked 15
+	// minutes later, it fails. Waiting in the queue does not count as blocked.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Blocked since"
@@ -248,14 +251,14 @@ type RestoreStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Snapshot ID"
 	SnapshotID string `json:"snapshotID,omitempty"`
 
-	// snapshotTime is the time of the world that the snapshot holds.
+	// snapshotTime is the time at which the snapshot was taken.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Snapshot time"
 	SnapshotTime *metav1.Time `json:"snapshotTime,omitempty"`
 
-	// software is what last ran the world in the snapshot. It is unset if that is unknown. With
-	// spec.listWorlds, it is that of the group's newest snapshot.
+	// software describes the server software that last ran the world in the snapshot, if known. With
+	// spec.listWorlds, it refers to the group's newest snapshot.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Software"
@@ -283,7 +286,8 @@ type RestoreStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Created claim"
 	ClaimName string `json:"claimName,omitempty"`
 
-	// repository names the Secret of the repository that is used, and after a slash its claim, if it has one.
+	// repository identifies the repository by the name of its Secret, or as SECRET/CLAIM if the
+	// repository is on a claim.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1
@@ -291,7 +295,8 @@ type RestoreStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Used repository"
 	Repository string `json:"repository,omitempty"`
 
-	// repositoryID is restic's ID of the repository. It is set at the end, if the pod could open it.
+	// repositoryID is restic's ID of the repository. It is set when the restore ends, if the repository
+	// could be opened.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1
@@ -299,8 +304,8 @@ type RestoreStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Repository ID"
 	RepositoryID string `json:"repositoryID,omitempty"`
 
-	// warning says why the snapshot of a successful Restore may not be the wanted world, for example
-	// because an older one is much larger. The condition Succeeded quotes it.
+	// warning explains why a successful Restore may have used the wrong snapshot, for example because an
+	// older snapshot is much larger. The Succeeded condition includes this warning.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1
@@ -308,8 +313,8 @@ type RestoreStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Warning"
 	Warning string `json:"warning,omitempty"`
 
-	// worlds is the result of spec.listWorlds, lowest ordinal first. It holds only as many worlds as a pod
-	// can report. To get the rest, list again from the next ordinal until the result is empty.
+	// worlds is the result of spec.listWorlds, lowest ordinal first. A long list is truncated. To get
+	// the rest, repeat the Restore with the next ordinal in source.ordinal until the result is empty.
 	//
 	// +optional
 	// +listType=atomic

@@ -8,7 +8,8 @@ const DiskNearlyFullPercent = 90
 // DiskUsage describes how full the file system of a world is.
 type DiskUsage struct {
 	// usedPercent is the used share of the file system's space or of its inodes, whichever is higher,
-	// rounded up. It is updated when it has changed by 5, and at every rise to 90 or more.
+	// rounded up. It is updated when it changes by at least 5 percentage points, and on every increase
+	// to a value of 90 or more.
 	//
 	// +required
 	// +kubebuilder:validation:Minimum=1

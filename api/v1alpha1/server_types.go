@@ -69,7 +69,8 @@ type ServerSpec struct {
 // +kubebuilder:validation:MinProperties=1
 type ServerStatus struct {
 	// conditions describe the state of the server. The types are Accepted, Ready, ForwardingActive,
-	// ForwardingSecretCurrent, ConfigMapsCurrent, CountsAgree, Lagging, DrainProgressing and SidecarsRunning.
+	// ForwardingSecretCurrent, ConfigMapsCurrent, TemplateCopied, CountsAgree, Lagging, DrainProgressing
+	// and SidecarsRunning.
 	//
 	// +optional
 	// +listType=map
@@ -108,14 +109,15 @@ type ServerStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Address in the cluster"
 	Address string `json:"address,omitempty"`
 
-	// authentication is Game if the game in this server's pod logs its players in. Otherwise it is unset.
+	// authentication is Game if the game in this server's pod authenticates players itself. Otherwise it
+	// is unset.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Authentication"
 	Authentication Authentication `json:"authentication,omitempty"`
 
-	// game is the version of the game. It is unset until the agent has reported it, which an older
-	// agent does not.
+	// game is the version of the game. It is unset until the agent has reported it. Older agents do not
+	// report it.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Game"
@@ -151,8 +153,8 @@ type ServerStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Open for joins"
 	JoinsOpen *bool `json:"joinsOpen,omitempty"`
 
-	// labels are the labels that the server's plugins have published, such as its map. They can lag
-	// like the player count.
+	// labels are the labels that the server's plugins have published, such as its map. Like the player
+	// count, they can be updated with a delay.
 	//
 	// +optional
 	// +kubebuilder:validation:MinProperties=1
@@ -234,23 +236,24 @@ type ServerStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Readiness losses"
 	ReadinessLosses *int32 `json:"readinessLosses,omitempty"`
 
-	// readyRestartCount is the restart count of the game's container when the game was last ready. It
-	// tells a crash from a failed restart, and is unset until a restarted game has become ready.
+	// readyRestartCount is the restart count of the game's container when the game was last ready. The
+	// operator uses it to distinguish a crash from a failed restart. It is unset until a restarted game
+	// has become ready.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Restarts when last ready"
 	ReadyRestartCount int32 `json:"readyRestartCount,omitempty"`
 
-	// lastRun describes the latest failed start, crash, freeze or intended stop of the game. It stays
-	// when the game runs again.
+	// lastRun describes the game's latest failed start, crash, freeze or intended stop, or a loss of
+	// readiness that made the server fail. It is kept when the game restarts.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Last run"
 	LastRun GameRun `json:"lastRun,omitzero"`
 
 	// disk describes the file system that holds a persistent world. It is unset until the agent has
-	// reported it, which an older agent does not.
+	// reported it. Older agents do not report it.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Disk"

@@ -53,8 +53,8 @@ type ServerExpose struct {
 	// +kubebuilder:validation:Maximum=65535
 	NodePort int32 `json:"nodePort,omitempty"`
 
-	// ports selects entries of the group's ports to offer at the same address, such as those of
-	// Geyser or voice chat. Each needs from: Anywhere.
+	// ports selects entries of the group's ports to expose at the game's address, such as those of
+	// Geyser or voice chat. Each entry must set "from: Anywhere".
 	//
 	// +optional
 	// +listType=map
@@ -85,9 +85,9 @@ type ServerExpose struct {
 	// +kubebuilder:validation:Pattern=`^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$`
 	LoadBalancerClass string `json:"loadBalancerClass,omitempty"`
 
-	// confirmBypass accepts that direct players pass no JoinRule, wake no world, and can use any name
-	// in an offline Network. Without it, the Service leads nowhere while the allowlist is on, the group
-	// has sleep, or the Network is offline.
+	// confirmBypass confirms that players who connect directly bypass all JoinRules, cannot wake a
+	// sleeping world, and can use any name in offline mode. Unless it is true, the Service does not
+	// route traffic while the allowlist is on, the group sets sleep, or the Network is in offline mode.
 	//
 	// +optional
 	ConfirmBypass *bool `json:"confirmBypass,omitempty"`

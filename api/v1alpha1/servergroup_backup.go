@@ -70,10 +70,10 @@ type BackupPolicy struct {
 	// +required
 	Repository BackupRepository `json:"repository,omitzero"`
 
-	// schedule is a cron expression with five fields, such as "0 4 * * *". At that time, each world
-	// gets a Backup. A missed time is caught up once, and a failed backup is repeated up to four times.
-	// A world that sleeps, is stopped or is no longer included in replicas gets one backup after its
-	// last run, and is then skipped. If unset, backups are made only on request.
+	// schedule is a cron expression with five fields, such as "0 4 * * *". At that time, each world gets
+	// a Backup. If scheduled times were missed, one backup is made late. A failed backup is retried up
+	// to four times. A world that sleeps, is stopped or is no longer included in replicas gets one
+	// backup after it stops, and is then skipped. If unset, backups are made only on request.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1
@@ -81,16 +81,16 @@ type BackupPolicy struct {
 	Schedule string `json:"schedule,omitempty"`
 
 	// drillSchedule is a cron expression with five fields, such as "0 6 * * 0". At that time, each world
-	// gets a drill, which reads its newest snapshot back and does not touch the world. If unset, drills
-	// are made only on request.
+	// gets a drill, which verifies the newest snapshot without changing the world. If unset, drills are
+	// made only on request.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=128
 	DrillSchedule string `json:"drillSchedule,omitempty"`
 
-	// timeZone is the IANA name of the time zone of both schedules, and of keepDaily, keepWeekly and
-	// keepMonthly, such as Europe/Berlin. Defaults to UTC.
+	// timeZone is the IANA name of the time zone for schedule, drillSchedule, keepDaily, keepWeekly and
+	// keepMonthly. An example is Europe/Berlin. Defaults to UTC.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1
@@ -98,9 +98,10 @@ type BackupPolicy struct {
 	TimeZone string `json:"timeZone,omitempty"`
 
 	// keep is the number of most recent snapshots to keep for each world. Older snapshots are removed
-	// from the repository after a successful backup, except the last three from before an image change,
-	// and those of keepDaily, keepWeekly and keepMonthly. The operator keeps as many of the successful
-	// Backup objects that it has created, and three failed ones. Defaults to 7.
+	// after a successful backup. The exceptions are the snapshots that keepDaily, keepWeekly and
+	// keepMonthly retain, the last three from before an image change, the last of each earlier claim,
+	// and the last before the world shrank by more than half. Of the Backup objects that it creates, the
+	// operator keeps this many successful and three failed Backups. Defaults to 7.
 	//
 	// +optional
 	// +default=7
@@ -108,8 +109,9 @@ type BackupPolicy struct {
 	// +kubebuilder:validation:Maximum=1000
 	Keep int32 `json:"keep,omitempty"`
 
-	// keepDaily also keeps the last snapshot of each of this many days, and its Backup object. As with
-	// restic's --keep-daily, only days with a snapshot count. If unset, no daily snapshots are kept.
+	// keepDaily is the number of days for which the day's last snapshot and its Backup object are also
+	// kept. As with restic's --keep-daily, only days with a snapshot count. If unset, no daily snapshots
+	// are kept.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=1
@@ -130,11 +132,11 @@ type BackupPolicy struct {
 	// +kubebuilder:validation:Maximum=1000
 	KeepMonthly int32 `json:"keepMonthly,omitempty"`
 
-	// beforeImageChange backs up each world before a server starts on it with another value of
+	// beforeImageChange backs up each world before a server starts on it with a different value of
 	// spec.image, or of a variable in spec.env that selects the game's version, such as VERSION or TYPE.
-	// A running server is replaced only after its backup has succeeded, unless its world can
-	// be backed up only while it is stopped. A world whose last image is unknown is backed up too. A
-	// change of the claim alone causes no backup. Defaults to false.
+	// A running server is replaced only after its backup has succeeded. If the world cannot be backed up
+	// while it runs, the server stops first. A world whose last image is unknown is backed up too.
+	// Changing only the claim does not trigger a backup. Defaults to false.
 	//
 	// +optional
 	BeforeImageChange *bool `json:"beforeImageChange,omitempty"`
@@ -154,8 +156,8 @@ type BackupPolicy struct {
 //
 // +kubebuilder:validation:MinProperties=1
 type BackupPolicyStatus struct {
-	// lastSuccessfulTime is the time of the last good backup of the world that has gone longest
-	// without one. It is unset while a world has no backup. Only ordinals below replicas count.
+	// lastSuccessfulTime is the oldest lastSuccessfulTime of all worlds that spec.replicas includes. It
+	// is unset while any of these worlds has no backup.
 	//
 	// +optional
 	LastSuccessfulTime *metav1.Time `json:"lastSuccessfulTime,omitempty"`
@@ -180,15 +182,15 @@ type BackupPolicyStatus struct {
 	// +optional
 	NextDrillScheduleTime *metav1.Time `json:"nextDrillScheduleTime,omitempty"`
 
-	// repositoryID is restic's ID of the repository, as the last run has reported it. When it changes,
-	// the entries of worlds start anew.
+	// repositoryID is restic's ID of the repository, as reported by the last backup or restore. When it
+	// changes, the entries in worlds are reset.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=64
 	RepositoryID string `json:"repositoryID,omitempty"`
 
-	// repositorySeenAt is the time at which that run started.
+	// repositorySeenAt is the start time of the backup or restore that reported repositoryID.
 	//
 	// +optional
 	RepositorySeenAt *metav1.Time `json:"repositorySeenAt,omitempty"`
@@ -203,7 +205,8 @@ type BackupPolicyStatus struct {
 }
 
 // WorldBackupStatus summarizes the backups of one world in the group's repository. It remains when
-// the Backup objects are deleted, and starts anew with another claim or repository.
+// the Backup objects are deleted, and is reset when the claim, the repository or a private world's
+// title changes.
 type WorldBackupStatus struct {
 	// ordinal is the ordinal of the world.
 	//
@@ -219,21 +222,22 @@ type WorldBackupStatus struct {
 	// +kubebuilder:validation:MaxLength=253
 	ClaimName string `json:"claimName,omitempty"`
 
-	// claimUID is the UID of that claim.
+	// claimUID is the UID of the world's claim.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=128
 	ClaimUID string `json:"claimUID,omitempty"`
 
-	// title is the title of the private world on that claim.
+	// title is the world's title, if it is a private world.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=40
 	Title string `json:"title,omitempty"`
 
-	// repository names the Secret of the repository, and after a slash its claim, if it has one.
+	// repository identifies the repository by the name of its Secret, or as SECRET/CLAIM if the
+	// repository is on a claim.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1
@@ -249,7 +253,7 @@ type WorldBackupStatus struct {
 	Image string `json:"image,omitempty"`
 
 	// versionDigest is a hash of the variables in spec.env that select the game's version. It is set
-	// together with image. Other values of these variables need another backup.
+	// together with image. Changing these variables requires another backup.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1
@@ -267,19 +271,20 @@ type WorldBackupStatus struct {
 	// +optional
 	LastFailureTime *metav1.Time `json:"lastFailureTime,omitempty"`
 
-	// lastScheduleTime is the last scheduled time for which the world needs no further Backup object.
+	// lastScheduleTime is the last scheduled time for which the world's Backup was created or was not
+	// needed.
 	//
 	// +optional
 	LastScheduleTime *metav1.Time `json:"lastScheduleTime,omitempty"`
 
-	// dueSince is the first scheduled time after which no backup has succeeded. It is unset while no
-	// backup is due.
+	// dueSince is the scheduled time since which the world has been waiting for a successful backup. It
+	// is unset while no backup is due.
 	//
 	// +optional
 	DueSince *metav1.Time `json:"dueSince,omitempty"`
 
 	// stoppedAt is set while the world has no pod, because it sleeps, is stopped or is not included in
-	// replicas. The schedule skips the world once it has a later backup.
+	// replicas. The schedule skips the world once it has a backup from after this time.
 	//
 	// +optional
 	StoppedAt *metav1.Time `json:"stoppedAt,omitempty"`
@@ -313,7 +318,7 @@ type WorldDrillStatus struct {
 	// +optional
 	Result DrillResult `json:"result,omitempty"`
 
-	// reason is the reason of the last drill's condition Succeeded, such as RepositoryDamaged.
+	// reason is the reason of the last drill's Succeeded condition, such as RepositoryDamaged.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1
@@ -330,13 +335,14 @@ type WorldDrillStatus struct {
 	// +optional
 	LastSuccessfulTime *metav1.Time `json:"lastSuccessfulTime,omitempty"`
 
-	// lastScheduleTime is the last scheduled time for which the world needs no further drill.
+	// lastScheduleTime is the last scheduled time for which the world's drill was created or was not
+	// needed.
 	//
 	// +optional
 	LastScheduleTime *metav1.Time `json:"lastScheduleTime,omitempty"`
 
-	// dueSince is the first scheduled time after which no drill has had a result. It is unset while no
-	// drill is due.
+	// dueSince is the scheduled time since which the world has been waiting for a drill result. It is
+	// unset while no drill is due.
 	//
 	// +optional
 	DueSince *metav1.Time `json:"dueSince,omitempty"`

@@ -9,8 +9,8 @@ const LabelWorldOf = GroupName + "/world-of"
 
 // ExistingClaim assigns an existing PersistentVolumeClaim to one ordinal of a Persistent group.
 type ExistingClaim struct {
-	// ordinal is the number of the server that mounts the claim. An entry whose ordinal is not
-	// below replicas takes effect when replicas is raised.
+	// ordinal is the number of the server that mounts the claim. If replicas does not include this
+	// ordinal yet, the entry takes effect when you raise replicas.
 	//
 	// +required
 	// +kubebuilder:validation:Minimum=0

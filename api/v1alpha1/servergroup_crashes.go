@@ -38,7 +38,7 @@ const (
 	CrashSuspectedMod CrashCause = "SuspectedMod"
 )
 
-// Crash is a run of a game that did not end as intended. It holds no text of the game.
+// Crash records a run of a game that ended unexpectedly. It does not include the game's output.
 type Crash struct {
 	// time is when the run ended.
 	//

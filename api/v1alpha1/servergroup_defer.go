@@ -11,7 +11,7 @@ type DeferUpdate struct {
 	Until UpdateMoment `json:"until,omitempty"`
 
 	// maxDelaySeconds is how long a server may keep an old spec. It is then drained and recreated, even
-	// if it has players. They are warned in chat first. If unset, there is no limit.
+	// if it has players. The players are warned in chat first. If unset, there is no limit.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=1

@@ -58,11 +58,12 @@ type Storage struct {
 	// +kubebuilder:validation:XValidation:rule="!self.exists(key, key.matches('^([^/]*[.])?(kubernetes[.]io|k8s[.]io|spawnery[.]cloud)/'))",message="annotations of kubernetes.io, k8s.io and spawnery.cloud are not an owner's to set"
 	Annotations map[string]string `json:"annotations,omitempty"`
 
-	// existingClaims gives ordinals an existing claim instead of <group>-<ordinal>-data. The
-	// operator never creates such a claim. It mounts the claim once the claim has the labels
-	// spawnery.cloud/managed-by=spawnery-operator and spawnery.cloud/world-of=<group>, has no owner,
-	// and no other pod can write to it. Only size applies to it. Adding, changing or removing an
-	// entry drains and recreates the server of that ordinal, and keeps its old claim.
+	// existingClaims gives ordinals an existing claim instead of <group>-<ordinal>-data. The operator
+	// never creates such a claim. It mounts the claim once the claim has the labels
+	// spawnery.cloud/managed-by=spawnery-operator and spawnery.cloud/world-of=<group>, has no owner, and
+	// no other pod can write to it. Of the other storage fields, only size applies to an existing claim.
+	// Adding, changing or removing an entry drains and recreates the server of that ordinal, and keeps
+	// its old claim.
 	//
 	// +optional
 	// +listType=map
@@ -107,8 +108,8 @@ type ServerUpdate struct {
 	// +kubebuilder:validation:Maximum=1000
 	MaxUnavailable int32 `json:"maxUnavailable,omitempty"`
 
-	// maxStaleSeconds is the number of seconds that players may stay on a server that a rollout or
-	// a pin has retired. The server is then drained. The value 0 means no limit, and is required
+	// maxStaleSeconds is the number of seconds that players may stay on a server that a rollout or an
+	// Exact boost has retired. The server is then drained. The value 0 means no limit, and is required
 	// with the strategy WhenEmpty. Defaults to 0.
 	//
 	// +optional
@@ -149,9 +150,9 @@ type ServerDrain struct {
 	// +kubebuilder:validation:Maximum=604800
 	TimeoutSeconds int32 `json:"timeoutSeconds,omitempty"`
 
-	// returnSeconds is how long the players who had to leave a restarting world wait for it. They are
-	// moved back when it is Ready, unless they have chosen another server. It applies only to a
-	// Persistent group. If unset, the players stay where they were moved.
+	// returnSeconds is how long players wait to return to a world that they had to leave because it
+	// restarted. They are moved back when the world is Ready, unless they have chosen another server.
+	// The field applies only to a Persistent group. If unset, the players stay where they were moved.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=1
@@ -258,10 +259,10 @@ type TemplateLayer struct {
 	// +kubebuilder:validation:XValidation:rule="!self.split('/').exists(part, part == '..' || part == '.')",message="path must not contain . or .. as a part"
 	Path string `json:"path,omitempty"`
 
-	// mode selects how to handle each file that already exists. IfMissing keeps the file, so that
-	// edits survive a restart. Always overwrites it. Neither mode deletes files. IfMissing copies a
-	// world whole or not at all. Defaults to IfMissing in a Persistent group and to Always in an
-	// Ephemeral group.
+	// mode selects how to handle each file that already exists. IfMissing keeps the file, so that edits
+	// survive a restart. Always overwrites it. Neither mode deletes files. IfMissing copies a world
+	// folder either completely or not at all. Defaults to IfMissing in a Persistent group and to Always
+	// in an Ephemeral group.
 	//
 	// +optional
 	Mode TemplateMode `json:"mode,omitempty"`
@@ -302,7 +303,7 @@ type GameServer struct {
 	// +kubebuilder:validation:XValidation:rule="self != 9357 && self != 9358",message="ports 9357 and 9358 belong to the operator's agent"
 	Port int32 `json:"port,omitempty"`
 
-	// authentication is Proxy or Game. With Game, the game logs its players in itself, so that any
+	// authentication is Proxy or Game. With Game, the server authenticates players itself, so that any
 	// server software and version works. Players then cannot switch servers, and forwarding is ignored.
 	// Game needs a Persistent group with one world, and without privateWorlds or joinPermission. A
 	// change replaces the server. Defaults to Proxy.
@@ -310,10 +311,10 @@ type GameServer struct {
 	// +optional
 	Authentication Authentication `json:"authentication,omitempty"`
 
-	// forwarding selects how the server learns a player's identity. With Velocity, the proxy sends
-	// a signed identity. With None, the server accepts any player name. The flavor Vanilla requires
-	// None. A change that gives the players of a world other UUIDs is held until it is confirmed.
-	// Defaults to Velocity.
+	// forwarding selects how the server learns a player's identity. With Velocity, the proxy sends a
+	// signed identity. With None, the server accepts any player name. The flavor Vanilla requires None.
+	// In a Persistent group, a change that affects the players' UUIDs applies only after you confirm it
+	// with the spawnery.cloud/confirm-authentication annotation. Defaults to Velocity.
 	//
 	// +optional
 	// +default="Velocity"
@@ -327,8 +328,8 @@ type GameServer struct {
 	// +optional
 	ManagementServer ManagementServer `json:"managementServer,omitempty"`
 
-	// readinessGates names what plugins must finish before a server is Ready, such as loading a map.
-	// After each start of the game, a plugin must remove each gate through the plugin API, within
+	// readinessGates names tasks that plugins must finish before a server is Ready, such as loading a
+	// map. After each start of the game, a plugin must remove each gate through the plugin API, within
 	// startupDeadlineSeconds. A change replaces the servers.
 	//
 	// +optional

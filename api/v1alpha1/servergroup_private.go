@@ -8,15 +8,17 @@ const DefaultPrivateSleepSeconds = 300
 // PrivateWorlds makes a Persistent group a pool of worlds. A world runs only while it has a
 // WorldAssignment and is visited, and admits only the players of that assignment.
 type PrivateWorlds struct {
-	// maxAwake is the number of worlds that may run at the same time. A player whose world would exceed
-	// it waits until another has stopped. Lowering it stops no world.
+	// maxAwake is the maximum number of worlds that may run at the same time. At this limit, a player
+	// whose world is asleep waits until another world stops. Lowering the limit does not stop running
+	// worlds.
 	//
 	// +required
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1000
 	MaxAwake int32 `json:"maxAwake,omitempty"`
 
-	// assignedBy names the ServerGroups whose plugins may assign worlds. If unset, no plugin may.
+	// assignedBy names the ServerGroups whose plugins may assign worlds. If unset, plugins cannot assign
+	// worlds.
 	//
 	// +optional
 	// +listType=set

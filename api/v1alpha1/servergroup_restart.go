@@ -63,8 +63,8 @@ type ScheduledRestartStatus struct {
 	// +optional
 	InProgress *bool `json:"inProgress,omitempty"`
 
-	// announcedServer is the server whose players are being warned, of a scheduled restart or of the
-	// end of spec.deferUpdate.maxDelaySeconds.
+	// announcedServer is the server whose players are being warned of a restart. The cause is the
+	// schedule or spec.deferUpdate.maxDelaySeconds.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1

@@ -24,9 +24,9 @@ type Scaling struct {
 	// +kubebuilder:validation:Maximum=1000
 	MaxReplicas int32 `json:"maxReplicas,omitempty"`
 
-	// spareSlots is the number of free seats that the group keeps available. The group adds servers
-	// when it has fewer free seats. Set it to the number of players who may join before a new
-	// server is ready.
+	// spareSlots is the number of free seats that the group keeps available. The group adds servers when
+	// it has fewer free seats. Set it to the number of players that you expect to join while a new
+	// server starts.
 	//
 	// +required
 	// +kubebuilder:validation:Minimum=0
@@ -42,18 +42,18 @@ type Scaling struct {
 	// +kubebuilder:validation:Maximum=604800
 	ScaleDownStabilizationSeconds *int32 `json:"scaleDownStabilizationSeconds,omitempty"`
 
-	// consolidation lets the group shrink even when every server has players. With Enabled, the
-	// group retires the emptiest server if its players would fit on the other servers with
-	// spareSlots still free. This must be true for scaleDownStabilizationSeconds before each
-	// retirement. The players stay until they leave. Reversible also unretires such a server when
-	// the group needs seats again. Defaults to Disabled.
+	// consolidation lets the group shrink even when every server has players. With Enabled, the group
+	// retires the emptiest server if its players would fit on the other servers with spareSlots still
+	// free. This must be true for scaleDownStabilizationSeconds before each retirement. The players stay
+	// until they leave. Reversible works like Enabled, but returns a retired server to service when the
+	// group needs seats again. Defaults to Disabled.
 	//
 	// +optional
 	// +default="Disabled"
 	Consolidation Consolidation `json:"consolidation,omitempty"`
 
 	// schedules lists recurring windows in which the group has more servers. The operator creates a
-	// ScaleBoost for each window. A change restarts no pods.
+	// ScaleBoost for each window. A change does not restart pods.
 	//
 	// +optional
 	// +listType=map
@@ -96,13 +96,13 @@ type BoostScheduleStatus struct {
 	// +optional
 	LastScheduleTime *metav1.Time `json:"lastScheduleTime,omitempty"`
 
-	// openUntil is the end of that window. It is unset after the window has closed.
+	// openUntil is the end of the current window. It is unset after the window has closed.
 	//
 	// +optional
 	OpenUntil *metav1.Time `json:"openUntil,omitempty"`
 
-	// boostName names the ScaleBoost of the open window. It is unset if that boost was ended early.
-	// The operator does not create it again in this window.
+	// boostName names the ScaleBoost of the open window. It is unset if that boost was ended early. The
+	// operator does not recreate the boost in this window.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1

@@ -21,8 +21,8 @@ const (
 //
 // +kubebuilder:validation:XValidation:rule="self.type != 'ClusterIP' || !(has(self.externalTrafficPolicy) || self.ports.exists(port, has(port.nodePort)))",message="externalTrafficPolicy and nodePort are only allowed with type NodePort or LoadBalancer"
 type ServerService struct {
-	// type is ClusterIP, NodePort or LoadBalancer. With the last two, each port of the Service must
-	// have from: Anywhere in the group's ports. Defaults to ClusterIP.
+	// type is ClusterIP, NodePort or LoadBalancer. With NodePort or LoadBalancer, each port of the
+	// Service must set "from: Anywhere" in the group's ports. Defaults to ClusterIP.
 	//
 	// +optional
 	// +default="ClusterIP"

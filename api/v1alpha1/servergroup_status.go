@@ -32,8 +32,8 @@ type ServerGroupStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Phase",xDescriptors={"urn:alm:descriptor:io.kubernetes.phase"}
 	Phase GroupPhase `json:"phase,omitempty"`
 
-	// address is where players reach the Service of spec.expose. It is unset while a load balancer has no
-	// address, and for a node port while the world has no pod.
+	// address is where players reach the Service of spec.expose. It is unset while a load balancer has
+	// no address. With NodePort, it is unset while the world has no pod.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1
@@ -76,8 +76,8 @@ type ServerGroupStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Players online"
 	OnlinePlayers *int32 `json:"onlinePlayers,omitempty"`
 
-	// freeSlots is the number of free seats that the proxies can send players to. Autoscaling
-	// compares it with scaling.spareSlots.
+	// freeSlots is the number of free seats that the proxies can send players to. Autoscaling uses
+	// decision.provisional instead, which also accounts for reserved seats and starting servers.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=0
@@ -145,8 +145,8 @@ type ServerGroupStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Recent crashes"
 	RecentCrashes []Crash `json:"recentCrashes,omitempty"`
 
-	// observedPodHash is the digest of the pod that this status is based on. A restart changes it
-	// too. A change resets consecutiveFailures and crashSeries.
+	// observedPodHash is a digest of the pod settings that this status is based on. Restarting the group
+	// also changes it. A new digest resets consecutiveFailures and crashSeries.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1
@@ -155,15 +155,15 @@ type ServerGroupStatus struct {
 	ObservedPodHash string `json:"observedPodHash,omitempty"`
 
 	// crashSeries counts the recent crashes and freezes of servers that had the current spec and had
-	// been Ready. It is removed after ten minutes without one.
+	// been Ready. It is removed after ten minutes without a crash or freeze.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Series of crashes"
 	CrashSeries CrashSeries `json:"crashSeries,omitzero"`
 
-	// preferredServers says which servers new players get first during a RollingUpdate. It is Current
-	// once a server with the new spec has stayed up, and Outdated while those servers crash.
-	// Otherwise it is unset.
+	// preferredServers says which servers receive new players first during a RollingUpdate. It is
+	// Current once a server with the new spec has been Ready for update.minReadySeconds, and Outdated
+	// while a crash has paused the rollout. Otherwise it is unset.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Preferred servers"
@@ -177,13 +177,14 @@ type ServerGroupStatus struct {
 	FirstRegisteredAt *metav1.Time `json:"firstRegisteredAt,omitempty"`
 
 	// game has the version of a Ready server, and the protocols of all Ready servers. While no server
-	// runs, it keeps its value until the spec changes.
+	// runs, the field keeps its last value until the spec changes.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Game"
 	Game GameVersion `json:"game,omitzero"`
 
-	// allowedVersion is the variable VERSION with which the worlds of a Persistent group may start.
+	// allowedVersion records the value of the VERSION variable with which the worlds of a Persistent
+	// group may start.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Allowed version"
@@ -195,8 +196,9 @@ type ServerGroupStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Last start"
 	LastStart GameStart `json:"lastStart,omitzero"`
 
-	// identitySource says from where the last Ready server of a Persistent group had its players' UUIDs.
-	// In an online Network, a change to or from Name needs a confirmation.
+	// identitySource records how the last Ready server of a Persistent group obtained its players'
+	// UUIDs. The value Name means that it derived them from player names. In online mode, you must
+	// confirm a change to or from Name.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Source of UUIDs"
@@ -248,10 +250,9 @@ type ServerGroupStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Last decision",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text"}
 	LastDecision string `json:"lastDecision,omitempty"`
 
-	// decision is lastDecision of an Ephemeral group as data, with the reason for each server that
-	// a scale-down keeps. It is written only when another field of the status changes. The reasons
-	// CountUnknown, Occupied, Consolidating and Stabilizing can therefore be older than the status
-	// of a Server.
+	// decision is the structured form of an Ephemeral group's lastDecision, including why a scale-down
+	// keeps each server. It is updated only when another status field changes, so the reasons
+	// CountUnknown, Occupied, Consolidating and Stabilizing can lag behind the status of a Server.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Decision"

@@ -93,10 +93,10 @@ type ServerGroupSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Playable seats",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:number","urn:alm:descriptor:com.tectonic.ui:advanced"}
 	PlayableSlots int32 `json:"playableSlots,omitempty"`
 
-	// enforcePlayableSlots refuses logins to a server whose playable seats are taken, even if the
-	// player requests that server by name. Players with the permission spawnery.join.full.<group>
-	// may still join, up to maxPlayers, and do not count towards this limit. A change applies to
-	// running servers and kicks no players. Defaults to false.
+	// enforcePlayableSlots refuses logins to a server whose playable seats are taken, even if the player
+	// requests that server by name. Players with the permission spawnery.join.full.<group> may still
+	// join, up to maxPlayers, and do not count towards this limit. A change applies to running servers
+	// and does not kick players. Defaults to false.
 	//
 	// +optional
 	// +default=false
@@ -152,30 +152,30 @@ type ServerGroupSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Storage (Persistent)"
 	Storage Storage `json:"storage,omitzero"`
 
-	// backup defines the backups of the worlds. It is only allowed for a Persistent group. A change
-	// restarts no pods.
+	// backup defines the backups of the worlds. It is only allowed for a Persistent group. A change does
+	// not restart pods.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Backup (Persistent)"
 	Backup BackupPolicy `json:"backup,omitzero"`
 
-	// scheduledRestart restarts the servers at fixed times. It is only allowed for a Persistent group.
-	// A change restarts no pods.
+	// scheduledRestart restarts the servers at fixed times. It is only allowed for a Persistent group. A
+	// change does not restart pods.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Scheduled restart (Persistent)"
 	ScheduledRestart ScheduledRestart `json:"scheduledRestart,omitzero"`
 
-	// sleep stops a world that has no players, and starts it again when a player joins. It applies
-	// only to a Persistent group. A change restarts no pods.
+	// sleep stops a world that has no players, and starts it again when a player joins. It applies only
+	// to a Persistent group. A change does not restart pods.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Sleep (Persistent)"
 	Sleep Sleep `json:"sleep,omitzero"`
 
-	// privateWorlds makes the group a pool of worlds, which WorldAssignments give to players. replicas
-	// limits their number. Without sleep, a world sleeps after 300 seconds. It applies only to a
-	// Persistent group.
+	// privateWorlds makes the group a pool of worlds, which WorldAssignments give to players.
+	// spec.replicas limits the number of worlds. If spec.sleep is unset, an empty world sleeps after 300
+	// seconds. The field applies only to a Persistent group.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Private worlds (Persistent)",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
@@ -192,8 +192,8 @@ type ServerGroupSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Stopped worlds (Persistent)",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	StoppedOrdinals []int32 `json:"stoppedOrdinals,omitempty"`
 
-	// deferUpdate lets each server keep an old spec until its world is empty or asleep. It applies
-	// only to a Persistent group. If unset, the servers are recreated at once, one at a time.
+	// deferUpdate lets each server keep an old spec until its world is empty or asleep. It applies only
+	// to a Persistent group. If unset, the servers are recreated without this delay, one at a time.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Defer updates (Persistent)",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
@@ -227,10 +227,11 @@ type ServerGroupSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Termination grace period in seconds",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:number","urn:alm:descriptor:com.tectonic.ui:advanced"}
 	TerminationGracePeriodSeconds int32 `json:"terminationGracePeriodSeconds,omitempty"`
 
-	// failedRetentionSeconds is the number of seconds for which a failed server is kept for
-	// diagnosis. In a Persistent group, the server is not replaced during this time, unless its spec
-	// is corrected or its game is frozen. An Ephemeral group keeps only the server that failed last,
-	// unless it hangs with an old spec. Defaults to 3600.
+	// failedRetentionSeconds is the number of seconds for which a failed server is kept for diagnosis.
+	// In a Persistent group, the server is not replaced during this time, unless you correct the spec,
+	// the game is frozen, or a group with spec.sleep retries earlier. An Ephemeral group keeps only the
+	// server that failed last. If that server is frozen or missed its startup deadline, it is deleted
+	// once its spec is outdated. Defaults to 3600.
 	//
 	// +optional
 	// +default=3600
@@ -268,15 +269,15 @@ type ServerGroupSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Ports",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	Ports []ServerPort `json:"ports,omitempty"`
 
-	// service makes the operator create the Service <group>-server for some of the ports. A change
-	// restarts no pods. If unset, the group has no Service.
+	// service makes the operator create the Service <group>-server for some of the ports. A change does
+	// not restart pods. If unset, the group has no Service.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Service",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	Service ServerService `json:"service,omitzero"`
 
 	// expose makes the operator create the Service <group>-game, through which players join without a
-	// proxy. It needs server.authentication: Game. A change restarts no pods.
+	// proxy. It needs server.authentication: Game. A change does not restart pods.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Expose without a proxy (Persistent)",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
@@ -362,9 +363,9 @@ type ServerGroupSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Init containers",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	InitContainers []Container `json:"initContainers,omitempty"`
 
-	// sidecars run beside the game. They start before it, are restarted when they exit, and are
-	// stopped after it. A sidecar that crashes while the game runs does not affect the server's
-	// phase. The Server's condition SidecarsRunning reports it.
+	// sidecars run beside the game. They start before it, are restarted when they exit, and are stopped
+	// after it. A sidecar that crashes while the game runs does not affect the server's phase. The
+	// Server's SidecarsRunning condition reports the crash.
 	//
 	// +optional
 	// +listType=map
@@ -386,7 +387,8 @@ type ServerGroupSpec struct {
 	ConfigOverlay []ConfigOverlay `json:"configOverlay,omitempty"`
 
 	// rolloutOnConfigMapChange replaces the servers when the content of a ConfigMap that they use
-	// changes. Setting or removing it also replaces them. Secrets are not followed. Defaults to false.
+	// changes. Setting or removing this field also replaces the servers. It does not apply to Secrets.
+	// Defaults to false.
 	//
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Roll out on ConfigMap changes",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:booleanSwitch","urn:alm:descriptor:com.tectonic.ui:advanced"}
@@ -417,8 +419,8 @@ type ServerGroupSpec struct {
 	Scheduling *Scheduling `json:"scheduling,omitempty"`
 
 	// serviceAccountName names the ServiceAccount of the pods. The game, the init containers and the
-	// sidecars get its token. The name must start with spawnery-game-, which is how an account allows
-	// every ServerGroup of its namespace to use it. If unset, they get no token.
+	// sidecars get its token. The name must start with spawnery-game-. Every ServerGroup in the
+	// namespace can use any account with this prefix. If unset, these containers do not get a token.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1
@@ -467,10 +469,10 @@ type ServerGroup struct {
 	// spec is the desired state of the ServerGroup. Changing image, imagePullPolicy, maxPlayers, server,
 	// configOverlay, rolloutOnConfigMapChange, ports, command, args, env, envFrom, mounts, volumes,
 	// volumeMounts, initContainers, sidecars, resources, agentResources, scheduling, podMetadata,
-	// serviceAccountName or terminationGracePeriodSeconds replaces the servers. An Ephemeral group follows
-	// the settings in update. A Persistent group drains and recreates one server at a time, and keeps each
-	// server's claim. An entry of storage.existingClaims replaces only the server of its ordinal.
-	// All other fields apply to running servers.
+	// serviceAccountName or terminationGracePeriodSeconds replaces the servers. An Ephemeral group
+	// follows the settings in update. A Persistent group drains and recreates one server at a time, and
+	// keeps each server's claim. Changing an entry of storage.existingClaims replaces only the server of
+	// its ordinal. All other fields apply to running servers.
 	//
 	// +required
 	Spec ServerGroupSpec `json:"spec,omitzero"`

@@ -1421,25 +1421,26 @@ spec:
     * **Network** holds the settings that all proxies and servers of a namespace
       share: online mode, permissions, and the secret that authenticates the proxies.
     * **ProxyGroup** runs the proxies. They authenticate players, choose a server,
-      hold players until a seat is free, and move players off servers that are
-      shutting down. They can also stand behind your own Velocity proxy.
+      let players wait for a free seat, and move players off servers that are
+      shutting down. They can also run behind your own Velocity proxy.
     * **ServerGroup** of type Ephemeral runs lobbies and minigames. You set the
       number of seats to keep free, and the minimum and maximum number of servers.
       A scale-down never deletes a server that has players.
     * **ServerGroup** of type Persistent runs numbered worlds, each with a
       PersistentVolumeClaim. The operator has no permission to delete claims.
+    * **WorldAssignment** gives a private world to a player or a party.
     * **ExternalServer** adds a server that runs outside the cluster, by its address.
     * **ScaleBoost** temporarily raises the minimum size of a group, for example for
       an event, without a change to the group's manifest.
-    * **Backup** and **Restore** copy a world to a restic repository, and from there
+    * **Backup** copies a world to a restic repository, and **Restore** copies it back
       to a new claim. A Persistent group can schedule its backups.
     * **JoinRule** is a ban, an allowlist, a maintenance mode or a queue.
-    * **Server** is a single server that the operator creates. Deleting it moves its
-      players to other servers and then replaces it.
+    * **Server** is a single server that the operator creates. If you delete a Server,
+      its players move to other servers, and its group replaces it if needed.
 
     A sidecar connects each server to the operator, so your server image runs
     unmodified. The operator never edits the specs that you write, so GitOps tools see
-    no drift. It cannot list or watch Secrets. Servers and proxies keep running while
+    no drift. The operator cannot list or watch Secrets. Servers and proxies keep running while
     the operator is down or is upgraded. Problems and delays are reported as status conditions.
 
     To get started, install the operator and create a namespace for your network.
@@ -1457,7 +1458,7 @@ spec:
     * You must accept the [Minecraft EULA](https://aka.ms/MinecraftEULA), either in
       the server image or with `server.acceptEula: true` in the group. The examples
       set this field. They run Paper, which each server downloads when it starts.
-    * The expose type NodePort needs a node port that your players can reach.
+    * With `expose.type: NodePort`, you need a node port that your players can reach.
     * Persistent groups need a StorageClass. Claims are kept when you delete a group,
       a Network or the operator.
     * In online mode, the proxies must be able to reach Mojang's session server.
