@@ -12,8 +12,8 @@ func isSafe(refusal string) bool {
 	return strings.HasSuffix(refusal, ": "+reworded) || slices.Contains(safeChanges, refusal)
 }
 
-// safeChanges are the reviewed refusals. docs/getting-started/install-olm.md lists the upgrades
-// that they affect.
+// safeChanges are the reviewed refusals. They affect only the releases in upgradeWithoutCheck, as
+// docs/known-issues.md tells users.
 var safeChanges = []string{
 	// These rules apply only if a field is set that 0.1.0 does not have.
 	"Network ^.spec: rule added: !has(self.networkPolicyEgress) || self.networkPolicy == 'Strict'",
@@ -76,7 +76,7 @@ var safeChanges = []string{
 	// These rules apply only if a field for backups or restarts is set, which 0.2.0 does not have.
 	"ServerGroup ^.spec: rule added: !has(self.backup) || self.type == 'Persistent'",
 	"ServerGroup ^.spec: rule added: !has(self.scheduledRestart) || self.type == 'Persistent'",
-	// These rules apply only if upstream is set, which no earlier release has.
+	// These rules apply only if upstream is set, which 0.2.0 does not have.
 	"ProxyGroup ^.spec: rule added: has(self.upstream) == has(oldSelf.upstream)",
 	"ProxyGroup ^.spec: rule added: !has(self.upstream) || !has(self.config.proxyProtocol)",
 	"ProxyGroup ^.spec: rule added: !has(self.upstream) || !has(self.config.sessionServerLimits)",
