@@ -135,12 +135,6 @@ var _ = Describe("The operator under OLM", Ordered, Label("olm"), func() {
 		catalog.publish(current)
 		installed = current
 		waitUntilInstalled(installed)
-		// The ticket key is the only object that an earlier release lacks.
-		const ticketKey = "Secret production-tickets"
-		Eventually(networkObjects).Should(HaveKey(ticketKey))
-		if _, existed := original[ticketKey]; !existed {
-			original[ticketKey] = networkObjects()[ticketKey]
-		}
 		Expect(networkObjects()).To(Equal(original), "the upgrade must not recreate an object or change a spec")
 
 		By("waiting for the lease to move to the new manager")
@@ -163,7 +157,7 @@ var _ = Describe("The operator under OLM", Ordered, Label("olm"), func() {
 		Expect(toFirstWrite).To(BeNumerically("<", maxTimeToFirstWrite))
 	})
 
-	It("serves a kind that the last release lacks", Label("upgrade"), func() {
+	It("serves the example ExternalServer after the upgrade", Label("upgrade"), func() {
 		examples := current.examples()
 		external := examples[slices.IndexFunc(examples, func(example *unstructured.Unstructured) bool { return example.GetKind() == "ExternalServer" })]
 		unstructured.RemoveNestedField(external.Object, "status")
