@@ -4,9 +4,10 @@
 # Tests the operator under OLM on a real node, and leaves go test's report in
 # bin/reports. It needs root, and the old commits that it upgrades from.
 #
-#   RUN=label    only one of release, commit, tickets, stored, private, direct or sdk
+#   RUN=label    only one of release, commit, tickets, stored, private, direct, plugin or sdk
 #
 # The runs v1 and dockerfiles need other programs, so each has its own make target.
+# v1plugin is the part of v1 that starts from 0.5.0.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 bin=$(realpath "${BIN:-bin}")
@@ -24,12 +25,27 @@ rebuild() {
 	fi
 }
 
+# old_plugin VERSION builds the kubectl plugin of a release, once.
+old_plugin() {
+	local plugin=$work/kubectl-spawnery-$1 commit
+	if [[ -f $plugin ]]; then return; fi
+	commit=$(sed -n 's/^ *"commit": "\(.*\)",$/\1/p' "bundles/$1.json")
+	mkdir -p "$plugin.source"
+	git archive "$commit" | tar --extract --directory="$plugin.source"
+	go build -C "$plugin.source" -ldflags '-s -w' -o "$plugin" ./cmd/kubectl-spawnery
+	rm -rf "$plugin.source"
+}
+
 if selected release sdk; then hack/released.sh 0.1.0; fi
 if selected release commit; then rebuild 615ca04; fi
 if selected tickets; then hack/released.sh 0.2.0; fi
 if selected stored; then rebuild 12d35fd; fi
 if selected private v1; then hack/released.sh 0.3.0; fi
 if selected direct v1; then hack/released.sh 0.4.0; fi
+if selected plugin v1 v1plugin; then
+	hack/released.sh 0.5.0
+	old_plugin 0.5.0
+fi
 if [[ ${RUN:-} = dockerfiles ]]; then
 	go mod download
 	hack/image-minestom.sh "$work/minestom.tar"
@@ -38,7 +54,7 @@ rm -rf "$work/working-tree"
 hack/image.sh "$work/working-tree/operator.tar" spawnery.test/operator:dev >/dev/null
 cp -r bundle "$work/working-tree/"
 go build -ldflags '-s -w' -o "$work/double" ./test/double
-if selected direct; then go build -o "$work/" ./cmd/kubectl-spawnery; fi
+if selected direct plugin v1 v1plugin; then go build -o "$work/" ./cmd/kubectl-spawnery; fi
 
 RUN=${RUN:-'!v1 && !dockerfiles'}
 

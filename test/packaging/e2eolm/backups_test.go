@@ -39,6 +39,7 @@ type worldSnapshot struct {
 // addRepository gives the world's group a restic repository on a claim.
 func addRepository(ctx context.Context) {
 	GinkgoHelper()
+	registry.push(ctx, resticImage, readImage(ctx, inBin("image", "restic.tar")))
 	kubectl(ctx, "apply", "-f", "testdata/repository.yaml")
 	useRepository(ctx, survival)
 }

@@ -7,8 +7,6 @@ package e2eolm
 import (
 	"context"
 	"net"
-	"os"
-	"path/filepath"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
@@ -44,11 +42,8 @@ var _ = Describe("A Subscription to release 0.4.0, with players, a world without
 	itUpgrades(&stored)
 
 	It("copies files to and from an old pod's world and a sleeping world", func(ctx SpecContext) {
-		Expect(os.WriteFile(filepath.Join(tempDir, "rules.txt"), []byte("Be kind."), 0o644)).To(Succeed())
-		plugin := inBin("e2e-olm", "kubectl-spawnery")
 		for _, world := range []string{directServer, islandServer} {
-			run(newCommand(ctx, plugin, "files", "put", world, "rules.txt", "rules.txt", inNetwork))
-			Expect(newCommand(ctx, plugin, "files", "cat", world, "rules.txt", inNetwork).Output()).To(BeEquivalentTo("Be kind."))
+			currentPlugin.putAndGet(ctx, world, "Be kind.")
 		}
 		Expect(network.direct.Disconnected()).To(Succeed())
 	})

@@ -8,7 +8,7 @@
 // own network. The game servers are the test double, and the players are bots. OLM's package
 // server, which only serves the console's list of operators, is not installed.
 //
-// Two containers have their own targets. `make e2e-olm-v1` runs OLM v1 instead, with certificates
+// Some containers have their own targets. `make e2e-olm-v1` runs OLM v1 instead, with certificates
 // from the test in place of cert-manager. `make e2e-dockerfiles` runs no OLM, and builds its images
 // with buildah on local base images.
 //

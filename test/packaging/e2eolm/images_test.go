@@ -41,10 +41,9 @@ var toolImages map[string]v1.Image
 func buildToolImages(ctx context.Context) {
 	GinkgoHelper()
 	toolImages = map[string]v1.Image{
-		olmImage:    withShell(ctx, inBin("olm-operator")+"=/bin/olm", inBin("catalog-operator")+"=/bin/catalog", inBin("cpb")+"=/bin/cpb"),
-		opmImage:    opmWith(ctx),
-		shellImage:  withShell(ctx),
-		resticImage: readImage(ctx, inBin("image", "restic.tar")),
+		olmImage:   withShell(ctx, inBin("olm-operator")+"=/bin/olm", inBin("catalog-operator")+"=/bin/catalog", inBin("cpb")+"=/bin/cpb"),
+		opmImage:   opmWith(ctx),
+		shellImage: withShell(ctx),
 	}
 }
 

@@ -55,6 +55,12 @@ func replaceCatalog(ctx context.Context, catalog olmtest.Catalog) {
 	patchSpec(ctx, "catalogsource/spawnery", fmt.Sprintf(`{"image": %q}`, imageName))
 }
 
+func upgradeSubscription(ctx context.Context, old, current version) {
+	GinkgoHelper()
+	replaceCatalog(ctx, olmtest.Catalog{Stable: entries(old, current)})
+	waitUntilInstalled(ctx, current)
+}
+
 // patchSpec merges JSON into the spec of an object in the operator's namespace.
 func patchSpec(ctx context.Context, object, spec string) {
 	GinkgoHelper()

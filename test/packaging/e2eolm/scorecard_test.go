@@ -9,11 +9,14 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"strings"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	scorecard "github.com/operator-framework/api/pkg/apis/scorecard/v1alpha3"
 	"sigs.k8s.io/yaml"
+
+	"github.com/spawnery/spawnery-operator/test/scorecard/broken"
 )
 
 const inScorecard = "--namespace=scorecard"
@@ -47,6 +50,19 @@ func prepareScorecard(ctx context.Context, bundleDir string) string {
 	file := filepath.Join(newDir(), "config.yaml")
 	Expect(os.WriteFile(file, content, 0o644)).To(Succeed())
 	return file
+}
+
+func expectScorecardPasses(ctx context.Context, bundleDir, config string) {
+	GinkgoHelper()
+	results, err := runScorecard(ctx, bundleDir, "--config", config)
+	var report strings.Builder
+	for _, result := range results {
+		report.WriteString("\n" + result.Name + ": " + string(result.State))
+	}
+	AddReportEntry("scorecard", report.String())
+	Expect(results).To(HaveEach(HaveField("State", scorecard.PassState)))
+	Expect(results).To(HaveLen(6+len(broken.Bundles)), "the built-in and the custom tests")
+	Expect(err).NotTo(HaveOccurred())
 }
 
 // runScorecard returns the results of the tests, and an error if the scorecard's exit code is not 0.

@@ -46,15 +46,7 @@ var _ = Describe("operator-sdk", Ordered, ContinueOnFailure, Label("sdk"), func(
 		})
 
 		It("passes every test in pods", func(ctx SpecContext) {
-			results, err := runScorecard(ctx, current.Dir, "--config", config)
-			var report strings.Builder
-			for _, result := range results {
-				report.WriteString("\n" + result.Name + ": " + string(result.State))
-			}
-			AddReportEntry("scorecard", report.String())
-			Expect(results).To(HaveEach(HaveField("State", scorecard.PassState)))
-			Expect(results).To(HaveLen(6+len(broken.Bundles)), "the built-in and the custom tests")
-			Expect(err).NotTo(HaveOccurred())
+			expectScorecardPasses(ctx, current.Dir, config)
 		})
 
 		for _, defect := range broken.Bundles {

@@ -37,10 +37,21 @@ var _ = Describe("A Subscription to commit 12d35fd, with players, a backup and a
 // create installs a version, and lets it store a network, a backup and a ban.
 func (s *storedData) create(ctx context.Context, old version) {
 	GinkgoHelper()
+	s.subscribe(ctx, old)
+	s.network.start(ctx)
+	s.backUpAndBan(ctx)
+}
+
+// subscribe installs a version with OLM v0.
+func (s *storedData) subscribe(ctx context.Context, old version) {
+	GinkgoHelper()
 	s.old, s.current = old, publishWorkingTree(ctx)
 	install(ctx, olmtest.Catalog{Stable: entries(old)})
 	waitUntilInstalled(ctx, old)
-	s.network.start(ctx)
+}
+
+func (s *storedData) backUpAndBan(ctx context.Context) {
+	GinkgoHelper()
 	addRepository(ctx)
 	s.snapshot = s.network.backUp(ctx, "before-upgrade")
 	s.network.ban(ctx)
@@ -48,10 +59,18 @@ func (s *storedData) create(ctx context.Context, old version) {
 
 // itUpgrades adds the upgrade, and the specs that need the old pods.
 func itUpgrades(s *storedData) {
-	It("keeps the ban in the old proxy", func(ctx SpecContext) {
+	itReplacesTheManager(s, upgradeSubscription)
+	itKeepsTheNetwork(&s.network, &s.current)
+}
+
+// upgradeFunc upgrades the operator, and waits until the new manager is the leader.
+type upgradeFunc func(ctx context.Context, old, current version)
+
+// itReplacesTheManager adds the upgrade. All old servers and proxies still run after these specs.
+func itReplacesTheManager(s *storedData, upgrade upgradeFunc) {
+	It("upgrades, and keeps the ban in the old proxy", func(ctx SpecContext) {
 		s.network.remember(ctx)
-		replaceCatalog(ctx, olmtest.Catalog{Stable: entries(s.old, s.current)})
-		waitUntilInstalled(ctx, s.current)
+		upgrade(ctx, s.old, s.current)
 		Consistently(ctx, s.network.joinAsBanned).WithTimeout(threeResyncs / 3).WithPolling(time.Second).Should(beRefusedByBan())
 	})
 
@@ -60,8 +79,6 @@ func itUpgrades(s *storedData) {
 		Expect(s.network.backUp(ctx, "after-upgrade").id).NotTo(Equal(s.snapshot.id))
 		s.network.remember(ctx)
 	})
-
-	itKeepsTheNetwork(&s.network, &s.current)
 }
 
 // itRestoresAndBans adds the specs after which the first players are gone.

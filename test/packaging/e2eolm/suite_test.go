@@ -81,11 +81,12 @@ func newCommand(ctx context.Context, program string, args ...string) *exec.Cmd {
 	return command
 }
 
-// run expects a command to succeed.
-func run(command *exec.Cmd) {
+// run expects a command to succeed, and returns its output.
+func run(command *exec.Cmd) string {
 	GinkgoHelper()
 	out, err := command.CombinedOutput()
 	Expect(err).NotTo(HaveOccurred(), "%s\n%s", command, out)
+	return string(out)
 }
 
 func readFile(path string) []byte {

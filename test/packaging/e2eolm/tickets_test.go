@@ -61,8 +61,7 @@ var _ = Describe("A Subscription to release 0.2.0, with players", Ordered, Label
 	})
 
 	It("replaces no pod, and names the proxy that lacks the ticket key", func(ctx SpecContext) {
-		replaceCatalog(ctx, olmtest.Catalog{Stable: entries(old, current)})
-		waitUntilInstalled(ctx, current)
+		upgradeSubscription(ctx, old, current)
 		network.expectUnchanged(ctx)
 		Eventually(ctx, ticketCondition).Should(SatisfyAll(HavePrefix("False"), ContainSubstring(edge+"-proxy-")))
 		Expect(accepts(ctx, framework.ForwardingSecret, "Early")).To(BeTrue())

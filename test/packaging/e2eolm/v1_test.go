@@ -95,10 +95,17 @@ func installExtension(ctx context.Context, release string) (version, version) {
 
 func itUpgradesTheExtension(old, current *version) {
 	It("upgrades to the working tree with the CRD check on", func(ctx SpecContext) {
-		runV1Block(ctx, upgradeBlock, *old, *current)
-		Eventually(ctx, extension).WithArguments(installedVersion).Should(Equal(current.csvName))
-		waitForManager(ctx, current.operatorImage)
+		upgradeExtension(ctx, *old, *current)
 	})
+}
+
+// upgradeExtension upgrades with the CRD check on, which is OLM's default.
+func upgradeExtension(ctx context.Context, old, current version) {
+	GinkgoHelper()
+	Expect(extension(ctx, "{.spec.install.preflight}")).To(BeEmpty(), "the manual must not configure the CRD check")
+	runV1Block(ctx, upgradeBlock, old, current)
+	Eventually(ctx, extension).WithArguments(installedVersion).Should(Equal(current.csvName))
+	waitForManager(ctx, current.operatorImage)
 }
 
 // runV1Block publishes a catalog of the versions. It then runs the manual's code block that contains
