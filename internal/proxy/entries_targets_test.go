@@ -50,7 +50,7 @@ func TestSwitchOfMemberCancelsTheWaitOfTheParty(t *testing.T) {
 	go func() {
 		result <- f.manager.store.MoveParty(f.ctx, partyRequest("survival", "Ada", "Ben"), func(*agentv1alpha1.Answer) {})
 	}()
-	f.expectChat(ada, "Your party waits")
+	f.expectChat(ada, "Your party is waiting")
 	f.choose(ada, "pvp")
 	if got := <-result; got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_REFUSED {
 		t.Errorf("response = %v, want REFUSED", got)

@@ -79,5 +79,5 @@ func TestLabelsNeitherJoinNorPassAQueue(t *testing.T) {
 	f.sendToMap(f.b, ben, "survival", "dojo", `survival has no free seat on an open server with the labels map="dojo"`)
 	f.enqueue(f.a, "Ada")
 	f.waitForLength(1)
-	f.sendToMap(f.b, ben, "survival", "dojo", "players are in the queue for survival; connect without labels to join the queue")
+	f.sendToMap(f.b, ben, "survival", "dojo", "players are in the queue for survival; to add the player to the queue, repeat the request without labels")
 }

@@ -160,7 +160,7 @@ func (f *partyFixture) beginWait(to string, names ...string) <-chan *agentv1alph
 		f.t.Fatalf("first response = %v, want a wait", first)
 	}
 	for _, name := range names {
-		f.expectChat(f.bots[name], "Your party waits for a server with room in "+to)
+		f.expectChat(f.bots[name], "Your party is waiting for a server in "+to)
 	}
 	return answers
 }
@@ -225,7 +225,7 @@ func TestPartyThatFitsNowhereWaitsForNewServer(t *testing.T) {
 	}
 	result := f.beginWait("arena", party...)
 	f.expectDemand(model.Party{Size: 4, From: "lobby-a"})
-	f.eventually("Ben sees the wait", func() bool { return strings.HasPrefix(f.bots["Ben"].ActionBar(), "Your party waits for arena: ") })
+	f.eventually("Ben sees the wait", func() bool { return strings.HasPrefix(f.bots["Ben"].ActionBar(), "Your party is waiting for arena: ") })
 	f.expectRefused(f.move(partyRequest("arena-a", "Ben")), "Ben: the player is in a party that is already on its way to arena")
 
 	f.addArena("arena-d", 4)
@@ -244,7 +244,7 @@ func TestPartyWaitEndsForAllAtDeadline(t *testing.T) {
 	f := newPartyFixture(n, nil, "Ada", "Ben")
 	f.expectRefused(<-f.beginWait("arena", "Ada", "Ben"), "arena has no room for a party of 2")
 	for _, b := range f.bots {
-		f.expectChat(b, "arena had no room for your party in time.")
+		f.expectChat(b, "arena still has no room for your party, so the wait has ended.")
 	}
 	f.expectDemand()
 }
@@ -272,7 +272,7 @@ func TestPartyWaitEndsWithoutManager(t *testing.T) {
 	f.beginWait("arena", "Ada", "Ben")
 	f.manager.stop()
 	for _, b := range f.bots {
-		f.expectChat(b, "arena had no room for your party in time.")
+		f.expectChat(b, "arena still has no room for your party, so the wait has ended.")
 	}
 }
 

@@ -261,7 +261,7 @@ func TestPassedClientIsToldWhenToRetry(t *testing.T) {
 	b := f.pass("Ada")
 	f.eventually("Ada waits", func() bool { return len(f.proxy.namedWorlds()) == 1 })
 	fake.Step(passthrough.MaxWait)
-	if got := f.waitForDisconnect(b); !strings.HasPrefix(got, "survival is starting, which last took 95") {
+	if got := f.waitForDisconnect(b); !strings.HasPrefix(got, "survival is starting. The last start took 95") {
 		t.Errorf("reason = %q, want the time of the last start", got)
 	}
 	f.changeWorlds(stopAll)
@@ -291,7 +291,7 @@ func TestNobodyIsMovedToOrFromAPassedWorld(t *testing.T) {
 	for _, target := range []string{"survival", "survival-0"} {
 		b.ClearLines()
 		f.runCommand(b, "server "+target)
-		f.expectChat(b, "survival logs its players in itself, so you cannot be moved there.")
+		f.expectChat(b, "survival has a separate login, so you cannot be moved there.")
 	}
 	f.setDoor("lobby-a", agentv1alpha1.DoorState_DOOR_STATE_MOVING)
 	f.eventually("Ada finds no seat", func() bool { return f.proxy.drainProgress().GetWithoutSeat() == 1 })

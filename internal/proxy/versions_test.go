@@ -26,7 +26,7 @@ func TestPlayersReadTheVersionsThatTheServersAccept(t *testing.T) {
 		"one version":                       {[]int32{775}, []string{"survival", "missing"}, 775, "Please join with Minecraft 26.1."},
 		"ViaVersion":                        {[]int32{763, 769, 775, 776, 777}, []string{"survival"}, 777, "Please join with Minecraft 1.21.4, 26.1 - 26.3."},
 		"a later group that may accept all": {[]int32{775}, []string{"survival", "lobby"}, 777, "This network supports Minecraft 1.20.5 to " + newestRelease + "."},
-		"an unsupported game":               {[]int32{unknownProtocol}, []string{"survival"}, 0, "The servers run Minecraft 99.1, which this network does not support. Please tell its owner."},
+		"an unsupported game":               {[]int32{unknownProtocol}, []string{"survival"}, 0, "The servers run Minecraft 99.1, which this network does not support. Please tell the network's owner."},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newWorldFixture(t, tt.fallback...)

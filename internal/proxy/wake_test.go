@@ -117,7 +117,7 @@ func TestEveryKindOfMoveWakesSleepingGroup(t *testing.T) {
 			f.runCommand(f.ada, "server")
 			f.expectChat(f.ada, "arena: starts when you join")
 			if lines := f.ada.Lines(); slices.ContainsFunc(lines, func(line string) bool {
-				return line == messageCancelled || line == messageNoServer || strings.HasPrefix(line, "Connecting is slow")
+				return line == messageCancelled || line == messageNoServer || strings.HasPrefix(line, "Connecting is taking longer")
 			}) {
 				t.Errorf("chat lines = %q, want no failure", lines)
 			}

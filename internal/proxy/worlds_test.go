@@ -318,11 +318,11 @@ func TestPlayerSeesProgressAndDelaysOfWake(t *testing.T) {
 		t.Helper()
 		f.eventually("the action bar shows "+text, func() bool { return strings.Contains(ada.ActionBar(), text) })
 	}
-	expect("so far. The last start took 42.")
+	expect("so far. The last start took 42 seconds.")
 	f.changeWorlds(delayAll(agentv1alpha1.WakeDelay_WAKE_DELAY_BACKUP))
-	expect("survival-0 starts when its backup has ended.")
+	expect("survival-0 will start when its backup has finished.")
 	f.changeWorlds(delayAll(agentv1alpha1.WakeDelay_WAKE_DELAY_BACK_OFF))
-	expect("survival-0 failed to start, and tries again soon.")
+	expect("survival-0 failed to start, and will try again soon.")
 	f.expectWake(ada, "survival-0")
 }
 

@@ -70,15 +70,15 @@ var rules = []Rule{
 		deletionRequested, staticNote("Deletion was requested, and the server has no players."),
 	},
 	{
-		"the server is Persistent and was Ready, its game has crashed without exiting, and a new pod could start", afterReady, terminating, 0, v1alpha1.ReasonGameCrashed,
+		"the server is Persistent and was Ready, its game has crashed without exiting, and a new pod would be able to start", afterReady, terminating, 0, v1alpha1.ReasonGameCrashed,
 		deadWorld, staticNote(deadSentence + " The server's pod is replaced, and the claim is kept."),
 	},
 	{
-		"the server is Persistent, its game has been frozen for startupDeadlineSeconds, and a new pod could start", afterReady, terminating, 0, v1alpha1.ReasonUnresponsive,
+		"the server is Persistent, its game has been frozen for startupDeadlineSeconds, and a new pod would be able to start", afterReady, terminating, 0, v1alpha1.ReasonUnresponsive,
 		frozenWorld, limitNote("The game has not responded for %s (startupDeadlineSeconds). The server's pod is replaced, and the claim is kept.", startupLimit),
 	},
 	{
-		"a Persistent server's game was stopped, the kubelet delays the restart (the fourth or later), and a new pod could start", serving, terminating, 0, v1alpha1.ReasonGameNotReady,
+		"a Persistent server's game has stopped cleanly after at least three container restarts, and a new pod would be able to start", serving, terminating, 0, v1alpha1.ReasonGameNotReady,
 		all(isWorld, podIs(PodFinished)), staticNote("The game was stopped. The pod is replaced, because the kubelet would delay the restart of the container."),
 	},
 	{
@@ -90,7 +90,7 @@ var rules = []Rule{
 		podIs(PodOutOfMemory), outOfMemoryNote,
 	},
 	{
-		"preparing its game failed", serving, failed, 0, v1alpha1.ReasonPrepareFailed,
+		"the pod's prepare container has failed", serving, failed, 0, v1alpha1.ReasonPrepareFailed,
 		podIs(PodPrepareFailed), detailNote("Preparing the game failed"),
 	},
 	{
@@ -131,7 +131,7 @@ var rules = []Rule{
 		podStarted, staticNote("The pod is running, and the game is starting."),
 	},
 	{
-		"another pod uses its name", from(pending), pending, 0, v1alpha1.ReasonGameNotReady,
+		"another pod uses the server's name", from(pending), pending, 0, v1alpha1.ReasonGameNotReady,
 		nameInUse, staticNote("Another pod uses the same name. Waiting until the name is free."),
 	},
 	{
@@ -202,7 +202,7 @@ var rules = []Rule{
 		podGone, staticNote("The pod has stopped, so there are no players to wait for."),
 	},
 	{
-		"the server has no players, and no player can still be connecting to its world", from(retiring), terminating, 0, keepReason,
+		"the server has no players, and no player is still connecting to it", from(retiring), terminating, 0, keepReason,
 		all(not(occupied), not(mayStayAwake)), staticNote("The last player has left."),
 	},
 	{

@@ -97,7 +97,7 @@ func TestPinLimitsRollout(t *testing.T) {
 	}
 	in.Boosts = boosts.Effect{Pin: model.Pin{Name: "event", Replicas: 2}}
 	plan := Decide(in)
-	if want := "there is no room for the first server with the new spec; raise maxReplicas or the boost that pins the group"; len(plan.Create) != 0 || plan.Rollout.Note != want {
+	if want := "there is no room for the first server with the new spec; raise maxReplicas or, if a boost pins the group, the size of that boost"; len(plan.Create) != 0 || plan.Rollout.Note != want {
 		t.Errorf("creates = %d, note = %q, want 0 and %q", len(plan.Create), plan.Rollout.Note, want)
 	}
 }

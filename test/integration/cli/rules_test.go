@@ -139,10 +139,10 @@ var _ = Describe("the commands for JoinRules", func() {
 			"allowlist on":                                 "the allowlist is empty",
 			"allowlist add":                                "PLAYER is missing",
 			"allowlist show":                               "use on, off, add or remove",
-			"allowlist off --for=1h":                       "only for on and add",
+			"allowlist off --for=1h":                       "only for allowlist on and allowlist add",
 			"maintenance":                                  "on or off is missing",
-			"maintenance hub":                              "use on, or use off",
-			"maintenance off --for=1h":                     "without --for",
+			"maintenance hub":                              `use "on" or "off"`,
+			"maintenance off --for=1h":                     `--reason only with "on"`,
 			"maintenance on lobby":                         `no ServerGroup or ExternalServer named "lobby"`,
 		} {
 			Expect(n.refusal(ctx, "admin", strings.Fields(line)...)).To(ContainSubstring(want))

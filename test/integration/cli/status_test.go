@@ -77,7 +77,7 @@ networks:
 		Expect(env.Client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: "group0"}, group)).To(Succeed())
 		for message, reason := range map[string]string{
 			"group0-s0, group0-s2: create 2": v1alpha1.EventServerCreated, "group0-s01: create 1": v1alpha1.EventServerCreated,
-			"no server has failed to start recently; 2 of 6 attempts failed": v1alpha1.ReasonNoRecentFailures,
+			"no server has failed to start recently; earlier, 2 of 6 attempts failed": v1alpha1.ReasonNoRecentFailures,
 		} {
 			Expect(env.Client.Create(ctx, &corev1.Event{
 				ObjectMeta:     metav1.ObjectMeta{Namespace: namespace, GenerateName: "created-"},

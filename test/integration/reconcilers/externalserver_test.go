@@ -209,7 +209,7 @@ var _ = Describe("An ExternalServer", Label("network"), func() {
 		startExternal()
 		before := get[corev1.Pod](moddedPod)
 		f.nodes.cordon(before.Spec.NodeName)
-		expect("NodeDraining", "True NodeDraining: modded-external on "+before.Spec.NodeName+": the node is leaving, so the players are moved within 60 seconds")
+		expect("NodeDraining", "True NodeDraining: modded-external on "+before.Spec.NodeName+": the node is cordoned or tainted for removal, so the players are moved within 60 seconds")
 		expectDoor(agentv1alpha1.DoorState_DOOR_STATE_MOVING)
 		Expect(get[corev1.Pod](moddedPod).DeletionGracePeriodSeconds).To(HaveValue(BeEquivalentTo(60)))
 
@@ -228,7 +228,7 @@ var _ = Describe("An ExternalServer", Label("network"), func() {
 		}
 		prepare()
 		f.nodes.cordon(node)
-		expect("NodeDraining", "True NodeDraining: modded-external on "+node+": the node is leaving, but "+cause)
+		expect("NodeDraining", "True NodeDraining: modded-external on "+node+": the node is cordoned or tainted for removal, but "+cause)
 		expectDoor(agentv1alpha1.DoorState_DOOR_STATE_OPEN)
 
 		f.nodes.setUnschedulable(node, false)
@@ -281,7 +281,7 @@ var _ = Describe("An ExternalServer", Label("network"), func() {
 		group.Name = modded
 		f.createGroup(group)
 		f.reconcileUntilStable(serverKind, "modded-0")
-		expect("Accepted", "True Accepted: ServerGroup modded takes this name from the ExternalServer as soon as it is ready")
+		expect("Accepted", "True Accepted: ServerGroup modded takes this name as soon as it is ready")
 		Expect(directoryOfOldProxy().GetGroups()).To(ConsistOf(HaveField("Type", "External")))
 		expectDoor(agentv1alpha1.DoorState_DOOR_STATE_OPEN)
 

@@ -25,7 +25,7 @@ var _ = Describe("A ProxyGroup with refuseUnknownHosts", Label("proxygroup"), fu
 		edit("front", func(g *v1alpha1.ProxyGroup) {
 			g.Spec.Routing.RefuseUnknownHosts, g.Spec.Routing.ForcedHosts = new(true), []v1alpha1.ForcedHost{{Host: "example.org", Groups: []string{"hub"}}}
 		})
-		expect("False ProxiesOutdated: these proxies are too old for spec.routing.refuseUnknownHosts, and admit every host name: " + pod)
+		expect("False ProxiesOutdated: these proxies are too old to support spec.routing.refuseUnknownHosts, so they accept every host name: " + pod)
 		f.restartManager()
 		expect("False ProxiesOutdated")
 

@@ -35,7 +35,7 @@ var _ = Describe("A group with fields that do not apply", Label("servergroup", "
 		group.Spec.StoppedOrdinals = []int32{7, 1, 2}
 		f.createNetworkWith(group)
 		Expect(f.get.groupCondition("survival", "FieldsIgnored")).To(Equal("True OrdinalOutOfRange: spec.stoppedOrdinals lists 2, 7, " +
-			"but ordinals start at 0 and are below spec.replicas, which is 2. Correct or remove these entries"))
+			"but ordinals start at 0 and must be less than spec.replicas, which is 2. Correct or remove these entries"))
 		Expect(f.get.serverNames()).To(ContainElement("survival-0"))
 
 		editAndReconcile("survival", func(g *v1alpha1.ServerGroup) { g.Spec.StoppedOrdinals = []int32{1} })

@@ -92,8 +92,8 @@ var _ = Describe("A ServerGroup on a cordoned node", Label("servergroup", "noded
 			Expect(f.isDeleted(serverKind, names[0])).To(BeFalse(), "the replacement is not ready")
 			Expect(get[v1alpha1.Server](names[0]).Spec.RetireReason).To(BeEmpty(), "no other server accepts players")
 		}
-		Expect(f.nodeDrainingCondition()).To(Equal("True NodeDraining: " + names[0] + ": on leaving nodes (node1). " +
-			names[0] + " is waiting for ready servers on other nodes: 0 of 1. If you delete a Server, its players are moved to the fallback groups"))
+		Expect(f.nodeDrainingCondition()).To(Equal("True NodeDraining: " + names[0] + ": on nodes that are cordoned or tainted for removal (node1). " +
+			names[0] + " is waiting for ready servers on other nodes: 0 of 1 required servers are ready. If you delete a Server, its players are moved to the fallback groups"))
 
 		By("starting the replacement")
 		f.startServerOn(replacements[0], node2, 0)

@@ -30,7 +30,7 @@ var _ = Describe("A party that fits nowhere", Label("servergroup", "scaling"), f
 		Expect(f.get.groupStatus("hub").Decision).To(And(
 			HaveField("Parties", BeEquivalentTo(1)), HaveField("PartiesWithoutRoom", BeEquivalentTo(1)),
 			HaveField("Outcome", "create 1 for a party that fits on no server")))
-		Expect(why("hub")).To(ContainSubstring("Of 1 waiting party, 1 fits on none of the current servers"))
+		Expect(why("hub")).To(ContainSubstring("Of 1 waiting party, 1 does not fit on any current server"))
 		f.reconcileUntilStable(serverGroupKind, "hub")
 		Expect(f.get.activeServers()).To(HaveLen(4))
 	})

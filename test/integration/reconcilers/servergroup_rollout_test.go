@@ -44,7 +44,7 @@ var _ = Describe("A ServerGroup rollout", Label("servergroup", "rollout"), func(
 		Expect(f.get.retireReason(names[1])).To(BeEmpty(), "servers retire one at a time")
 		Expect(f.takeEvents()).To(ContainSubstring("Normal ServerRetired " + names[0] + " has an old spec"))
 		Expect(f.get.groupCondition("hub", "Progressing")).To(Equal(
-			"True RollingOut: 1 of 3 servers are up to date; 1 server is being removed, which is the limit of maxUnavailable"))
+			"True RollingOut: 1 of 3 servers are up to date; 1 server is being removed, and maxUnavailable does not allow more"))
 		f.advanceHub(time.Hour, players)
 		status := f.get.serverStatus(names[0])
 		Expect(status.Phase).To(Equal(v1alpha1.ServerRetiring), "a retirement has no deadline by default")
@@ -161,7 +161,7 @@ var _ = Describe("A ServerGroup rollout", Label("servergroup", "rollout"), func(
 		Expect(f.get.groupCondition("hub", "ScalingLimited")).To(Equal("True MaxReplicasReached: the rollout needs 3 servers, " +
 			"maxReplicas allows 2; a new server must start before an old server can retire"))
 		Expect(f.get.groupCondition("hub", "Progressing")).To(Equal(
-			"True RollingOut: 0 of 2 servers are up to date; there is no room for the first server with the new spec; raise maxReplicas or the boost that pins the group"))
+			"True RollingOut: 0 of 2 servers are up to date; there is no room for the first server with the new spec; raise maxReplicas or, if a boost pins the group, the size of that boost"))
 		Expect(f.takeEvents()).To(ContainSubstring("Warning MaxReplicasReached the rollout needs 3 servers"))
 
 		By("raising maxReplicas")
@@ -287,7 +287,7 @@ var _ = Describe("A ServerGroup rollout", Label("servergroup", "rollout"), func(
 		f.advanceHub(5*time.Second, players)
 		Expect(f.get.retireReason(names[0])).To(Equal(v1alpha1.RetireChangeover), "a missing Network does not cancel a retirement")
 		Expect(f.get.retireReason(names[1])).To(BeEmpty())
-		Expect(f.get.groupStatus("hub").LastDecision).To(ContainSubstring("without an accepted Network production"))
+		Expect(f.get.groupStatus("hub").LastDecision).To(ContainSubstring("while Network production is missing or not accepted"))
 	})
 })
 

@@ -34,7 +34,7 @@ var _ = Describe("A ServerGroup", Label("servergroup"), func() {
 		f.resyncHub()
 		Expect(f.get.servers()).To(HaveLen(before))
 		Expect(f.get.groupCondition("hub", "Accepted")).To(HavePrefix("False NetworkNotFound: Network production does not exist "))
-		Expect(f.get.groupStatus("hub").LastDecision).To(ContainSubstring("without an accepted Network production"))
+		Expect(f.get.groupStatus("hub").LastDecision).To(ContainSubstring("while Network production is missing or not accepted"))
 		Expect(f.get.groupCondition("hub", "Progressing")).NotTo(ContainSubstring("starting servers: 3"), "no server is starting")
 		f.createNetwork()
 		f.resyncHub()

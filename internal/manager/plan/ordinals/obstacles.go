@@ -184,7 +184,7 @@ func blockReason(s *model.Server) string {
 		return ""
 	case s.Phase == v1alpha1.ServerFailed:
 		return fmt.Sprintf("%s has the current spec and failed at %s. Fix or revert the spec; "+
-			"a Server that you delete is still recreated with the current spec", s.Name, model.FormatTime(s.FailedAt))
+			"if you only delete the Server, it is recreated with the same spec", s.Name, model.FormatTime(s.FailedAt))
 	}
 	return s.Name + " must become Ready first"
 }

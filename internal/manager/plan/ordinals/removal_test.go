@@ -70,7 +70,7 @@ func TestRequiredOrdinalIsDeletedOnlyToRecreateIt(t *testing.T) {
 		"skips an old server that waits for a node":       {group(2, with(oldServers(0, 1), 1, waitingForNode)), updates("survival-0")},
 		"skips several stuck old servers":                 {group(3, with(with(oldServers(0, 1, 2), 1, nameInUse), 2, failedMinuteAgo)), updates("survival-0")},
 		"stops at a failed new server": {group(2, with(with(oldServers(0, 1), 1, failedMinuteAgo), 1, func(s *model.Server) { s.Spec = model.SpecCurrent })), waits(
-			"survival-0 is waiting: survival-1 has the current spec and failed at 2026-09-18T19:59:00Z. Fix or revert the spec; a Server that you delete is still recreated with the current spec")},
+			"survival-0 is waiting: survival-1 has the current spec and failed at 2026-09-18T19:59:00Z. Fix or revert the spec; if you only delete the Server, it is recreated with the same spec")},
 		"waits for a new server that waits for its pod name": {group(2, with(with(oldServers(0, 1), 1, nameInUse), 1, func(s *model.Server) { s.Spec = model.SpecCurrent })), waits("survival-0 is waiting: survival-1 must become Ready first")},
 		"does not delete a failed old server":                {group(1, with(oldServers(0), 0, failedMinuteAgo)), waits("the remaining old servers are not Ready; they get the new spec when they are recreated")},
 		"does not update a duplicate":                        {group(2, append(oldServers(0, 1), duplicate)), updates("survival-0")},
@@ -96,7 +96,7 @@ func TestRequiredOrdinalIsDeletedOnlyToRecreateIt(t *testing.T) {
 		"a resize waits for a starting server": {group(2, with(with(ready(0, 1), 0, resized), 1, inPhase(v1alpha1.ServerStarting))), waits(
 			"survival-0 is waiting: survival-1 must become Ready first")},
 		"a resize waits for a failed server": {group(2, with(with(ready(0, 1), 0, resized), 1, failedMinuteAgo)), waits(
-			"survival-0 is waiting: survival-1 has the current spec and failed at 2026-09-18T19:59:00Z. Fix or revert the spec; a Server that you delete is still recreated with the current spec")},
+			"survival-0 is waiting: survival-1 has the current spec and failed at 2026-09-18T19:59:00Z. Fix or revert the spec; if you only delete the Server, it is recreated with the same spec")},
 		"does not delete a failed server for a resize": {group(1, with(ready(0), 0, resized, failedMinuteAgo)), waits("")},
 		"does not resize in a group that gave up": {group(1, with(ready(0), 0, resized), gate(model.GivenUp())), waits(
 			"survival-0 is waiting: too many starts have failed, and no server is created until you edit the group or change its spawnery.cloud/retry annotation")},
