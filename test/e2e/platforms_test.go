@@ -26,6 +26,10 @@ var _ = Describe("An upgrade of Kubernetes or Minecraft", Label("platforms", slo
 		DeferCleanup(setVariable, "-")
 		setVariable(ctx, "=107s")
 		Eventually(ctx, kubectl).WithArguments("get", "lease/spawnery-manager", "-n", "spawnery-system", "-o", "jsonpath={.spec.leaseDurationSeconds}").Should(Equal("128"))
+		// A restart inside the container leaves the restart count unchanged, but each process has its own identity.
+		holderOfLease := []string{"get", "lease/spawnery-manager", inSystem, "-o", "jsonpath={.spec.holderIdentity}"}
+		leader := kubectl(ctx, holderOfLease...)
+		Expect(leader).NotTo(BeEmpty())
 		players := startScenario(ctx)
 		joinBots(ctx, players, "Ada")
 
@@ -43,6 +47,7 @@ var _ = Describe("An upgrade of Kubernetes or Minecraft", Label("platforms", slo
 
 		applyBoost(ctx, 1, time.Now().Add(time.Hour))
 		waitForSize(ctx, hub, minLobbies+1)
+		Expect(kubectl(ctx, holderOfLease...)).To(Equal(leader), "the same process must hold the Lease")
 		Expect(cluster.ManagerPods(ctx)).To(ConsistOf(HaveField("Status.ContainerStatuses", ConsistOf(HaveField("RestartCount", BeZero())))))
 	})
 
