@@ -230,8 +230,8 @@ type ServerGroupSpec struct {
 	// failedRetentionSeconds is the number of seconds for which a failed server is kept for diagnosis.
 	// In a Persistent group, the server is not replaced during this time, unless you correct the spec,
 	// the game is frozen, or a group with spec.sleep retries earlier. An Ephemeral group keeps only the
-	// server that failed last. If that server is frozen or missed its startup deadline, it is deleted
-	// once its spec is outdated. Defaults to 3600.
+	// server that failed last. If that server froze, crashed without exiting or missed its startup
+	// deadline, it is deleted once its spec is outdated. Defaults to 3600.
 	//
 	// +optional
 	// +default=3600

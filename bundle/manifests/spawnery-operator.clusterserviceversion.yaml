@@ -361,7 +361,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.6.0
-    createdAt: "2027-01-02T03:06:55Z"
+    createdAt: "2027-01-02T05:59:52Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -409,8 +409,8 @@ spec:
           claimName and repository are set.
         displayName: Group
         path: groupRef
-      - description: ordinal selects the world of this ordinal. Its server may be
-          running or stopped.
+      - description: ordinal is the number of the world to back up. Its server may
+          be running or stopped.
         displayName: Ordinal
         path: ordinal
       - description: repository is the restic repository. Defaults to the group's
@@ -423,8 +423,8 @@ spec:
         displayName: Added bytes
         path: addedBytes
       - description: |-
-          blockedSince is the time since which the backup cannot create its pod, for another reason than
-          waiting for its turn. The backup fails 15 minutes later.
+          blockedSince is when the backup became unable to create its pod. If it is still blocked 15 minutes
+          later, it fails. Waiting in the queue does not count as blocked.
         displayName: Blocked since
         path: blockedSince
       - description: claimName is the claim that is backed up.
@@ -455,12 +455,14 @@ spec:
           when the backup has ended.
         displayName: Pod
         path: podName
-      - description: repository names the Secret of the repository that is used, and
-          after a slash its claim, if it has one.
+      - description: |-
+          repository identifies the repository by the name of its Secret, or as SECRET/CLAIM if the
+          repository is on a claim.
         displayName: Used repository
         path: repository
-      - description: repositoryID is restic's ID of the repository. It is set at the
-          end, if the pod could open it.
+      - description: |-
+          repositoryID is restic's ID of the repository. It is set when the backup ends, if the repository
+          could be opened.
         displayName: Repository ID
         path: repositoryID
       - description: sizeBytes is the total size of the snapshot's files.
@@ -469,11 +471,11 @@ spec:
       - description: snapshotID is restic's ID of the snapshot.
         displayName: Snapshot ID
         path: snapshotID
-      - description: snapshotTime is the time of the world that the snapshot holds.
+      - description: snapshotTime is the time at which the snapshot was taken.
         displayName: Snapshot time
         path: snapshotTime
-      - description: software is what last ran the world in the snapshot. It is unset
-          if that is unknown.
+      - description: software describes the server software that last ran the world
+          in the snapshot, if known.
         displayName: Software
         path: software
       - description: startedAt is the time at which the pod of the backup was created.
@@ -481,9 +483,9 @@ spec:
         path: startedAt
       version: v1alpha1
     - description: |-
-        ExternalServer is a game server outside the cluster. Its name works like that of a ServerGroup. The
-        operator runs a pod that grants its seats and relays its players, and never starts or stops the
-        server itself.
+        ExternalServer is a game server outside the cluster. Routes and commands refer to it by name, like
+        a ServerGroup. The operator runs a pod that assigns seats and relays the players' connections. The
+        operator never starts or stops the game server.
       displayName: External server
       kind: ExternalServer
       name: externalservers.spawnery.cloud
@@ -496,8 +498,8 @@ spec:
         version: v1
       specDescriptors:
       - description: |-
-          address is the server's host and port, such as modded.example.org:25565 or [2001:db8::7]:25565.
-          A name is resolved for each connection, without SRV records. Loopback and link-local addresses
+          address is the server's host and port, such as modded.example.org:25565 or [2001:db8::7]:25565. A
+          host name is resolved for each connection, without SRV records. Loopback and link-local addresses
           are refused.
         displayName: Address
         path: address
@@ -506,16 +508,17 @@ spec:
         displayName: Display name
         path: displayName
       - description: |-
-          forwarding is Velocity or None. With None, the server accepts any name from anyone who reaches
-          it. Defaults to Velocity.
+          forwarding is Velocity or None. With None, the server accepts any player name from anyone who can
+          connect to it. Defaults to Velocity.
         displayName: Forwarding
         path: forwarding
       - description: |-
           forwardingSecretRef names a Secret whose key "secret" holds this server's own forwarding secret.
-          It is required unless forwarding is None. A new value in the Secret restarts nothing.
+          It is required unless forwarding is None. Editing the Secret does not restart any pod.
         displayName: Forwarding secret
         path: forwardingSecretRef
-      - description: joinPermission limits who may join. If unset, all players may.
+      - description: joinPermission limits who may join. If unset, all players may
+          join.
         displayName: Join permission
         path: joinPermission
       - description: maxPlayers is the number of seats. It must not exceed the server's
@@ -548,8 +551,8 @@ spec:
         path: podUID
       version: v1alpha1
     - description: |-
-        JoinRule is a ban, an entry of the allowlist, the switch of the allowlist, a maintenance mode or a
-        queue. The proxies apply it at once. It has no status.
+        JoinRule bans players, adds players to the allowlist, or turns on the allowlist, maintenance mode
+        or a queue. The proxies apply it immediately. It has no status.
       displayName: Join rule
       kind: JoinRule
       name: joinrules.spawnery.cloud
@@ -569,8 +572,8 @@ spec:
         displayName: Expires
         path: expiresAt
       - description: |-
-          groupRef names a ServerGroup. It is required for the type Queue, and limits the type Maintenance
-          to one group.
+          groupRef names a ServerGroup. It is required for the type Queue, and optional for the type
+          Maintenance, which then applies only to this group.
         displayName: Group
         path: groupRef
       - description: |-
@@ -584,8 +587,9 @@ spec:
         displayName: Message of the day
         path: motd
       - description: |-
-          names lists players by any name that can log in, such as *Bedrock or max-m. It is required for
-          the types BanName and AllowName, and optional for Ban and Allow.
+          names lists players by name. Unlike the players field, it accepts any name that can log in, such
+          as *Bedrock or max-m. It is required for the types BanName and AllowName, and optional for Ban and
+          Allow.
         displayName: Names
         path: names
       - description: networkRef names the Network whose proxies enforce the rule.
@@ -637,28 +641,28 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
-          luckPerms makes the proxies ask LuckPerms for each permission that the field permissions
-          neither grants nor denies. Its grants apply only to authenticated players. Setting or removing
-          it replaces the proxies one at a time.
+          luckPerms makes the proxies ask LuckPerms for each permission that spec.permissions neither grants
+          nor denies. Grants from LuckPerms apply only to authenticated players. Setting or removing this
+          field replaces the proxies one at a time.
         displayName: LuckPerms
         path: luckPerms
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
           maxConcurrentRollouts limits how many Ephemeral groups may run extra servers for a rollout at the
-          same time. The other groups wait for their turn. A group that makes no progress for ten minutes
-          loses its turn. If unset, there is no limit.
+          same time. The other groups wait. If a rollout does not make progress for ten minutes, the next
+          group may start. If unset, there is no limit.
         displayName: Maximum concurrent rollouts
         path: maxConcurrentRollouts
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:number
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
-          networkPolicy selects the NetworkPolicy that the operator creates for each ServerGroup.
-          Ingress allows only this Network's proxies to reach the game and the agent, and opens the
-          group's additional ports. Strict also blocks outgoing traffic, except to DNS, the manager and
+          networkPolicy selects the NetworkPolicy that the operator creates for each ServerGroup. Ingress
+          allows only this Network's proxies to reach the game and the agent, and opens the group's
+          additional ports. Strict also blocks outgoing traffic, except to DNS, the manager and
           networkPolicyEgress. Disabled creates no policy. The cluster must enforce NetworkPolicies. A
-          change restarts no pods. Defaults to Ingress.
+          change does not restart pods. Defaults to Ingress.
         displayName: Network policy
         path: networkPolicy
         x-descriptors:
@@ -690,17 +694,17 @@ spec:
       statusDescriptors:
       - description: |-
           conditions describe the state of the Network. The types are Accepted, NamespacePrepared,
-          ForwardingSecretReady, ForwardingSecretRotating, TicketKeyEnforced, OnlineModeSettled and
-          ChannelDegraded.
-          Reconciling and Stalled are present only while they are True.
+          ForwardingSecretReady, ForwardingSecretRotating, TicketKeyEnforced, OnlineModeSettled,
+          JoinRulesEnforced and ChannelDegraded. Reconciling and Stalled are present only while they are
+          True.
         displayName: Conditions
         path: conditions
         x-descriptors:
         - urn:alm:descriptor:io.kubernetes.conditions
       - description: |-
-          lastHeartbeatTime is when the manager last wrote this status. It does so at least once a minute.
-          After three minutes without it, all statuses in the namespace are stale. It is unset unless the
-          Network is accepted.
+          lastHeartbeatTime is when the manager last wrote this status. It is updated at least once a
+          minute. If it is older than three minutes, all statuses in the namespace are stale. It is unset
+          unless the Network is accepted.
         displayName: Last heartbeat
         path: lastHeartbeatTime
       - description: observedGeneration is the generation of the spec that this status
@@ -708,8 +712,8 @@ spec:
         displayName: Observed generation
         path: observedGeneration
       - description: |-
-          observedJoinRules is an opaque digest of the JoinRules that this status is based on. Commands
-          such as ban wait for it. It is unset if the Network has no JoinRules.
+          observedJoinRules is an opaque digest of the JoinRules that this status is based on. Commands such
+          as "kubectl spawnery ban" wait for it to be updated. It is unset if the Network has no JoinRules.
         displayName: Observed JoinRules
         path: observedJoinRules
       - description: onlineMode is the online mode that is in effect. It is unset
@@ -793,8 +797,8 @@ spec:
         displayName: Routing
         path: routing
       - description: |-
-          scaling makes the number of proxies follow the number of their players. Scaling down
-          disconnects no player. If unset, the group runs replicas proxies.
+          scaling adjusts the number of proxies to the player count. Scaling down does not disconnect
+          players. If unset, spec.replicas applies.
         displayName: Scaling
         path: scaling
         x-descriptors:
@@ -814,10 +818,10 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
-          upstream puts the group behind a Velocity proxy with modern forwarding. The proxies then take
-          each player's name, UUID, skin and address from Velocity, and refuse all other logins. Instead
-          of transferring a player, they let Velocity reconnect the player to the next entry of its try
-          list. It can only be set when the group is created. If unset, players connect directly.
+          upstream puts the group behind a Velocity proxy with modern forwarding. The proxies then take each
+          player's name, UUID, skin and address from Velocity, and refuse all other logins. Instead of
+          transferring a player, they let Velocity reconnect the player to the next entry of its try list.
+          This field can only be set when the group is created. If unset, players connect directly.
         displayName: Upstream proxy
         path: upstream
         x-descriptors:
@@ -832,9 +836,9 @@ spec:
       - description: |-
           conditions describe the state of the group. The types are Accepted, Available, Progressing,
           StartBlocked, Degraded, NodeDraining, ClientAddressHidden, ConfigApplied and LuckPermsConnected.
-          ScalingLimited needs spec.scaling, and RoutesAllowed needs allowedGroups or refuseUnknownHosts.
-          EntriesReady needs spec.upstream.entries.
-          Reconciling and Stalled are present only while they are True.
+          ScalingLimited is present only with spec.scaling, RoutesAllowed with allowedGroups or
+          refuseUnknownHosts, and EntriesReady with spec.upstream.entries. Joinable is present only while it
+          is False. Reconciling and Stalled are present only while they are True.
         displayName: Conditions
         path: conditions
         x-descriptors:
@@ -877,14 +881,14 @@ spec:
         version: v1
       specDescriptors:
       - description: |-
-          claimName is the name of the new claim. No claim with this name may exist, and it must not end
-          like an ordinal's default claim, as in -0-data. Defaults to the name of the Restore.
+          claimName is the name of the new claim. The claim must not exist yet. Suffixes such as -0-data are
+          reserved for the default claims of ordinals. Defaults to the name of the Restore.
         displayName: New claim
         path: claimName
       - description: |-
-          drill makes this Restore a test that restores nothing. It reads the whole snapshot, compares it
-          with what its backup recorded, and checks that it fits into size. It creates no claim, so
-          claimName and storageClassName have no effect. Defaults to false.
+          drill makes this Restore test the snapshot without restoring it. A drill reads the whole snapshot,
+          compares it with what the backup recorded, and checks that it fits into spec.size. A drill does
+          not create a claim, so claimName and storageClassName have no effect. Defaults to false.
         displayName: Drill
         path: drill
       - description: |-
@@ -893,13 +897,15 @@ spec:
         displayName: Group
         path: groupRef
       - description: |-
-          listWorlds makes this Restore a drill that reads no snapshot. It lists the worlds of the source's
-          group in status.worlds, from source.ordinal on. Defaults to false.
+          listWorlds makes this Restore only list the source group's worlds in status.worlds, starting at
+          source.ordinal. The Restore runs as a drill, but does not read the files in any snapshot. Defaults
+          to false.
         displayName: List worlds
         path: listWorlds
       - description: |-
-          paths makes this Restore a drill that reads only these files, and hands them to kubectl spawnery
-          restore --file. They are relative to the data directory. It fails if nothing fetches them.
+          paths makes this Restore a drill that reads only these files, and sends them to "kubectl spawnery
+          restore --file". The paths are relative to the data directory. The Restore fails if no client
+          fetches the files.
         displayName: Single files
         path: paths
       - description: repository is the restic repository. Defaults to the group's
@@ -918,15 +924,15 @@ spec:
         displayName: Storage class
         path: storageClassName
       - description: |-
-          targetOrdinal is the ordinal that is to get the world. Without claimName, the new claim is that
-          ordinal's default claim, such as survival-0-data, which needs no entry in storage.existingClaims.
-          That claim must not exist.
+          targetOrdinal is the ordinal that will use the restored world. Without claimName, the new claim is
+          that ordinal's default claim, such as survival-0-data, which needs no entry in
+          storage.existingClaims. That claim must not exist.
         displayName: Target ordinal
         path: targetOrdinal
       statusDescriptors:
       - description: |-
-          blockedSince is the time since which the restore cannot create its pod, for another reason than
-          waiting for its turn. The restore fails 15 minutes later.
+          blockedSince is when the restore became unable to create its pod. If it is still blocked 15
+          minutes later, it fails. Waiting in the queue does not count as blocked.
         displayName: Blocked since
         path: blockedSince
       - description: claimName is the claim that was created.
@@ -957,12 +963,14 @@ spec:
           when the restore has ended.
         displayName: Pod
         path: podName
-      - description: repository names the Secret of the repository that is used, and
-          after a slash its claim, if it has one.
+      - description: |-
+          repository identifies the repository by the name of its Secret, or as SECRET/CLAIM if the
+          repository is on a claim.
         displayName: Used repository
         path: repository
-      - description: repositoryID is restic's ID of the repository. It is set at the
-          end, if the pod could open it.
+      - description: |-
+          repositoryID is restic's ID of the repository. It is set when the restore ends, if the repository
+          could be opened.
         displayName: Repository ID
         path: repositoryID
       - description: sizeBytes is the total size of the snapshot's files.
@@ -971,25 +979,25 @@ spec:
       - description: snapshotID is restic's ID of the snapshot.
         displayName: Snapshot ID
         path: snapshotID
-      - description: snapshotTime is the time of the world that the snapshot holds.
+      - description: snapshotTime is the time at which the snapshot was taken.
         displayName: Snapshot time
         path: snapshotTime
       - description: |-
-          software is what last ran the world in the snapshot. It is unset if that is unknown. With
-          spec.listWorlds, it is that of the group's newest snapshot.
+          software describes the server software that last ran the world in the snapshot, if known. With
+          spec.listWorlds, it refers to the group's newest snapshot.
         displayName: Software
         path: software
       - description: startedAt is the time at which the pod of the restore was created.
         displayName: Started
         path: startedAt
       - description: |-
-          warning says why the snapshot of a successful Restore may not be the wanted world, for example
-          because an older one is much larger. The condition Succeeded quotes it.
+          warning explains why a successful Restore may have used the wrong snapshot, for example because an
+          older snapshot is much larger. The Succeeded condition includes this warning.
         displayName: Warning
         path: warning
       - description: |-
-          worlds is the result of spec.listWorlds, lowest ordinal first. It holds only as many worlds as a pod
-          can report. To get the rest, list again from the next ordinal until the result is empty.
+          worlds is the result of spec.listWorlds, lowest ordinal first. A long list is truncated. To get
+          the rest, repeat the Restore with the next ordinal in source.ordinal until the result is empty.
         displayName: Listed worlds
         path: worlds
       version: v1alpha1
@@ -1079,8 +1087,8 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
-          backup defines the backups of the worlds. It is only allowed for a Persistent group. A change
-          restarts no pods.
+          backup defines the backups of the worlds. It is only allowed for a Persistent group. A change does
+          not restart pods.
         displayName: Backup (Persistent)
         path: backup
       - description: |-
@@ -1101,8 +1109,8 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
-          deferUpdate lets each server keep an old spec until its world is empty or asleep. It applies
-          only to a Persistent group. If unset, the servers are recreated at once, one at a time.
+          deferUpdate lets each server keep an old spec until its world is empty or asleep. It applies only
+          to a Persistent group. If unset, the servers are recreated without this delay, one at a time.
         displayName: Defer updates (Persistent)
         path: deferUpdate
         x-descriptors:
@@ -1118,10 +1126,10 @@ spec:
         displayName: Drain
         path: drain
       - description: |-
-          enforcePlayableSlots refuses logins to a server whose playable seats are taken, even if the
-          player requests that server by name. Players with the permission spawnery.join.full.<group>
-          may still join, up to maxPlayers, and do not count towards this limit. A change applies to
-          running servers and kicks no players. Defaults to false.
+          enforcePlayableSlots refuses logins to a server whose playable seats are taken, even if the player
+          requests that server by name. Players with the permission spawnery.join.full.<group> may still
+          join, up to maxPlayers, and do not count towards this limit. A change applies to running servers
+          and does not kick players. Defaults to false.
         displayName: Enforce playable seats
         path: enforcePlayableSlots
         x-descriptors:
@@ -1144,16 +1152,17 @@ spec:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
           expose makes the operator create the Service <group>-game, through which players join without a
-          proxy. It needs server.authentication: Game. A change restarts no pods.
+          proxy. It needs server.authentication: Game. A change does not restart pods.
         displayName: Expose without a proxy (Persistent)
         path: expose
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
-          failedRetentionSeconds is the number of seconds for which a failed server is kept for
-          diagnosis. In a Persistent group, the server is not replaced during this time, unless its spec
-          is corrected or its game is frozen. An Ephemeral group keeps only the server that failed last,
-          unless it hangs with an old spec. Defaults to 3600.
+          failedRetentionSeconds is the number of seconds for which a failed server is kept for diagnosis.
+          In a Persistent group, the server is not replaced during this time, unless you correct the spec,
+          the game is frozen, or a group with spec.sleep retries earlier. An Ephemeral group keeps only the
+          server that failed last. If that server froze, crashed without exiting or missed its startup
+          deadline, it is deleted once its spec is outdated. Defaults to 3600.
         displayName: Retention of failed servers in seconds
         path: failedRetentionSeconds
         x-descriptors:
@@ -1225,9 +1234,9 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
-          privateWorlds makes the group a pool of worlds, which WorldAssignments give to players. replicas
-          limits their number. Without sleep, a world sleeps after 300 seconds. It applies only to a
-          Persistent group.
+          privateWorlds makes the group a pool of worlds, which WorldAssignments give to players.
+          spec.replicas limits the number of worlds. If spec.sleep is unset, an empty world sleeps after 300
+          seconds. The field applies only to a Persistent group.
         displayName: Private worlds (Persistent)
         path: privateWorlds
         x-descriptors:
@@ -1249,7 +1258,8 @@ spec:
         - urn:alm:descriptor:com.tectonic.ui:resourceRequirements
       - description: |-
           rolloutOnConfigMapChange replaces the servers when the content of a ConfigMap that they use
-          changes. Setting or removing it also replaces them. Secrets are not followed. Defaults to false.
+          changes. Setting or removing this field also replaces the servers. It does not apply to Secrets.
+          Defaults to false.
         displayName: Roll out on ConfigMap changes
         path: rolloutOnConfigMapChange
         x-descriptors:
@@ -1261,8 +1271,8 @@ spec:
         displayName: Scaling (Ephemeral)
         path: scaling
       - description: |-
-          scheduledRestart restarts the servers at fixed times. It is only allowed for a Persistent group.
-          A change restarts no pods.
+          scheduledRestart restarts the servers at fixed times. It is only allowed for a Persistent group. A
+          change does not restart pods.
         displayName: Scheduled restart (Persistent)
         path: scheduledRestart
       - description: |-
@@ -1278,32 +1288,32 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
-          service makes the operator create the Service <group>-server for some of the ports. A change
-          restarts no pods. If unset, the group has no Service.
+          service makes the operator create the Service <group>-server for some of the ports. A change does
+          not restart pods. If unset, the group has no Service.
         displayName: Service
         path: service
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
           serviceAccountName names the ServiceAccount of the pods. The game, the init containers and the
-          sidecars get its token. The name must start with spawnery-game-, which is how an account allows
-          every ServerGroup of its namespace to use it. If unset, they get no token.
+          sidecars get its token. The name must start with spawnery-game-. Every ServerGroup in the
+          namespace can use any account with this prefix. If unset, these containers do not get a token.
         displayName: ServiceAccount
         path: serviceAccountName
         x-descriptors:
         - urn:alm:descriptor:io.kubernetes:ServiceAccount
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
-          sidecars run beside the game. They start before it, are restarted when they exit, and are
-          stopped after it. A sidecar that crashes while the game runs does not affect the server's
-          phase. The Server's condition SidecarsRunning reports it.
+          sidecars run beside the game. They start before it, are restarted when they exit, and are stopped
+          after it. A sidecar that crashes while the game runs does not affect the server's phase. The
+          Server's SidecarsRunning condition reports the crash.
         displayName: Sidecars
         path: sidecars
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
-          sleep stops a world that has no players, and starts it again when a player joins. It applies
-          only to a Persistent group. A change restarts no pods.
+          sleep stops a world that has no players, and starts it again when a player joins. It applies only
+          to a Persistent group. A change does not restart pods.
         displayName: Sleep (Persistent)
         path: sleep
       - description: |-
@@ -1378,12 +1388,13 @@ spec:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       statusDescriptors:
       - description: |-
-          address is where players reach the Service of spec.expose. It is unset while a load balancer has no
-          address, and for a node port while the world has no pod.
+          address is where players reach the Service of spec.expose. It is unset while a load balancer has
+          no address. With NodePort, it is unset while the world has no pod.
         displayName: Address
         path: address
-      - description: allowedVersion is the variable VERSION with which the worlds
-          of a Persistent group may start.
+      - description: |-
+          allowedVersion records the value of the VERSION variable with which the worlds of a Persistent
+          group may start.
         displayName: Allowed version
         path: allowedVersion
       - description: backup summarizes the backups. It is unset unless spec.backup
@@ -1412,14 +1423,13 @@ spec:
         path: consecutiveFailures
       - description: |-
           crashSeries counts the recent crashes and freezes of servers that had the current spec and had
-          been Ready. It is removed after ten minutes without one.
+          been Ready. It is removed after ten minutes without a crash or freeze.
         displayName: Series of crashes
         path: crashSeries
       - description: |-
-          decision is lastDecision of an Ephemeral group as data, with the reason for each server that
-          a scale-down keeps. It is written only when another field of the status changes. The reasons
-          CountUnknown, Occupied, Consolidating and Stabilizing can therefore be older than the status
-          of a Server.
+          decision is the structured form of an Ephemeral group's lastDecision, including why a scale-down
+          keeps each server. It is updated only when another status field changes, so the reasons
+          CountUnknown, Occupied, Consolidating and Stabilizing can lag behind the status of a Server.
         displayName: Decision
         path: decision
       - description: |-
@@ -1428,18 +1438,19 @@ spec:
         displayName: First registered
         path: firstRegisteredAt
       - description: |-
-          freeSlots is the number of free seats that the proxies can send players to. Autoscaling
-          compares it with scaling.spareSlots.
+          freeSlots is the number of free seats that the proxies can send players to. Autoscaling uses
+          decision.provisional instead, which also accounts for reserved seats and starting servers.
         displayName: Free seats
         path: freeSlots
       - description: |-
           game has the version of a Ready server, and the protocols of all Ready servers. While no server
-          runs, it keeps its value until the spec changes.
+          runs, the field keeps its last value until the spec changes.
         displayName: Game
         path: game
       - description: |-
-          identitySource says from where the last Ready server of a Persistent group had its players' UUIDs.
-          In an online Network, a change to or from Name needs a confirmation.
+          identitySource records how the last Ready server of a Persistent group obtained its players'
+          UUIDs. The value Name means that it derived them from player names. In online mode, you must
+          confirm a change to or from Name.
         displayName: Source of UUIDs
         path: identitySource
       - description: |-
@@ -1462,8 +1473,8 @@ spec:
         displayName: Observed generation
         path: observedGeneration
       - description: |-
-          observedPodHash is the digest of the pod that this status is based on. A restart changes it
-          too. A change resets consecutiveFailures and crashSeries.
+          observedPodHash is a digest of the pod settings that this status is based on. Restarting the group
+          also changes it. A new digest resets consecutiveFailures and crashSeries.
         displayName: Observed pod digest
         path: observedPodHash
       - description: |-
@@ -1491,9 +1502,9 @@ spec:
         displayName: Pinned until
         path: pinnedUntil
       - description: |-
-          preferredServers says which servers new players get first during a RollingUpdate. It is Current
-          once a server with the new spec has stayed up, and Outdated while those servers crash.
-          Otherwise it is unset.
+          preferredServers says which servers receive new players first during a RollingUpdate. It is
+          Current once a server with the new spec has been Ready for update.minReadySeconds, and Outdated
+          while a crash has paused the rollout. Otherwise it is unset.
         displayName: Preferred servers
         path: preferredServers
       - description: queuedPlayers is the number of players in the group's queue.
@@ -1599,20 +1610,22 @@ spec:
           the game.
         displayName: Address in the cluster
         path: address
-      - description: authentication is Game if the game in this server's pod logs
-          its players in. Otherwise it is unset.
+      - description: |-
+          authentication is Game if the game in this server's pod authenticates players itself. Otherwise it
+          is unset.
         displayName: Authentication
         path: authentication
       - description: |-
           conditions describe the state of the server. The types are Accepted, Ready, ForwardingActive,
-          ForwardingSecretCurrent, ConfigMapsCurrent, CountsAgree, Lagging, DrainProgressing and SidecarsRunning.
+          ForwardingSecretCurrent, ConfigMapsCurrent, TemplateCopied, CountsAgree, Lagging, DrainProgressing
+          and SidecarsRunning.
         displayName: Conditions
         path: conditions
         x-descriptors:
         - urn:alm:descriptor:io.kubernetes.conditions
       - description: |-
           disk describes the file system that holds a persistent world. It is unset until the agent has
-          reported it, which an older agent does not.
+          reported it. Older agents do not report it.
         displayName: Disk
         path: disk
       - description: drainStartedAt is the time at which the operator started to move
@@ -1639,8 +1652,8 @@ spec:
         displayName: Retention after failure in seconds
         path: failedRetentionSeconds
       - description: |-
-          game is the version of the game. It is unset until the agent has reported it, which an older
-          agent does not.
+          game is the version of the game. It is unset until the agent has reported it. Older agents do not
+          report it.
         displayName: Game
         path: game
       - description: |-
@@ -1649,13 +1662,13 @@ spec:
         displayName: Open for joins
         path: joinsOpen
       - description: |-
-          labels are the labels that the server's plugins have published, such as its map. They can lag
-          like the player count.
+          labels are the labels that the server's plugins have published, such as its map. Like the player
+          count, they can be updated with a delay.
         displayName: Published labels
         path: labels
       - description: |-
-          lastRun describes the latest failed start, crash, freeze or intended stop of the game. It stays
-          when the game runs again.
+          lastRun describes the game's latest failed start, crash, freeze or intended stop, or a loss of
+          readiness that made the server fail. It is kept when the game restarts.
         displayName: Last run
         path: lastRun
       - description: phase is the current stage in the server's lifecycle.
@@ -1686,8 +1699,9 @@ spec:
         displayName: Readiness losses
         path: readinessLosses
       - description: |-
-          readyRestartCount is the restart count of the game's container when the game was last ready. It
-          tells a crash from a failed restart, and is unset until a restarted game has become ready.
+          readyRestartCount is the restart count of the game's container when the game was last ready. The
+          operator uses it to distinguish a crash from a failed restart. It is unset until a restarted game
+          has become ready.
         displayName: Restarts when last ready
         path: readyRestartCount
       - description: readySince is the time at which this server last became ready.
@@ -1735,9 +1749,10 @@ spec:
         path: wasRegistered
       version: v1alpha1
     - description: |-
-        WorldAssignment gives one world of a ServerGroup to a player or a party. Its name is that of the
-        world, such as islands-17, so an ordinal has at most one. It has no status. The group's condition
-        AssignmentsEnforced reports its problems. Deleting it stops the world and keeps its claim.
+        WorldAssignment gives one world of a ServerGroup to a player or a party. It must be named after
+        the world, such as islands-17, so each world has at most one assignment. It has no status. The
+        group's AssignmentsEnforced condition reports problems. Deleting the assignment stops the world
+        and keeps the world's claim.
       displayName: World assignment
       kind: WorldAssignment
       name: worldassignments.spawnery.cloud
@@ -1754,8 +1769,8 @@ spec:
         displayName: Ordinal
         path: ordinal
       - description: |-
-          players lists who may join the world, by UUID or by name. Prefer UUIDs, because a name can pass to
-          another player. A player who is removed stays in the world until they leave it.
+          players lists who may join the world, by UUID or by name. Prefer UUIDs, because another player can
+          later take a name. A player who is removed stays in the world until they leave it.
         displayName: Players
         path: players
       - description: |-
@@ -1778,25 +1793,26 @@ spec:
     * **Network** holds the settings that all proxies and servers of a namespace
       share: online mode, permissions, and the secret that authenticates the proxies.
     * **ProxyGroup** runs the proxies. They authenticate players, choose a server,
-      hold players until a seat is free, and move players off servers that are
-      shutting down. They can also stand behind your own Velocity proxy.
+      let players wait for a free seat, and move players off servers that are
+      shutting down. They can also run behind your own Velocity proxy.
     * **ServerGroup** of type Ephemeral runs lobbies and minigames. You set the
       number of seats to keep free, and the minimum and maximum number of servers.
       A scale-down never deletes a server that has players.
     * **ServerGroup** of type Persistent runs numbered worlds, each with a
       PersistentVolumeClaim. The operator has no permission to delete claims.
+    * **WorldAssignment** gives a private world to a player or a party.
     * **ExternalServer** adds a server that runs outside the cluster, by its address.
     * **ScaleBoost** temporarily raises the minimum size of a group, for example for
       an event, without a change to the group's manifest.
-    * **Backup** and **Restore** copy a world to a restic repository, and from there
+    * **Backup** copies a world to a restic repository, and **Restore** copies it back
       to a new claim. A Persistent group can schedule its backups.
     * **JoinRule** is a ban, an allowlist, a maintenance mode or a queue.
-    * **Server** is a single server that the operator creates. Deleting it moves its
-      players to other servers and then replaces it.
+    * **Server** is a single server that the operator creates. If you delete a Server,
+      its players move to other servers, and its group replaces it if needed.
 
     A sidecar connects each server to the operator, so your server image runs
     unmodified. The operator never edits the specs that you write, so GitOps tools see
-    no drift. It cannot list or watch Secrets. Servers and proxies keep running while
+    no drift. The operator cannot list or watch Secrets. Servers and proxies keep running while
     the operator is down or is upgraded. Problems and delays are reported as status conditions.
 
     To get started, install the operator and create a namespace for your network.
@@ -1814,7 +1830,7 @@ spec:
     * You must accept the [Minecraft EULA](https://aka.ms/MinecraftEULA), either in
       the server image or with `server.acceptEula: true` in the group. The examples
       set this field. They run Paper, which each server downloads when it starts.
-    * The expose type NodePort needs a node port that your players can reach.
+    * With `expose.type: NodePort`, you need a node port that your players can reach.
     * Persistent groups need a StorageClass. Claims are kept when you delete a group,
       a Network or the operator.
     * In online mode, the proxies must be able to reach Mojang's session server.

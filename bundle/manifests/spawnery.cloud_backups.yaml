@@ -88,7 +88,7 @@ spec:
                 - name
                 type: object
               ordinal:
-                description: ordinal selects the world of this ordinal. Its server
+                description: ordinal is the number of the world to back up. Its server
                   may be running or stopped.
                 format: int32
                 maximum: 999
@@ -188,8 +188,8 @@ spec:
                 type: integer
               blockedSince:
                 description: |-
-                  blockedSince is the time since which the backup cannot create its pod, for another reason than
-                  waiting for its turn. The backup fails 15 minutes later.
+                  blockedSince is when the backup became unable to create its pod. If it is still blocked 15 minutes
+                  later, it fails. Waiting in the queue does not count as blocked.
                 format: date-time
                 type: string
               claimName:
@@ -272,14 +272,16 @@ spec:
                 minLength: 1
                 type: string
               repository:
-                description: repository names the Secret of the repository that is
-                  used, and after a slash its claim, if it has one.
+                description: |-
+                  repository identifies the repository by the name of its Secret, or as SECRET/CLAIM if the
+                  repository is on a claim.
                 maxLength: 507
                 minLength: 1
                 type: string
               repositoryID:
-                description: repositoryID is restic's ID of the repository. It is
-                  set at the end, if the pod could open it.
+                description: |-
+                  repositoryID is restic's ID of the repository. It is set when the backup ends, if the repository
+                  could be opened.
                 maxLength: 64
                 minLength: 1
                 type: string
@@ -294,13 +296,12 @@ spec:
                 minLength: 1
                 type: string
               snapshotTime:
-                description: snapshotTime is the time of the world that the snapshot
-                  holds.
+                description: snapshotTime is the time at which the snapshot was taken.
                 format: date-time
                 type: string
               software:
-                description: software is what last ran the world in the snapshot.
-                  It is unset if that is unknown.
+                description: software describes the server software that last ran
+                  the world in the snapshot, if known.
                 minProperties: 1
                 properties:
                   image:
@@ -313,8 +314,8 @@ spec:
                     additionalProperties:
                       type: string
                     description: |-
-                      variables are the entries of the group's env that chose the version, the server software and the
-                      modpack. A value that may hold a secret is replaced with "hidden:" and a short hash.
+                      variables are the entries of the group's env that selected the version, the server software and
+                      the modpack. A value that may hold a secret is replaced with "hidden:" and a short hash.
                     maxProperties: 64
                     type: object
                   version:

@@ -71,9 +71,9 @@ spec:
                   agentResources:
                     description: |-
                       agentResources are the compute resources of the agent and of the operator's init containers in
-                      server pods. Naming a resource in requests or limits replaces both of its defaults. The
-                      defaults are requests of 10m CPU and 32Mi of memory, and a memory limit of 128Mi (256Mi for
-                      copying a template). A memory limit must be at least 128Mi.
+                      server pods. If you set a request or a limit for a resource, neither its default request nor its
+                      default limit applies. The defaults are requests of 10m CPU and 32Mi of memory, and a memory limit
+                      of 128Mi (256Mi for copying a template). A memory limit must be at least 128Mi.
                     properties:
                       claims:
                         items:
@@ -713,9 +713,9 @@ spec:
                   seLinuxLevel:
                     description: |-
                       seLinuxLevel is the SELinux level of the pods of servers, Backups and Restores, such as
-                      s0:c25,c565. On nodes that enforce SELinux, a backup can read a world only with the level of its
-                      server. Leave it unset on OpenShift, which assigns a level to each namespace. A change replaces
-                      the servers.
+                      s0:c25,c565. On nodes that enforce SELinux, a backup can read a world only if it has the same
+                      level as the server. Leave it unset on OpenShift, which assigns a level to each namespace. A
+                      change replaces the servers.
                     maxLength: 64
                     minLength: 2
                     type: string
@@ -724,17 +724,17 @@ spec:
                       rule: self.matches('^s[0-9]+(:c[0-9]+([,.]c[0-9]+)*)?$')
                   storagePods:
                     description: |-
-                      storagePods holds labels, annotations and the priority for the pods of Backups, Restores, drills
-                      and "kubectl spawnery files". These pods do not inherit those of the servers. A change applies to
-                      new pods, and restarts none.
+                      storagePods holds labels, annotations and the priority class for the pods of Backups, Restores,
+                      drills and "kubectl spawnery files". These pods do not inherit the servers' values. A change
+                      applies only to new pods.
                     properties:
                       annotations:
                         additionalProperties:
                           type: string
                         description: |-
-                          annotations are added to each pod. Keys in the domain spawnery.cloud are rejected. So are the
-                          annotations with which the operator protects players from node autoscalers, and those that
-                          select an AppArmor or seccomp profile.
+                          annotations are added to each pod. Keys in the domain spawnery.cloud are rejected. Annotations
+                          that select an AppArmor or seccomp profile, or that the operator uses to protect players from node
+                          autoscalers, are also rejected.
                         maxProperties: 32
                         type: object
                         x-kubernetes-validations:
@@ -770,9 +770,9 @@ spec:
                           rule: '!self.exists(key, key.matches(''^([^/]*[.])?spawnery[.]cloud/''))'
                       priorityClassName:
                         description: |-
-                          priorityClassName is the name of the pods' PriorityClass. Give that class preemptionPolicy: Never,
-                          or these pods can preempt servers and proxies of a lower priority. If unset, the cluster's default
-                          applies.
+                          priorityClassName is the name of the pods' PriorityClass. Set preemptionPolicy: Never in that
+                          class. Otherwise these pods can preempt servers and proxies of a lower priority. If unset, the
+                          cluster's default applies.
                         maxLength: 253
                         minLength: 1
                         type: string
@@ -841,16 +841,16 @@ spec:
                 type: object
               luckPerms:
                 description: |-
-                  luckPerms makes the proxies ask LuckPerms for each permission that the field permissions
-                  neither grants nor denies. Its grants apply only to authenticated players. Setting or removing
-                  it replaces the proxies one at a time.
+                  luckPerms makes the proxies ask LuckPerms for each permission that spec.permissions neither grants
+                  nor denies. Grants from LuckPerms apply only to authenticated players. Setting or removing this
+                  field replaces the proxies one at a time.
                 properties:
                   secretRef:
                     description: |-
-                      secretRef names a Secret with the API's address in the key "url" and an API key in the key
-                      "key". Edits of the Secret take effect within about a minute. If it is missing or invalid, the
-                      proxies run without LuckPerms, and the LuckPermsConnected condition of each ProxyGroup reports
-                      why. Changing name replaces the proxies one at a time.
+                      secretRef names a Secret with the address of the LuckPerms REST API in the key "url" and an API
+                      key in the key "key". Edits of the Secret take effect within about a minute. If the Secret is
+                      missing or invalid, the proxies run without LuckPerms, and the LuckPermsConnected condition of
+                      each ProxyGroup reports why. Changing name replaces the proxies one at a time.
                     properties:
                       name:
                         description: name is the name of an object in the same namespace.
@@ -866,8 +866,8 @@ spec:
               maxConcurrentRollouts:
                 description: |-
                   maxConcurrentRollouts limits how many Ephemeral groups may run extra servers for a rollout at the
-                  same time. The other groups wait for their turn. A group that makes no progress for ten minutes
-                  loses its turn. If unset, there is no limit.
+                  same time. The other groups wait. If a rollout does not make progress for ten minutes, the next
+                  group may start. If unset, there is no limit.
                 format: int32
                 maximum: 1000
                 minimum: 1
@@ -875,11 +875,11 @@ spec:
               networkPolicy:
                 default: Ingress
                 description: |-
-                  networkPolicy selects the NetworkPolicy that the operator creates for each ServerGroup.
-                  Ingress allows only this Network's proxies to reach the game and the agent, and opens the
-                  group's additional ports. Strict also blocks outgoing traffic, except to DNS, the manager and
+                  networkPolicy selects the NetworkPolicy that the operator creates for each ServerGroup. Ingress
+                  allows only this Network's proxies to reach the game and the agent, and opens the group's
+                  additional ports. Strict also blocks outgoing traffic, except to DNS, the manager and
                   networkPolicyEgress. Disabled creates no policy. The cluster must enforce NetworkPolicies. A
-                  change restarts no pods. Defaults to Ingress.
+                  change does not restart pods. Defaults to Ingress.
                 enum:
                 - Ingress
                 - Strict
@@ -1022,9 +1022,9 @@ spec:
               conditions:
                 description: |-
                   conditions describe the state of the Network. The types are Accepted, NamespacePrepared,
-                  ForwardingSecretReady, ForwardingSecretRotating, TicketKeyEnforced, OnlineModeSettled and
-                  ChannelDegraded.
-                  Reconciling and Stalled are present only while they are True.
+                  ForwardingSecretReady, ForwardingSecretRotating, TicketKeyEnforced, OnlineModeSettled,
+                  JoinRulesEnforced and ChannelDegraded. Reconciling and Stalled are present only while they are
+                  True.
                 items:
                   properties:
                     lastTransitionTime:
@@ -1066,9 +1066,9 @@ spec:
                 x-kubernetes-list-type: map
               lastHeartbeatTime:
                 description: |-
-                  lastHeartbeatTime is when the manager last wrote this status. It does so at least once a minute.
-                  After three minutes without it, all statuses in the namespace are stale. It is unset unless the
-                  Network is accepted.
+                  lastHeartbeatTime is when the manager last wrote this status. It is updated at least once a
+                  minute. If it is older than three minutes, all statuses in the namespace are stale. It is unset
+                  unless the Network is accepted.
                 format: date-time
                 type: string
               observedGeneration:
@@ -1079,8 +1079,8 @@ spec:
                 type: integer
               observedJoinRules:
                 description: |-
-                  observedJoinRules is an opaque digest of the JoinRules that this status is based on. Commands
-                  such as ban wait for it. It is unset if the Network has no JoinRules.
+                  observedJoinRules is an opaque digest of the JoinRules that this status is based on. Commands such
+                  as "kubectl spawnery ban" wait for it to be updated. It is unset if the Network has no JoinRules.
                 maxLength: 64
                 minLength: 1
                 type: string

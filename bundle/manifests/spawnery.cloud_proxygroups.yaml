@@ -185,11 +185,12 @@ spec:
                   protocols:
                     description: |-
                       protocols names a ConfigMap with packet IDs for Minecraft patch releases that this operator
-                      release does not know. Each key holds a row or a list of rows in the format of the built-in
-                      table. A row replaces the built-in row of the same version. Invalid rows are ignored and
-                      reported in the ConfigApplied condition. Rows for later versions are also ignored, because
-                      those versions use a different login. Edits apply to new connections within about a minute.
-                      Changing name replaces the proxies one at a time. If unset, only the built-in table is used.
+                      release does not know. Each key holds a row or a list of rows in the format of the built-in table.
+                      A row replaces the built-in row of the same version. Invalid rows are ignored and reported in the
+                      ConfigApplied condition. Rows for versions outside the supported range are also ignored, except
+                      for patch releases of the newest supported version. Edits apply to new connections within about a
+                      minute. Changing name replaces the proxies one at a time. If unset, only the built-in table is
+                      used.
                     properties:
                       name:
                         description: name is the name of an object in the same namespace.
@@ -363,8 +364,8 @@ spec:
                   ipFamilyPolicy:
                     description: |-
                       ipFamilyPolicy is the IP family policy of the Service: SingleStack, PreferDualStack or
-                      RequireDualStack. A change keeps the Service's primary address and restarts no pods. If unset,
-                      a new Service is SingleStack and an existing Service keeps its policy.
+                      RequireDualStack. A change keeps the Service's primary address and does not restart pods. If
+                      unset, a new Service is SingleStack and an existing Service keeps its policy.
                     enum:
                     - SingleStack
                     - PreferDualStack
@@ -499,9 +500,9 @@ spec:
                     additionalProperties:
                       type: string
                     description: |-
-                      annotations are added to each pod. Keys in the domain spawnery.cloud are rejected. So are the
-                      annotations with which the operator protects players from node autoscalers, and those that
-                      select an AppArmor or seccomp profile.
+                      annotations are added to each pod. Keys in the domain spawnery.cloud are rejected. Annotations
+                      that select an AppArmor or seccomp profile, or that the operator uses to protect players from node
+                      autoscalers, are also rejected.
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
@@ -586,8 +587,8 @@ spec:
                 properties:
                   allowedGroups:
                     description: |-
-                      allowedGroups limits the proxies to these groups. Their players cannot join or see any other
-                      group. Players who are on a group when it leaves the list stay until they move or are
+                      allowedGroups limits the proxies to these groups. Players on these proxies cannot join or see any
+                      other group. If you remove a group from the list, its current players stay until they move or are
                       transferred. A change takes effect without a restart. The RoutesAllowed condition names unknown
                       groups, and routes to groups outside the list. If unset, all groups are allowed.
                     items:
@@ -666,18 +667,18 @@ spec:
                     type: integer
                   refuseUnknownHosts:
                     description: |-
-                      refuseUnknownHosts closes a connection whose host name matches none of forcedHosts, so that it gets
-                      no login and no server list entry. Players who are online stay. It has no effect with
-                      spec.upstream. The RoutesAllowed condition names proxies that are too old for it.
+                      refuseUnknownHosts refuses logins and server list requests whose host name does not match an entry
+                      of forcedHosts. Connected players are not affected. The field has no effect with spec.upstream.
+                      The RoutesAllowed condition names proxies that are too old to support it.
                     type: boolean
                   strategy:
                     default: Spread
                     description: |-
                       strategy selects how a proxy picks a server within a group. Spread picks the server with the
-                      fewest players, counted across all proxies. Fill picks the fullest server that has a free
-                      playable seat, so that an Ephemeral group needs fewer servers. Adaptive spreads players over
-                      the servers that are expected to stay, and lets the others become empty. A change applies from
-                      the next join. Defaults to Spread.
+                      fewest players, counted across all proxies. Fill picks the fullest server that has a free playable
+                      seat, so that an Ephemeral group needs fewer servers. Adaptive spreads players over the servers
+                      that are expected to keep running, and lets the others become empty. A change applies from the
+                      next join. Defaults to Spread.
                     enum:
                     - Spread
                     - Fill
@@ -688,12 +689,12 @@ spec:
                 type: object
               scaling:
                 description: |-
-                  scaling makes the number of proxies follow the number of their players. Scaling down
-                  disconnects no player. If unset, the group runs replicas proxies.
+                  scaling adjusts the number of proxies to the player count. Scaling down does not disconnect
+                  players. If unset, spec.replicas applies.
                 properties:
                   maxReplicas:
                     description: maxReplicas is the largest number of proxies. A rollout
-                      adds one more.
+                      temporarily adds one more proxy.
                     format: int32
                     maximum: 1000
                     minimum: 1
@@ -701,8 +702,8 @@ spec:
                   minReplicas:
                     default: 1
                     description: |-
-                      minReplicas is the smallest number of proxies. The group is available while that many are
-                      ready. Defaults to 1.
+                      minReplicas is the smallest number of proxies. The group is available while at least this many
+                      proxies are ready. Defaults to 1.
                     format: int32
                     maximum: 1000
                     minimum: 1
@@ -718,8 +719,8 @@ spec:
                   scaleDownStabilizationSeconds:
                     default: 300
                     description: |-
-                      scaleDownStabilizationSeconds is how long the players must fit on fewer proxies, at 90 % of
-                      playersPerProxy, before the group scales down. Defaults to 300.
+                      scaleDownStabilizationSeconds is how long the group must have more proxies than it needs before it
+                      scales down. For a scale-down, the capacity of a proxy is 90% of playersPerProxy. Defaults to 300.
                     format: int32
                     maximum: 86400
                     minimum: 10
@@ -1326,23 +1327,23 @@ spec:
                 type: object
               upstream:
                 description: |-
-                  upstream puts the group behind a Velocity proxy with modern forwarding. The proxies then take
-                  each player's name, UUID, skin and address from Velocity, and refuse all other logins. Instead
-                  of transferring a player, they let Velocity reconnect the player to the next entry of its try
-                  list. It can only be set when the group is created. If unset, players connect directly.
+                  upstream puts the group behind a Velocity proxy with modern forwarding. The proxies then take each
+                  player's name, UUID, skin and address from Velocity, and refuse all other logins. Instead of
+                  transferring a player, they let Velocity reconnect the player to the next entry of its try list.
+                  This field can only be set when the group is created. If unset, players connect directly.
                 properties:
                   entries:
                     description: |-
-                      entries let Velocity see groups as servers of their own. Each entry gets a port on the proxies
-                      and on the Service. A move to a listed group then goes through Velocity. A change restarts no
-                      proxy. The EntriesReady condition reports problems.
+                      entries expose groups to Velocity as separate servers. Each entry gets a port on the proxies and
+                      on the Service. Players then switch to a listed group through Velocity. A change does not restart
+                      proxies. The EntriesReady condition reports problems.
                     items:
                       description: UpstreamEntry is one line in the table "servers"
                         of velocity.toml.
                       properties:
                         group:
                           description: group names the ServerGroup or ExternalServer
-                            that a login on the port joins.
+                            that players join through this entry's port.
                           maxLength: 40
                           minLength: 1
                           type: string
@@ -1450,9 +1451,9 @@ spec:
                 description: |-
                   conditions describe the state of the group. The types are Accepted, Available, Progressing,
                   StartBlocked, Degraded, NodeDraining, ClientAddressHidden, ConfigApplied and LuckPermsConnected.
-                  ScalingLimited needs spec.scaling, and RoutesAllowed needs allowedGroups or refuseUnknownHosts.
-                  EntriesReady needs spec.upstream.entries.
-                  Reconciling and Stalled are present only while they are True.
+                  ScalingLimited is present only with spec.scaling, RoutesAllowed with allowedGroups or
+                  refuseUnknownHosts, and EntriesReady with spec.upstream.entries. Joinable is present only while it
+                  is False. Reconciling and Stalled are present only while they are True.
                 items:
                   properties:
                     lastTransitionTime:
@@ -1523,7 +1524,7 @@ spec:
                 properties:
                   desiredReplicas:
                     description: desiredReplicas is the number of proxies that the
-                      group runs instead of spec.replicas.
+                      group should run. It overrides spec.replicas.
                     format: int32
                     minimum: 1
                     type: integer
@@ -1534,8 +1535,8 @@ spec:
                     type: string
                   reason:
                     description: |-
-                      reason is FollowsPlayers, or else says why the group does not scale down now: Stabilizing,
-                      CountsUnknown, ProxiesChanging or NoEmptyProxy.
+                      reason is FollowsPlayers when the player count determines the group's size. The other values
+                      explain why a scale-down is delayed: Stabilizing, CountsUnknown, ProxiesChanging or NoEmptyProxy.
                     enum:
                     - FollowsPlayers
                     - Stabilizing

@@ -67,8 +67,8 @@ spec:
             properties:
               claimName:
                 description: |-
-                  claimName is the name of the new claim. No claim with this name may exist, and it must not end
-                  like an ordinal's default claim, as in -0-data. Defaults to the name of the Restore.
+                  claimName is the name of the new claim. The claim must not exist yet. Suffixes such as -0-data are
+                  reserved for the default claims of ordinals. Defaults to the name of the Restore.
                 maxLength: 253
                 minLength: 1
                 type: string
@@ -78,9 +78,9 @@ spec:
                   rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
               drill:
                 description: |-
-                  drill makes this Restore a test that restores nothing. It reads the whole snapshot, compares it
-                  with what its backup recorded, and checks that it fits into size. It creates no claim, so
-                  claimName and storageClassName have no effect. Defaults to false.
+                  drill makes this Restore test the snapshot without restoring it. A drill reads the whole snapshot,
+                  compares it with what the backup recorded, and checks that it fits into spec.size. A drill does
+                  not create a claim, so claimName and storageClassName have no effect. Defaults to false.
                 type: boolean
               groupRef:
                 description: |-
@@ -97,13 +97,15 @@ spec:
                 type: object
               listWorlds:
                 description: |-
-                  listWorlds makes this Restore a drill that reads no snapshot. It lists the worlds of the source's
-                  group in status.worlds, from source.ordinal on. Defaults to false.
+                  listWorlds makes this Restore only list the source group's worlds in status.worlds, starting at
+                  source.ordinal. The Restore runs as a drill, but does not read the files in any snapshot. Defaults
+                  to false.
                 type: boolean
               paths:
                 description: |-
-                  paths makes this Restore a drill that reads only these files, and hands them to kubectl spawnery
-                  restore --file. They are relative to the data directory. It fails if nothing fetches them.
+                  paths makes this Restore a drill that reads only these files, and sends them to "kubectl spawnery
+                  restore --file". The paths are relative to the data directory. The Restore fails if no client
+                  fetches the files.
                 items:
                   maxLength: 1024
                   minLength: 1
@@ -233,8 +235,9 @@ spec:
                     type: string
                   title:
                     description: |-
-                      title is the title of a private world. A snapshot that has a title is restored only with that title,
-                      and the new claim gets it. If the ordinal has no snapshot with the title, the other ordinals are searched.
+                      title is the title of a private world. A snapshot that has a title is restored only if this field
+                      matches. The new claim gets the same title. If the ordinal has no snapshot with the title, the
+                      other ordinals are searched.
                     maxLength: 40
                     minLength: 1
                     pattern: ^[a-z0-9_][a-z0-9_-]*$
@@ -255,9 +258,9 @@ spec:
                 type: string
               targetOrdinal:
                 description: |-
-                  targetOrdinal is the ordinal that is to get the world. Without claimName, the new claim is that
-                  ordinal's default claim, such as survival-0-data, which needs no entry in storage.existingClaims.
-                  That claim must not exist.
+                  targetOrdinal is the ordinal that will use the restored world. Without claimName, the new claim is
+                  that ordinal's default claim, such as survival-0-data, which needs no entry in
+                  storage.existingClaims. That claim must not exist.
                 format: int32
                 maximum: 999
                 minimum: 0
@@ -275,8 +278,8 @@ spec:
             properties:
               blockedSince:
                 description: |-
-                  blockedSince is the time since which the restore cannot create its pod, for another reason than
-                  waiting for its turn. The restore fails 15 minutes later.
+                  blockedSince is when the restore became unable to create its pod. If it is still blocked 15
+                  minutes later, it fails. Waiting in the queue does not count as blocked.
                 format: date-time
                 type: string
               claimName:
@@ -359,14 +362,16 @@ spec:
                 minLength: 1
                 type: string
               repository:
-                description: repository names the Secret of the repository that is
-                  used, and after a slash its claim, if it has one.
+                description: |-
+                  repository identifies the repository by the name of its Secret, or as SECRET/CLAIM if the
+                  repository is on a claim.
                 maxLength: 507
                 minLength: 1
                 type: string
               repositoryID:
-                description: repositoryID is restic's ID of the repository. It is
-                  set at the end, if the pod could open it.
+                description: |-
+                  repositoryID is restic's ID of the repository. It is set when the restore ends, if the repository
+                  could be opened.
                 maxLength: 64
                 minLength: 1
                 type: string
@@ -381,14 +386,13 @@ spec:
                 minLength: 1
                 type: string
               snapshotTime:
-                description: snapshotTime is the time of the world that the snapshot
-                  holds.
+                description: snapshotTime is the time at which the snapshot was taken.
                 format: date-time
                 type: string
               software:
                 description: |-
-                  software is what last ran the world in the snapshot. It is unset if that is unknown. With
-                  spec.listWorlds, it is that of the group's newest snapshot.
+                  software describes the server software that last ran the world in the snapshot, if known. With
+                  spec.listWorlds, it refers to the group's newest snapshot.
                 minProperties: 1
                 properties:
                   image:
@@ -401,8 +405,8 @@ spec:
                     additionalProperties:
                       type: string
                     description: |-
-                      variables are the entries of the group's env that chose the version, the server software and the
-                      modpack. A value that may hold a secret is replaced with "hidden:" and a short hash.
+                      variables are the entries of the group's env that selected the version, the server software and
+                      the modpack. A value that may hold a secret is replaced with "hidden:" and a short hash.
                     maxProperties: 64
                     type: object
                   version:
@@ -418,15 +422,15 @@ spec:
                 type: string
               warning:
                 description: |-
-                  warning says why the snapshot of a successful Restore may not be the wanted world, for example
-                  because an older one is much larger. The condition Succeeded quotes it.
+                  warning explains why a successful Restore may have used the wrong snapshot, for example because an
+                  older snapshot is much larger. The Succeeded condition includes this warning.
                 maxLength: 2048
                 minLength: 1
                 type: string
               worlds:
                 description: |-
-                  worlds is the result of spec.listWorlds, lowest ordinal first. It holds only as many worlds as a pod
-                  can report. To get the rest, list again from the next ordinal until the result is empty.
+                  worlds is the result of spec.listWorlds, lowest ordinal first. A long list is truncated. To get
+                  the rest, repeat the Restore with the next ordinal in source.ordinal until the result is empty.
                 items:
                   description: StoredWorld is the newest snapshot of an ordinal in
                     a repository.
@@ -449,7 +453,7 @@ spec:
                       type: array
                       x-kubernetes-list-type: atomic
                     snapshotID:
-                      description: snapshotID is the start of restic's ID of the snapshot.
+                      description: snapshotID is a prefix of restic's ID of the snapshot.
                       maxLength: 64
                       minLength: 1
                       type: string

@@ -95,10 +95,10 @@ spec:
               spec is the desired state of the ServerGroup. Changing image, imagePullPolicy, maxPlayers, server,
               configOverlay, rolloutOnConfigMapChange, ports, command, args, env, envFrom, mounts, volumes,
               volumeMounts, initContainers, sidecars, resources, agentResources, scheduling, podMetadata,
-              serviceAccountName or terminationGracePeriodSeconds replaces the servers. An Ephemeral group follows
-              the settings in update. A Persistent group drains and recreates one server at a time, and keeps each
-              server's claim. An entry of storage.existingClaims replaces only the server of its ordinal.
-              All other fields apply to running servers.
+              serviceAccountName or terminationGracePeriodSeconds replaces the servers. An Ephemeral group
+              follows the settings in update. A Persistent group drains and recreates one server at a time, and
+              keeps each server's claim. Changing an entry of storage.existingClaims replaces only the server of
+              its ordinal. All other fields apply to running servers.
             properties:
               agentResources:
                 description: |-
@@ -156,22 +156,22 @@ spec:
                 x-kubernetes-list-type: atomic
               backup:
                 description: |-
-                  backup defines the backups of the worlds. It is only allowed for a Persistent group. A change
-                  restarts no pods.
+                  backup defines the backups of the worlds. It is only allowed for a Persistent group. A change does
+                  not restart pods.
                 properties:
                   beforeImageChange:
                     description: |-
-                      beforeImageChange backs up each world before a server starts on it with another value of
+                      beforeImageChange backs up each world before a server starts on it with a different value of
                       spec.image, or of a variable in spec.env that selects the game's version, such as VERSION or TYPE.
-                      A running server is replaced only after its backup has succeeded, unless its world can
-                      be backed up only while it is stopped. A world whose last image is unknown is backed up too. A
-                      change of the claim alone causes no backup. Defaults to false.
+                      A running server is replaced only after its backup has succeeded. If the world cannot be backed up
+                      while it runs, the server stops first. A world whose last image is unknown is backed up too.
+                      Changing only the claim does not trigger a backup. Defaults to false.
                     type: boolean
                   drillSchedule:
                     description: |-
                       drillSchedule is a cron expression with five fields, such as "0 6 * * 0". At that time, each world
-                      gets a drill, which reads its newest snapshot back and does not touch the world. If unset, drills
-                      are made only on request.
+                      gets a drill, which verifies the newest snapshot without changing the world. If unset, drills are
+                      made only on request.
                     maxLength: 128
                     minLength: 1
                     type: string
@@ -190,17 +190,19 @@ spec:
                     default: 7
                     description: |-
                       keep is the number of most recent snapshots to keep for each world. Older snapshots are removed
-                      from the repository after a successful backup, except the last three from before an image change,
-                      and those of keepDaily, keepWeekly and keepMonthly. The operator keeps as many of the successful
-                      Backup objects that it has created, and three failed ones. Defaults to 7.
+                      after a successful backup. The exceptions are the snapshots that keepDaily, keepWeekly and
+                      keepMonthly retain, the last three from before an image change, the last of each earlier claim,
+                      and the last before the world shrank by more than half. Of the Backup objects that it creates, the
+                      operator keeps this many successful and three failed Backups. Defaults to 7.
                     format: int32
                     maximum: 1000
                     minimum: 1
                     type: integer
                   keepDaily:
                     description: |-
-                      keepDaily also keeps the last snapshot of each of this many days, and its Backup object. As with
-                      restic's --keep-daily, only days with a snapshot count. If unset, no daily snapshots are kept.
+                      keepDaily is the number of days for which the day's last snapshot and its Backup object are also
+                      kept. As with restic's --keep-daily, only days with a snapshot count. If unset, no daily snapshots
+                      are kept.
                     format: int32
                     maximum: 1000
                     minimum: 1
@@ -296,17 +298,17 @@ spec:
                     type: object
                   schedule:
                     description: |-
-                      schedule is a cron expression with five fields, such as "0 4 * * *". At that time, each world
-                      gets a Backup. A missed time is caught up once, and a failed backup is repeated up to four times.
-                      A world that sleeps, is stopped or is no longer included in replicas gets one backup after its
-                      last run, and is then skipped. If unset, backups are made only on request.
+                      schedule is a cron expression with five fields, such as "0 4 * * *". At that time, each world gets
+                      a Backup. If scheduled times were missed, one backup is made late. A failed backup is retried up
+                      to four times. A world that sleeps, is stopped or is no longer included in replicas gets one
+                      backup after it stops, and is then skipped. If unset, backups are made only on request.
                     maxLength: 128
                     minLength: 1
                     type: string
                   timeZone:
                     description: |-
-                      timeZone is the IANA name of the time zone of both schedules, and of keepDaily, keepWeekly and
-                      keepMonthly, such as Europe/Berlin. Defaults to UTC.
+                      timeZone is the IANA name of the time zone for schedule, drillSchedule, keepDaily, keepWeekly and
+                      keepMonthly. An example is Europe/Berlin. Defaults to UTC.
                     maxLength: 64
                     minLength: 1
                     type: string
@@ -405,13 +407,13 @@ spec:
                 x-kubernetes-list-type: atomic
               deferUpdate:
                 description: |-
-                  deferUpdate lets each server keep an old spec until its world is empty or asleep. It applies
-                  only to a Persistent group. If unset, the servers are recreated at once, one at a time.
+                  deferUpdate lets each server keep an old spec until its world is empty or asleep. It applies only
+                  to a Persistent group. If unset, the servers are recreated without this delay, one at a time.
                 properties:
                   maxDelaySeconds:
                     description: |-
                       maxDelaySeconds is how long a server may keep an old spec. It is then drained and recreated, even
-                      if it has players. They are warned in chat first. If unset, there is no limit.
+                      if it has players. The players are warned in chat first. If unset, there is no limit.
                     format: int32
                     maximum: 2592000
                     minimum: 1
@@ -442,9 +444,9 @@ spec:
                 properties:
                   returnSeconds:
                     description: |-
-                      returnSeconds is how long the players who had to leave a restarting world wait for it. They are
-                      moved back when it is Ready, unless they have chosen another server. It applies only to a
-                      Persistent group. If unset, the players stay where they were moved.
+                      returnSeconds is how long players wait to return to a world that they had to leave because it
+                      restarted. They are moved back when the world is Ready, unless they have chosen another server.
+                      The field applies only to a Persistent group. If unset, the players stay where they were moved.
                     format: int32
                     maximum: 3600
                     minimum: 1
@@ -463,10 +465,10 @@ spec:
               enforcePlayableSlots:
                 default: false
                 description: |-
-                  enforcePlayableSlots refuses logins to a server whose playable seats are taken, even if the
-                  player requests that server by name. Players with the permission spawnery.join.full.<group>
-                  may still join, up to maxPlayers, and do not count towards this limit. A change applies to
-                  running servers and kicks no players. Defaults to false.
+                  enforcePlayableSlots refuses logins to a server whose playable seats are taken, even if the player
+                  requests that server by name. Players with the permission spawnery.join.full.<group> may still
+                  join, up to maxPlayers, and do not count towards this limit. A change applies to running servers
+                  and does not kick players. Defaults to false.
                 type: boolean
               env:
                 description: |-
@@ -655,7 +657,7 @@ spec:
               expose:
                 description: |-
                   expose makes the operator create the Service <group>-game, through which players join without a
-                  proxy. It needs server.authentication: Game. A change restarts no pods.
+                  proxy. It needs server.authentication: Game. A change does not restart pods.
                 properties:
                   annotations:
                     additionalProperties:
@@ -672,9 +674,9 @@ spec:
                       rule: '!self.exists(key, key.matches(''^([^/]*[.])?spawnery[.]cloud/''))'
                   confirmBypass:
                     description: |-
-                      confirmBypass accepts that direct players pass no JoinRule, wake no world, and can use any name
-                      in an offline Network. Without it, the Service leads nowhere while the allowlist is on, the group
-                      has sleep, or the Network is offline.
+                      confirmBypass confirms that players who connect directly bypass all JoinRules, cannot wake a
+                      sleeping world, and can use any name in offline mode. Unless it is true, the Service does not
+                      route traffic while the allowlist is on, the group sets sleep, or the Network is in offline mode.
                     type: boolean
                   externalTrafficPolicy:
                     description: |-
@@ -708,8 +710,8 @@ spec:
                     type: integer
                   ports:
                     description: |-
-                      ports selects entries of the group's ports to offer at the same address, such as those of
-                      Geyser or voice chat. Each needs from: Anywhere.
+                      ports selects entries of the group's ports to expose at the game's address, such as those of
+                      Geyser or voice chat. Each entry must set "from: Anywhere".
                     items:
                       description: ServicePort is a port of a group's Service.
                       properties:
@@ -761,10 +763,11 @@ spec:
               failedRetentionSeconds:
                 default: 3600
                 description: |-
-                  failedRetentionSeconds is the number of seconds for which a failed server is kept for
-                  diagnosis. In a Persistent group, the server is not replaced during this time, unless its spec
-                  is corrected or its game is frozen. An Ephemeral group keeps only the server that failed last,
-                  unless it hangs with an old spec. Defaults to 3600.
+                  failedRetentionSeconds is the number of seconds for which a failed server is kept for diagnosis.
+                  In a Persistent group, the server is not replaced during this time, unless you correct the spec,
+                  the game is frozen, or a group with spec.sleep retries earlier. An Ephemeral group keeps only the
+                  server that failed last. If that server froze, crashed without exiting or missed its startup
+                  deadline, it is deleted once its spec is outdated. Defaults to 3600.
                 format: int32
                 maximum: 604800
                 minimum: 0
@@ -788,9 +791,9 @@ spec:
                   operator writes the game's configuration. If one fails, the server fails to start.
                 items:
                   description: |-
-                    Container is an init container or a sidecar of a server's pod. It runs as the game's user, with
-                    no capabilities, and has a token only if the group sets serviceAccountName. Each field has the same
-                    meaning as in a pod spec.
+                    Container is an init container or a sidecar of a server's pod. It runs as the game's user, with no
+                    capabilities, and has a ServiceAccount token only if the group sets serviceAccountName. Each field
+                    has the same meaning as in a pod spec.
                   properties:
                     args:
                       description: args replaces the image's arguments. $(NAME) is
@@ -1252,9 +1255,9 @@ spec:
                     additionalProperties:
                       type: string
                     description: |-
-                      annotations are added to each pod. Keys in the domain spawnery.cloud are rejected. So are the
-                      annotations with which the operator protects players from node autoscalers, and those that
-                      select an AppArmor or seccomp profile.
+                      annotations are added to each pod. Keys in the domain spawnery.cloud are rejected. Annotations
+                      that select an AppArmor or seccomp profile, or that the operator uses to protect players from node
+                      autoscalers, are also rejected.
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
@@ -1300,9 +1303,8 @@ spec:
                     from:
                       default: Cluster
                       description: |-
-                        from selects the clients that the NetworkPolicy allows on this port. Cluster allows all pods
-                        in the cluster, and Anywhere allows any address. A change restarts no pods. Defaults to
-                        Cluster.
+                        from selects the clients that the NetworkPolicy allows on this port. Cluster allows all pods in
+                        the cluster, and Anywhere allows any address. A change does not restart pods. Defaults to Cluster.
                       enum:
                       - Cluster
                       - Anywhere
@@ -1352,13 +1354,14 @@ spec:
                     && other.protocol == one.protocol))
               privateWorlds:
                 description: |-
-                  privateWorlds makes the group a pool of worlds, which WorldAssignments give to players. replicas
-                  limits their number. Without sleep, a world sleeps after 300 seconds. It applies only to a
-                  Persistent group.
+                  privateWorlds makes the group a pool of worlds, which WorldAssignments give to players.
+                  spec.replicas limits the number of worlds. If spec.sleep is unset, an empty world sleeps after 300
+                  seconds. The field applies only to a Persistent group.
                 properties:
                   assignedBy:
-                    description: assignedBy names the ServerGroups whose plugins may
-                      assign worlds. If unset, no plugin may.
+                    description: |-
+                      assignedBy names the ServerGroups whose plugins may assign worlds. If unset, plugins cannot assign
+                      worlds.
                     items:
                       maxLength: 40
                       minLength: 1
@@ -1368,8 +1371,9 @@ spec:
                     x-kubernetes-list-type: set
                   maxAwake:
                     description: |-
-                      maxAwake is the number of worlds that may run at the same time. A player whose world would exceed
-                      it waits until another has stopped. Lowering it stops no world.
+                      maxAwake is the maximum number of worlds that may run at the same time. At this limit, a player
+                      whose world is asleep waits until another world stops. Lowering the limit does not stop running
+                      worlds.
                     format: int32
                     maximum: 1000
                     minimum: 1
@@ -1425,7 +1429,8 @@ spec:
               rolloutOnConfigMapChange:
                 description: |-
                   rolloutOnConfigMapChange replaces the servers when the content of a ConfigMap that they use
-                  changes. Setting or removing it also replaces them. Secrets are not followed. Defaults to false.
+                  changes. Setting or removing this field also replaces the servers. It does not apply to Secrets.
+                  Defaults to false.
                 type: boolean
               scaling:
                 description: |-
@@ -1435,11 +1440,11 @@ spec:
                   consolidation:
                     default: Disabled
                     description: |-
-                      consolidation lets the group shrink even when every server has players. With Enabled, the
-                      group retires the emptiest server if its players would fit on the other servers with
-                      spareSlots still free. This must be true for scaleDownStabilizationSeconds before each
-                      retirement. The players stay until they leave. Reversible also unretires such a server when
-                      the group needs seats again. Defaults to Disabled.
+                      consolidation lets the group shrink even when every server has players. With Enabled, the group
+                      retires the emptiest server if its players would fit on the other servers with spareSlots still
+                      free. This must be true for scaleDownStabilizationSeconds before each retirement. The players stay
+                      until they leave. Reversible works like Enabled, but returns a retired server to service when the
+                      group needs seats again. Defaults to Disabled.
                     enum:
                     - Disabled
                     - Enabled
@@ -1473,7 +1478,7 @@ spec:
                   schedules:
                     description: |-
                       schedules lists recurring windows in which the group has more servers. The operator creates a
-                      ScaleBoost for each window. A change restarts no pods.
+                      ScaleBoost for each window. A change does not restart pods.
                     items:
                       description: BoostSchedule raises the minimum size of a group
                         in a recurring window.
@@ -1526,9 +1531,9 @@ spec:
                     x-kubernetes-list-type: map
                   spareSlots:
                     description: |-
-                      spareSlots is the number of free seats that the group keeps available. The group adds servers
-                      when it has fewer free seats. Set it to the number of players who may join before a new
-                      server is ready.
+                      spareSlots is the number of free seats that the group keeps available. The group adds servers when
+                      it has fewer free seats. Set it to the number of players that you expect to join while a new
+                      server starts.
                     format: int32
                     maximum: 1000000
                     minimum: 0
@@ -1543,8 +1548,8 @@ spec:
                   rule: self.minReplicas <= self.maxReplicas
               scheduledRestart:
                 description: |-
-                  scheduledRestart restarts the servers at fixed times. It is only allowed for a Persistent group.
-                  A change restarts no pods.
+                  scheduledRestart restarts the servers at fixed times. It is only allowed for a Persistent group. A
+                  change does not restart pods.
                 properties:
                   onlyWhenEmpty:
                     description: |-
@@ -2130,7 +2135,7 @@ spec:
                     type: boolean
                   authentication:
                     description: |-
-                      authentication is Proxy or Game. With Game, the game logs its players in itself, so that any
+                      authentication is Proxy or Game. With Game, the server authenticates players itself, so that any
                       server software and version works. Players then cannot switch servers, and forwarding is ignored.
                       Game needs a Persistent group with one world, and without privateWorlds or joinPermission. A
                       change replaces the server. Defaults to Proxy.
@@ -2169,10 +2174,10 @@ spec:
                   forwarding:
                     default: Velocity
                     description: |-
-                      forwarding selects how the server learns a player's identity. With Velocity, the proxy sends
-                      a signed identity. With None, the server accepts any player name. The flavor Vanilla requires
-                      None. A change that gives the players of a world other UUIDs is held until it is confirmed.
-                      Defaults to Velocity.
+                      forwarding selects how the server learns a player's identity. With Velocity, the proxy sends a
+                      signed identity. With None, the server accepts any player name. The flavor Vanilla requires None.
+                      In a Persistent group, a change that affects the players' UUIDs applies only after you confirm it
+                      with the spawnery.cloud/confirm-authentication annotation. Defaults to Velocity.
                     enum:
                     - Velocity
                     - None
@@ -2230,8 +2235,8 @@ spec:
                         !key.startsWith('management-server-'))
                   readinessGates:
                     description: |-
-                      readinessGates names what plugins must finish before a server is Ready, such as loading a map.
-                      After each start of the game, a plugin must remove each gate through the plugin API, within
+                      readinessGates names tasks that plugins must finish before a server is Ready, such as loading a
+                      map. After each start of the game, a plugin must remove each gate through the plugin API, within
                       startupDeadlineSeconds. A change replaces the servers.
                     items:
                       maxLength: 32
@@ -2280,10 +2285,10 @@ spec:
                             rule: self.matches('^[^@ ]+@sha256:[a-f0-9]{64}$')
                         mode:
                           description: |-
-                            mode selects how to handle each file that already exists. IfMissing keeps the file, so that
-                            edits survive a restart. Always overwrites it. Neither mode deletes files. IfMissing copies a
-                            world whole or not at all. Defaults to IfMissing in a Persistent group and to Always in an
-                            Ephemeral group.
+                            mode selects how to handle each file that already exists. IfMissing keeps the file, so that edits
+                            survive a restart. Always overwrites it. Neither mode deletes files. IfMissing copies a world
+                            folder either completely or not at all. Defaults to IfMissing in a Persistent group and to Always
+                            in an Ephemeral group.
                           enum:
                           - IfMissing
                           - Always
@@ -2375,8 +2380,8 @@ spec:
                   rule: self.flavor != 'Vanilla' || self.forwarding == 'None'
               service:
                 description: |-
-                  service makes the operator create the Service <group>-server for some of the ports. A change
-                  restarts no pods. If unset, the group has no Service.
+                  service makes the operator create the Service <group>-server for some of the ports. A change does
+                  not restart pods. If unset, the group has no Service.
                 properties:
                   annotations:
                     additionalProperties:
@@ -2449,8 +2454,8 @@ spec:
                   type:
                     default: ClusterIP
                     description: |-
-                      type is ClusterIP, NodePort or LoadBalancer. With the last two, each port of the Service must
-                      have from: Anywhere in the group's ports. Defaults to ClusterIP.
+                      type is ClusterIP, NodePort or LoadBalancer. With NodePort or LoadBalancer, each port of the
+                      Service must set "from: Anywhere" in the group's ports. Defaults to ClusterIP.
                     enum:
                     - ClusterIP
                     - NodePort
@@ -2467,8 +2472,8 @@ spec:
               serviceAccountName:
                 description: |-
                   serviceAccountName names the ServiceAccount of the pods. The game, the init containers and the
-                  sidecars get its token. The name must start with spawnery-game-, which is how an account allows
-                  every ServerGroup of its namespace to use it. If unset, they get no token.
+                  sidecars get its token. The name must start with spawnery-game-. Every ServerGroup in the
+                  namespace can use any account with this prefix. If unset, these containers do not get a token.
                 maxLength: 63
                 minLength: 1
                 type: string
@@ -2478,14 +2483,14 @@ spec:
                   rule: self.matches('^spawnery-game-[-a-z0-9]*[a-z0-9]$')
               sidecars:
                 description: |-
-                  sidecars run beside the game. They start before it, are restarted when they exit, and are
-                  stopped after it. A sidecar that crashes while the game runs does not affect the server's
-                  phase. The Server's condition SidecarsRunning reports it.
+                  sidecars run beside the game. They start before it, are restarted when they exit, and are stopped
+                  after it. A sidecar that crashes while the game runs does not affect the server's phase. The
+                  Server's SidecarsRunning condition reports the crash.
                 items:
                   description: |-
-                    Container is an init container or a sidecar of a server's pod. It runs as the game's user, with
-                    no capabilities, and has a token only if the group sets serviceAccountName. Each field has the same
-                    meaning as in a pod spec.
+                    Container is an init container or a sidecar of a server's pod. It runs as the game's user, with no
+                    capabilities, and has a ServiceAccount token only if the group sets serviceAccountName. Each field
+                    has the same meaning as in a pod spec.
                   properties:
                     args:
                       description: args replaces the image's arguments. $(NAME) is
@@ -2824,8 +2829,8 @@ spec:
                 x-kubernetes-list-type: map
               sleep:
                 description: |-
-                  sleep stops a world that has no players, and starts it again when a player joins. It applies
-                  only to a Persistent group. A change restarts no pods.
+                  sleep stops a world that has no players, and starts it again when a player joins. It applies only
+                  to a Persistent group. A change does not restart pods.
                 properties:
                   afterSeconds:
                     description: afterSeconds is how long a world must be without
@@ -2945,11 +2950,12 @@ spec:
                       rule: '!self.exists(key, key.matches(''^([^/]*[.])?(kubernetes[.]io|k8s[.]io|spawnery[.]cloud)/''))'
                   existingClaims:
                     description: |-
-                      existingClaims gives ordinals an existing claim instead of <group>-<ordinal>-data. The
-                      operator never creates such a claim. It mounts the claim once the claim has the labels
-                      spawnery.cloud/managed-by=spawnery-operator and spawnery.cloud/world-of=<group>, has no owner,
-                      and no other pod can write to it. Only size applies to it. Adding, changing or removing an
-                      entry drains and recreates the server of that ordinal, and keeps its old claim.
+                      existingClaims gives ordinals an existing claim instead of <group>-<ordinal>-data. The operator
+                      never creates such a claim. It mounts the claim once the claim has the labels
+                      spawnery.cloud/managed-by=spawnery-operator and spawnery.cloud/world-of=<group>, has no owner, and
+                      no other pod can write to it. Of the other storage fields, only size applies to an existing claim.
+                      Adding, changing or removing an entry drains and recreates the server of that ordinal, and keeps
+                      its old claim.
                     items:
                       description: ExistingClaim assigns an existing PersistentVolumeClaim
                         to one ordinal of a Persistent group.
@@ -2966,8 +2972,8 @@ spec:
                             rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                         ordinal:
                           description: |-
-                            ordinal is the number of the server that mounts the claim. An entry whose ordinal is not
-                            below replicas takes effect when replicas is raised.
+                            ordinal is the number of the server that mounts the claim. If replicas does not include this
+                            ordinal yet, the entry takes effect when you raise replicas.
                           format: int32
                           maximum: 999
                           minimum: 0
@@ -3057,8 +3063,8 @@ spec:
                   maxStaleSeconds:
                     default: 0
                     description: |-
-                      maxStaleSeconds is the number of seconds that players may stay on a server that a rollout or
-                      a pin has retired. The server is then drained. The value 0 means no limit, and is required
+                      maxStaleSeconds is the number of seconds that players may stay on a server that a rollout or an
+                      Exact boost has retired. The server is then drained. The value 0 means no limit, and is required
                       with the strategy WhenEmpty. Defaults to 0.
                     format: int32
                     maximum: 604800
@@ -3364,38 +3370,42 @@ spec:
             properties:
               address:
                 description: |-
-                  address is where players reach the Service of spec.expose. It is unset while a load balancer has no
-                  address, and for a node port while the world has no pod.
+                  address is where players reach the Service of spec.expose. It is unset while a load balancer has
+                  no address. With NodePort, it is unset while the world has no pod.
                 maxLength: 300
                 minLength: 1
                 type: string
               allowedVersion:
-                description: allowedVersion is the variable VERSION with which the
-                  worlds of a Persistent group may start.
+                description: |-
+                  allowedVersion records the value of the VERSION variable with which the worlds of a Persistent
+                  group may start.
                 properties:
                   held:
-                    description: held is the value in spec.env, if its rollout is
-                      held because no proxy admits that version.
+                    description: |-
+                      held is the VERSION in spec.env that the operator is not applying, because no proxy supports that
+                      version.
                     maxLength: 64
                     minLength: 1
                     type: string
                   previous:
                     description: |-
-                      previous is the value that ran before that of lastStart, with server.authentication: Proxy. Going
-                      back to it is not held.
+                      previous is the version that ran before status.lastStart.version, if it ran with
+                      server.authentication: Proxy. A rollback to this version skips the check for proxy support, but
+                      can still be held as a downgrade.
                     maxLength: 64
                     minLength: 1
                     type: string
                   specHash:
                     description: specHash is a digest of the group's pod settings
-                      with that value.
+                      with the allowed version.
                     maxLength: 64
                     minLength: 1
                     type: string
                   value:
                     description: |-
-                      value is the last value that the operator has allowed. It is unset if spec.env had no such value.
-                      A version that only server.authentication: Game allows is recorded when its game has started.
+                      value is the last value of VERSION that the operator allowed. It is unset if spec.env did not
+                      specify a value. A version that requires server.authentication: Game is recorded only after a game
+                      has started with it.
                     maxLength: 64
                     minLength: 1
                     type: string
@@ -3419,8 +3429,8 @@ spec:
                     type: string
                   lastSuccessfulTime:
                     description: |-
-                      lastSuccessfulTime is the time of the last good backup of the world that has gone longest
-                      without one. It is unset while a world has no backup. Only ordinals below replicas count.
+                      lastSuccessfulTime is the oldest lastSuccessfulTime of all worlds that spec.replicas includes. It
+                      is unset while any of these worlds has no backup.
                     format: date-time
                     type: string
                   nextDrillScheduleTime:
@@ -3435,13 +3445,14 @@ spec:
                     type: string
                   repositoryID:
                     description: |-
-                      repositoryID is restic's ID of the repository, as the last run has reported it. When it changes,
-                      the entries of worlds start anew.
+                      repositoryID is restic's ID of the repository, as reported by the last backup or restore. When it
+                      changes, the entries in worlds are reset.
                     maxLength: 64
                     minLength: 1
                     type: string
                   repositorySeenAt:
-                    description: repositorySeenAt is the time at which that run started.
+                    description: repositorySeenAt is the start time of the backup
+                      or restore that reported repositoryID.
                     format: date-time
                     type: string
                   worlds:
@@ -3450,7 +3461,8 @@ spec:
                     items:
                       description: |-
                         WorldBackupStatus summarizes the backups of one world in the group's repository. It remains when
-                        the Backup objects are deleted, and starts anew with another claim or repository.
+                        the Backup objects are deleted, and is reset when the claim, the repository or a private world's
+                        title changes.
                       properties:
                         claimName:
                           description: claimName is the claim that holds the world.
@@ -3458,7 +3470,7 @@ spec:
                           minLength: 1
                           type: string
                         claimUID:
-                          description: claimUID is the UID of that claim.
+                          description: claimUID is the UID of the world's claim.
                           maxLength: 128
                           minLength: 1
                           type: string
@@ -3473,13 +3485,14 @@ spec:
                               type: string
                             dueSince:
                               description: |-
-                                dueSince is the first scheduled time after which no drill has had a result. It is unset while no
-                                drill is due.
+                                dueSince is the scheduled time since which the world has been waiting for a drill result. It is
+                                unset while no drill is due.
                               format: date-time
                               type: string
                             lastScheduleTime:
-                              description: lastScheduleTime is the last scheduled
-                                time for which the world needs no further drill.
+                              description: |-
+                                lastScheduleTime is the last scheduled time for which the world's drill was created or was not
+                                needed.
                               format: date-time
                               type: string
                             lastSuccessfulTime:
@@ -3489,7 +3502,7 @@ spec:
                               type: string
                             reason:
                               description: reason is the reason of the last drill's
-                                condition Succeeded, such as RepositoryDamaged.
+                                Succeeded condition, such as RepositoryDamaged.
                               maxLength: 1024
                               minLength: 1
                               type: string
@@ -3504,8 +3517,8 @@ spec:
                           type: object
                         dueSince:
                           description: |-
-                            dueSince is the first scheduled time after which no backup has succeeded. It is unset while no
-                            backup is due.
+                            dueSince is the scheduled time since which the world has been waiting for a successful backup. It
+                            is unset while no backup is due.
                           format: date-time
                           type: string
                         image:
@@ -3521,8 +3534,9 @@ spec:
                           format: date-time
                           type: string
                         lastScheduleTime:
-                          description: lastScheduleTime is the last scheduled time
-                            for which the world needs no further Backup object.
+                          description: |-
+                            lastScheduleTime is the last scheduled time for which the world's Backup was created or was not
+                            needed.
                           format: date-time
                           type: string
                         lastSuccessfulTime:
@@ -3538,27 +3552,28 @@ spec:
                           minimum: 0
                           type: integer
                         repository:
-                          description: repository names the Secret of the repository,
-                            and after a slash its claim, if it has one.
+                          description: |-
+                            repository identifies the repository by the name of its Secret, or as SECRET/CLAIM if the
+                            repository is on a claim.
                           maxLength: 507
                           minLength: 1
                           type: string
                         stoppedAt:
                           description: |-
                             stoppedAt is set while the world has no pod, because it sleeps, is stopped or is not included in
-                            replicas. The schedule skips the world once it has a later backup.
+                            replicas. The schedule skips the world once it has a backup from after this time.
                           format: date-time
                           type: string
                         title:
-                          description: title is the title of the private world on
-                            that claim.
+                          description: title is the world's title, if it is a private
+                            world.
                           maxLength: 40
                           minLength: 1
                           type: string
                         versionDigest:
                           description: |-
                             versionDigest is a hash of the variables in spec.env that select the game's version. It is set
-                            together with image. Other values of these variables need another backup.
+                            together with image. Changing these variables requires another backup.
                           maxLength: 64
                           minLength: 1
                           type: string
@@ -3579,8 +3594,8 @@ spec:
                   properties:
                     boostName:
                       description: |-
-                        boostName names the ScaleBoost of the open window. It is unset if that boost was ended early.
-                        The operator does not create it again in this window.
+                        boostName names the ScaleBoost of the open window. It is unset if that boost was ended early. The
+                        operator does not recreate the boost in this window.
                       maxLength: 253
                       minLength: 1
                       type: string
@@ -3600,8 +3615,8 @@ spec:
                       format: date-time
                       type: string
                     openUntil:
-                      description: openUntil is the end of that window. It is unset
-                        after the window has closed.
+                      description: openUntil is the end of the current window. It
+                        is unset after the window has closed.
                       format: date-time
                       type: string
                   required:
@@ -3670,12 +3685,13 @@ spec:
               crashSeries:
                 description: |-
                   crashSeries counts the recent crashes and freezes of servers that had the current spec and had
-                  been Ready. It is removed after ten minutes without one.
+                  been Ready. It is removed after ten minutes without a crash or freeze.
                 minProperties: 1
                 properties:
                   crashes:
-                    description: crashes is the number of crashes. It is unset after
-                      a retry or a change of the pod.
+                    description: |-
+                      crashes is the number of consecutive crashes. It is cleared when you request a retry or change the
+                      pod settings.
                     format: int32
                     minimum: 1
                     type: integer
@@ -3685,47 +3701,50 @@ spec:
                     format: date-time
                     type: string
                   lastReadySeconds:
-                    description: lastReadySeconds is the number of seconds for which
-                      the server of the latest crash was Ready.
+                    description: lastReadySeconds is how long the server that crashed
+                      last had been Ready.
                     format: int32
                     minimum: 1
                     type: integer
                   replacements:
                     description: |-
-                      replacements is the number of crashed servers that became Ready after the previous crash. Each
-                      doubles the delay before an Ephemeral group creates its next server.
+                      replacements is the number of servers that became Ready after a crash and then also crashed. Each
+                      of them doubles the delay before an Ephemeral group creates its next server.
                     format: int32
                     minimum: 1
                     type: integer
                 type: object
               decision:
                 description: |-
-                  decision is lastDecision of an Ephemeral group as data, with the reason for each server that
-                  a scale-down keeps. It is written only when another field of the status changes. The reasons
-                  CountUnknown, Occupied, Consolidating and Stabilizing can therefore be older than the status
-                  of a Server.
+                  decision is the structured form of an Ephemeral group's lastDecision, including why a scale-down
+                  keeps each server. It is updated only when another status field changes, so the reasons
+                  CountUnknown, Occupied, Consolidating and Stabilizing can lag behind the status of a Server.
                 properties:
                   alive:
                     description: |-
-                      alive is the number of servers that have not failed, are not leaving, and are not on a
-                      leaving node.
+                      alive is the number of servers that have not failed, are not being removed, and are not on a node
+                      that is cordoned or tainted for removal.
                     format: int32
                     minimum: 0
                     type: integer
                   ceiling:
-                    description: ceiling is maxReplicas, or the size of a pin.
+                    description: |-
+                      ceiling is the group's maximum size: maxReplicas, or the size that an Exact boost sets, if that is
+                      smaller.
                     format: int32
                     minimum: 0
                     type: integer
                   floor:
-                    description: floor is minReplicas plus the active boosts, or the
-                      size of a pin.
+                    description: |-
+                      floor is the group's minimum size: minReplicas plus the active Add boosts, or the size that an
+                      Exact boost sets.
                     format: int32
                     minimum: 0
                     type: integer
                   kept:
-                    description: kept groups the alive servers by the reason why a
-                      scale-down keeps them.
+                    description: |-
+                      kept lists the servers that are counted in alive, grouped by the reason why a scale-down does not
+                      remove them.
                     items:
                       description: KeptServers are the servers that a scale-down keeps
                         for one reason.
@@ -3776,8 +3795,9 @@ spec:
                     minimum: 1
                     type: integer
                   partiesWithoutRoom:
-                    description: partiesWithoutRoom is the number of these parties
-                      that fit on no running or starting server.
+                    description: |-
+                      partiesWithoutRoom is the number of waiting parties that do not fit on any running or starting
+                      server.
                     format: int32
                     minimum: 1
                     type: integer
@@ -3794,7 +3814,7 @@ spec:
                     type: integer
                   toMove:
                     description: toMove is the number of players who must move off
-                      a leaving node.
+                      nodes that are cordoned or tainted for removal.
                     format: int32
                     minimum: 0
                     type: integer
@@ -3805,8 +3825,9 @@ spec:
                     minimum: 0
                     type: integer
                   wanted:
-                    description: wanted is the number of additional servers that demand
-                      requires.
+                    description: |-
+                      wanted is the number of additional servers needed for the spare seats and the players who need a
+                      seat.
                     format: int32
                     minimum: 0
                     type: integer
@@ -3829,15 +3850,15 @@ spec:
                 type: string
               freeSlots:
                 description: |-
-                  freeSlots is the number of free seats that the proxies can send players to. Autoscaling
-                  compares it with scaling.spareSlots.
+                  freeSlots is the number of free seats that the proxies can send players to. Autoscaling uses
+                  decision.provisional instead, which also accounts for reserved seats and starting servers.
                 format: int32
                 minimum: 0
                 type: integer
               game:
                 description: |-
                   game has the version of a Ready server, and the protocols of all Ready servers. While no server
-                  runs, it keeps its value until the spec changes.
+                  runs, the field keeps its last value until the spec changes.
                 minProperties: 1
                 properties:
                   protocols:
@@ -3852,16 +3873,18 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   version:
-                    description: version is the Minecraft version, such as 26.1.2.
-                      It is unset if the game names none.
+                    description: |-
+                      version is the Minecraft version, such as 26.1.2. It is unset if the game does not report a
+                      version.
                     maxLength: 64
                     minLength: 1
                     type: string
                 type: object
               identitySource:
                 description: |-
-                  identitySource says from where the last Ready server of a Persistent group had its players' UUIDs.
-                  In an online Network, a change to or from Name needs a confirmation.
+                  identitySource records how the last Ready server of a Persistent group obtained its players'
+                  UUIDs. The value Name means that it derived them from player names. In online mode, you must
+                  confirm a change to or from Name.
                 enum:
                 - Forwarding
                 - Name
@@ -3891,8 +3914,8 @@ spec:
                     - Game
                     type: string
                   version:
-                    description: version is the value of the variable VERSION. It
-                      is unset if spec.env had no such value.
+                    description: version is the value of the VERSION variable. It
+                      is unset if spec.env did not specify a value.
                     maxLength: 64
                     minLength: 1
                     type: string
@@ -3907,8 +3930,8 @@ spec:
                 type: integer
               observedPodHash:
                 description: |-
-                  observedPodHash is the digest of the pod that this status is based on. A restart changes it
-                  too. A change resets consecutiveFailures and crashSeries.
+                  observedPodHash is a digest of the pod settings that this status is based on. Restarting the group
+                  also changes it. A new digest resets consecutiveFailures and crashSeries.
                 maxLength: 64
                 minLength: 1
                 type: string
@@ -3948,9 +3971,9 @@ spec:
                 type: string
               preferredServers:
                 description: |-
-                  preferredServers says which servers new players get first during a RollingUpdate. It is Current
-                  once a server with the new spec has stayed up, and Outdated while those servers crash.
-                  Otherwise it is unset.
+                  preferredServers says which servers receive new players first during a RollingUpdate. It is
+                  Current once a server with the new spec has been Ready for update.minReadySeconds, and Outdated
+                  while a crash has paused the rollout. Otherwise it is unset.
                 enum:
                 - Current
                 - Outdated
@@ -3971,8 +3994,8 @@ spec:
                   recentCrashes lists the last five crashes, freezes and failed starts of the group's games, newest
                   first. The games' own error lines are in the ConfigMap spawnery-crashes.
                 items:
-                  description: Crash is a run of a game that did not end as intended.
-                    It holds no text of the game.
+                  description: Crash records a run of a game that ended unexpectedly.
+                    It does not include the game's output.
                   properties:
                     cause:
                       description: |-
@@ -4027,8 +4050,8 @@ spec:
                 properties:
                   announcedServer:
                     description: |-
-                      announcedServer is the server whose players are being warned, of a scheduled restart or of the
-                      end of spec.deferUpdate.maxDelaySeconds.
+                      announcedServer is the server whose players are being warned of a restart. The cause is the
+                      schedule or spec.deferUpdate.maxDelaySeconds.
                     maxLength: 253
                     minLength: 1
                     type: string
@@ -4091,8 +4114,9 @@ spec:
                       type: string
                     claim:
                       description: |-
-                        claim describes the claim of the world's next start: Usable, Unusable, or Lost if it was deleted and
-                        the next start creates a new world. It is unset before the first start. Later versions may add values.
+                        claim is the state of the claim that the world will start on: Usable, Unusable or Lost. Lost means
+                        that the claim was deleted, so the next start creates a new world. The field is unset before the
+                        first start. Later versions may add values.
                       maxLength: 64
                       minLength: 1
                       type: string
@@ -4113,14 +4137,15 @@ spec:
                       type: integer
                     failedAt:
                       description: |-
-                        failedAt is the time at which the world's last server failed. Only a world with this field waits
-                        for the group's back-off. It is unset once the world is Ready or the back-off is reset, and if the
-                        group has no spec.sleep.
+                        failedAt is the time at which the world's last server failed. The group's back-off delays only
+                        worlds that have this field. The field is cleared when the world is Ready or the back-off is
+                        reset. It is set only in groups whose worlds can sleep.
                       format: date-time
                       type: string
                     failures:
-                      description: failures counts the failed starts in a row of a
-                        private world, which has a back-off of its own.
+                      description: |-
+                        failures counts the consecutive failed starts of a private world. Each private world has its own
+                        back-off.
                       format: int32
                       minimum: 1
                       type: integer
@@ -4139,8 +4164,9 @@ spec:
                       type: integer
                     protocol:
                       description: |-
-                        protocol is set if the world's game accepted only this protocol number when it last ran with
-                        the current spec and a literal VERSION. Other clients do not wake the world.
+                        protocol is the only protocol number that the game accepted when it last ran with the current
+                        spec. It is set only if VERSION is a fixed version. Clients with a different protocol do not wake
+                        the world.
                       format: int32
                       minimum: 1
                       type: integer

@@ -29,9 +29,10 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          WorldAssignment gives one world of a ServerGroup to a player or a party. Its name is that of the
-          world, such as islands-17, so an ordinal has at most one. It has no status. The group's condition
-          AssignmentsEnforced reports its problems. Deleting it stops the world and keeps its claim.
+          WorldAssignment gives one world of a ServerGroup to a player or a party. It must be named after
+          the world, such as islands-17, so each world has at most one assignment. It has no status. The
+          group's AssignmentsEnforced condition reports problems. Deleting the assignment stops the world
+          and keeps the world's claim.
         properties:
           apiVersion:
             description: |-
@@ -73,8 +74,8 @@ spec:
                 type: integer
               players:
                 description: |-
-                  players lists who may join the world, by UUID or by name. Prefer UUIDs, because a name can pass to
-                  another player. A player who is removed stays in the world until they leave it.
+                  players lists who may join the world, by UUID or by name. Prefer UUIDs, because another player can
+                  later take a name. A player who is removed stays in the world until they leave it.
                 items:
                   maxLength: 36
                   minLength: 1

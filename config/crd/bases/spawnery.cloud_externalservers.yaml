@@ -39,9 +39,9 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          ExternalServer is a game server outside the cluster. Its name works like that of a ServerGroup. The
-          operator runs a pod that grants its seats and relays its players, and never starts or stops the
-          server itself.
+          ExternalServer is a game server outside the cluster. Routes and commands refer to it by name, like
+          a ServerGroup. The operator runs a pod that assigns seats and relays the players' connections. The
+          operator never starts or stops the game server.
         properties:
           apiVersion:
             description: |-
@@ -65,8 +65,8 @@ spec:
             properties:
               address:
                 description: |-
-                  address is the server's host and port, such as modded.example.org:25565 or [2001:db8::7]:25565.
-                  A name is resolved for each connection, without SRV records. Loopback and link-local addresses
+                  address is the server's host and port, such as modded.example.org:25565 or [2001:db8::7]:25565. A
+                  host name is resolved for each connection, without SRV records. Loopback and link-local addresses
                   are refused.
                 maxLength: 260
                 minLength: 3
@@ -86,8 +86,8 @@ spec:
                 type: string
               forwarding:
                 description: |-
-                  forwarding is Velocity or None. With None, the server accepts any name from anyone who reaches
-                  it. Defaults to Velocity.
+                  forwarding is Velocity or None. With None, the server accepts any player name from anyone who can
+                  connect to it. Defaults to Velocity.
                 enum:
                 - Velocity
                 - None
@@ -95,7 +95,7 @@ spec:
               forwardingSecretRef:
                 description: |-
                   forwardingSecretRef names a Secret whose key "secret" holds this server's own forwarding secret.
-                  It is required unless forwarding is None. A new value in the Secret restarts nothing.
+                  It is required unless forwarding is None. Editing the Secret does not restart any pod.
                 properties:
                   name:
                     description: name is the name of an object in the same namespace.
@@ -107,7 +107,7 @@ spec:
                 type: object
               joinPermission:
                 description: joinPermission limits who may join. If unset, all players
-                  may.
+                  may join.
                 properties:
                   mode:
                     description: |-

@@ -44,8 +44,8 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          JoinRule is a ban, an entry of the allowlist, the switch of the allowlist, a maintenance mode or a
-          queue. The proxies apply it at once. It has no status.
+          JoinRule bans players, adds players to the allowlist, or turns on the allowlist, maintenance mode
+          or a queue. The proxies apply it immediately. It has no status.
         properties:
           apiVersion:
             description: |-
@@ -88,8 +88,8 @@ spec:
                 type: string
               groupRef:
                 description: |-
-                  groupRef names a ServerGroup. It is required for the type Queue, and limits the type Maintenance
-                  to one group.
+                  groupRef names a ServerGroup. It is required for the type Queue, and optional for the type
+                  Maintenance, which then applies only to this group.
                 properties:
                   name:
                     description: name is the name of a ServerGroup in the same namespace.
@@ -116,8 +116,9 @@ spec:
                 type: string
               names:
                 description: |-
-                  names lists players by any name that can log in, such as *Bedrock or max-m. It is required for
-                  the types BanName and AllowName, and optional for Ban and Allow.
+                  names lists players by name. Unlike the players field, it accepts any name that can log in, such
+                  as *Bedrock or max-m. It is required for the types BanName and AllowName, and optional for Ban and
+                  Allow.
                 items:
                   maxLength: 16
                   minLength: 1

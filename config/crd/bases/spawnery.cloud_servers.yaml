@@ -151,8 +151,9 @@ spec:
                 minLength: 1
                 type: string
               authentication:
-                description: authentication is Game if the game in this server's pod
-                  logs its players in. Otherwise it is unset.
+                description: |-
+                  authentication is Game if the game in this server's pod authenticates players itself. Otherwise it
+                  is unset.
                 enum:
                 - Proxy
                 - Game
@@ -160,7 +161,8 @@ spec:
               conditions:
                 description: |-
                   conditions describe the state of the server. The types are Accepted, Ready, ForwardingActive,
-                  ForwardingSecretCurrent, ConfigMapsCurrent, CountsAgree, Lagging, DrainProgressing and SidecarsRunning.
+                  ForwardingSecretCurrent, ConfigMapsCurrent, TemplateCopied, CountsAgree, Lagging, DrainProgressing
+                  and SidecarsRunning.
                 items:
                   properties:
                     lastTransitionTime:
@@ -203,7 +205,7 @@ spec:
               disk:
                 description: |-
                   disk describes the file system that holds a persistent world. It is unset until the agent has
-                  reported it, which an older agent does not.
+                  reported it. Older agents do not report it.
                 properties:
                   shared:
                     description: |-
@@ -213,7 +215,8 @@ spec:
                   usedPercent:
                     description: |-
                       usedPercent is the used share of the file system's space or of its inodes, whichever is higher,
-                      rounded up. It is updated when it has changed by 5, and at every rise to 90 or more.
+                      rounded up. It is updated when it changes by at least 5 percentage points, and on every increase
+                      to a value of 90 or more.
                     format: int32
                     maximum: 100
                     minimum: 1
@@ -253,8 +256,8 @@ spec:
                 type: integer
               game:
                 description: |-
-                  game is the version of the game. It is unset until the agent has reported it, which an older
-                  agent does not.
+                  game is the version of the game. It is unset until the agent has reported it. Older agents do not
+                  report it.
                 minProperties: 1
                 properties:
                   protocols:
@@ -269,8 +272,9 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   version:
-                    description: version is the Minecraft version, such as 26.1.2.
-                      It is unset if the game names none.
+                    description: |-
+                      version is the Minecraft version, such as 26.1.2. It is unset if the game does not report a
+                      version.
                     maxLength: 64
                     minLength: 1
                     type: string
@@ -284,15 +288,15 @@ spec:
                 additionalProperties:
                   type: string
                 description: |-
-                  labels are the labels that the server's plugins have published, such as its map. They can lag
-                  like the player count.
+                  labels are the labels that the server's plugins have published, such as its map. Like the player
+                  count, they can be updated with a delay.
                 maxProperties: 8
                 minProperties: 1
                 type: object
               lastRun:
                 description: |-
-                  lastRun describes the latest failed start, crash, freeze or intended stop of the game. It stays
-                  when the game runs again.
+                  lastRun describes the game's latest failed start, crash, freeze or intended stop, or a loss of
+                  readiness that made the server fail. It is kept when the game restarts.
                 properties:
                   endedAt:
                     description: endedAt is the time at which the game exited, or
@@ -365,8 +369,9 @@ spec:
                 type: integer
               readyRestartCount:
                 description: |-
-                  readyRestartCount is the restart count of the game's container when the game was last ready. It
-                  tells a crash from a failed restart, and is unset until a restarted game has become ready.
+                  readyRestartCount is the restart count of the game's container when the game was last ready. The
+                  operator uses it to distinguish a crash from a failed restart. It is unset until a restarted game
+                  has become ready.
                 format: int32
                 minimum: 1
                 type: integer

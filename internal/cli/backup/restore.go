@@ -198,7 +198,7 @@ func (o *restoreOptions) parseSource(now time.Time) (v1alpha1.RestoreSource, err
 	}
 	if o.snapshot != "" || o.ordinal.value == nil {
 		if o.before+o.sourceGroup+o.sourceNamespace != "" {
-			return source, errors.New("--before, --source-group and --source-namespace require --ordinal, and cannot be used with --snapshot")
+			return source, errors.New("--before, --source-group and --source-namespace require --ordinal or a world's name, and cannot be used with --snapshot")
 		}
 		return source, nil
 	}

@@ -25,6 +25,6 @@ func (p printer) addWorlds(branch treeprint.Tree, group *overview.ServerGroup) {
 		branch.AddNode(terminal.Clean(shown[i].Name) + ": " + p.paint(shown[i].Health(), shown[i].Describe()))
 	}
 	if more := all - len(shown); more > 0 {
-		branch.AddNode(english.Plural(more, "world", "") + " without a server (use --all-servers to list them)")
+		branch.AddNode(english.Plural(more, "world", "") + " without a server not shown (use --all-servers to list them)")
 	}
 }

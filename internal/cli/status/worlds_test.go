@@ -37,7 +37,7 @@ func TestWorldsWithoutServerAreHealthy(t *testing.T) {
 		"a small group": {3, false, 3, []string{
 			"1 world asleep, 1 world stopped", "isle-0: Asleep, has not run since 2026-10-09T18:00:00Z", "isle-1: Stopped", "isle-2: Waking, waits for a backup\n",
 		}},
-		"a large group": {1000, false, 1, []string{"998 worlds asleep", "isle-999: Waking", "999 worlds without a server (use --all-servers to list them)"}},
+		"a large group": {1000, false, 1, []string{"998 worlds asleep", "isle-999: Waking", "999 worlds without a server not shown (use --all-servers to list them)"}},
 		"--all-servers": {1000, true, 1000, nil},
 	} {
 		t.Run(name, func(t *testing.T) {

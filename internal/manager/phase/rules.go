@@ -78,7 +78,7 @@ var rules = []Rule{
 		frozenWorld, limitNote("The game has not responded for %s (startupDeadlineSeconds). The server's pod is replaced, and the claim is kept.", startupLimit),
 	},
 	{
-		"a Persistent server's game has stopped cleanly after at least three container restarts, and a new pod would be able to start", serving, terminating, 0, v1alpha1.ReasonGameNotReady,
+		"a Persistent server's game has stopped cleanly, the kubelet is delaying its fourth or later restart, and a new pod would be able to start", serving, terminating, 0, v1alpha1.ReasonGameNotReady,
 		all(isWorld, podIs(PodFinished)), staticNote("The game was stopped. The pod is replaced, because the kubelet would delay the restart of the container."),
 	},
 	{
@@ -202,7 +202,7 @@ var rules = []Rule{
 		podGone, staticNote("The pod has stopped, so there are no players to wait for."),
 	},
 	{
-		"the server has no players, and no player is still connecting to it", from(retiring), terminating, 0, keepReason,
+		"the server has no players, and no player could still be connecting to it", from(retiring), terminating, 0, keepReason,
 		all(not(occupied), not(mayStayAwake)), staticNote("The last player has left."),
 	},
 	{

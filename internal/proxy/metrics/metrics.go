@@ -165,7 +165,7 @@ func New(from Sources) *Metrics {
 	}
 	m.logins = m.counters("spawnery_proxy_logins_total", "Login attempts, by outcome.",
 		"outcome", append(slices.Collect(maps.Keys(loginErrors)), outcomeIn, outcomeRejected, outcomeBroken)...)
-	m.refusals = m.counters("spawnery_proxy_refused_connections_total", "Connections that were closed immediately because they exceeded a limit, by limit.",
+	m.refusals = m.counters("spawnery_proxy_refused_connections_total", "Connections that were closed immediately. The limit label names the limit or check that refused the connection.",
 		"limit", LimitConnections, LimitProxyProtocol, LimitLoginRate, LimitStatusRate, LimitUnknownHost)
 	m.disconnects = m.counters("spawnery_proxy_refusals_total", "Logged-in players that this proxy disconnected, by the message that they were shown.",
 		"reason", reasons...)

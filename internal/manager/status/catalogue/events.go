@@ -33,7 +33,7 @@ func Events() []Event {
 		{servers, v1alpha1.EventWorldAssigned, v1alpha1.EventActionCreate, "A WorldAssignment was created at the request of a plugin or a `/cloud` command."},
 		{servers, v1alpha1.EventBackupCreated, v1alpha1.EventActionCreate, "A Backup was created, because `backup.schedule` was due or `backup.beforeImageChange` required one."},
 		{servers, v1alpha1.EventDrillCreated, v1alpha1.EventActionCreate, "A Restore with `spec.drill` was created, because `backup.drillSchedule` " +
-			"was due. A drill is also created to check the repository if a scheduled backup has skipped all worlds."},
+			"was due. A drill is also created to check the repository if the backup schedule has skipped at least one world."},
 		{servers, v1alpha1.EventBoostAdded, v1alpha1.EventActionBoost, "A ScaleBoost was created at the request of a plugin or a `/cloud` command, or for a time window in `scaling.schedules`."},
 		{servers, v1alpha1.EventBoostEnded, v1alpha1.EventActionBoost, "A ScaleBoost was ended by a plugin or a `/cloud` command, or because `scaling.schedules` no longer requires the boost."},
 		{servers, v1alpha1.EventPlayerSent, v1alpha1.EventActionSend, "A plugin or a `/cloud` command sent players to another server or group, or a party was moved. If a command sends players to an ExternalServer, the event is recorded on the Network."},

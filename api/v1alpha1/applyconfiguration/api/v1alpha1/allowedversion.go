@@ -9,15 +9,18 @@ package v1alpha1
 //
 // AllowedVersion records the value of the variable VERSION with which worlds may start.
 type AllowedVersionApplyConfiguration struct {
-	// value is the last value that the operator has allowed. It is unset if spec.env had no such value.
-	// A version that only server.authentication: Game allows is recorded when its game has started.
+	// value is the last value of VERSION that the operator allowed. It is unset if spec.env did not
+	// specify a value. A version that requires server.authentication: Game is recorded only after a game
+	// has started with it.
 	Value *string `json:"value,omitempty"`
-	// previous is the value that ran before that of lastStart, with server.authentication: Proxy. Going
-	// back to it is not held.
+	// previous is the version that ran before status.lastStart.version, if it ran with
+	// server.authentication: Proxy. A rollback to this version skips the check for proxy support, but
+	// can still be held as a downgrade.
 	Previous *string `json:"previous,omitempty"`
-	// specHash is a digest of the group's pod settings with that value.
+	// specHash is a digest of the group's pod settings with the allowed version.
 	SpecHash *string `json:"specHash,omitempty"`
-	// held is the value in spec.env, if its rollout is held because no proxy admits that version.
+	// held is the VERSION in spec.env that the operator is not applying, because no proxy supports that
+	// version.
 	Held *string `json:"held,omitempty"`
 }
 

@@ -12,35 +12,37 @@ type BackupPolicyApplyConfiguration struct {
 	// repository is the restic repository. The first backup initializes it. Several groups can share
 	// one repository.
 	Repository *BackupRepositoryApplyConfiguration `json:"repository,omitempty"`
-	// schedule is a cron expression with five fields, such as "0 4 * * *". At that time, each world
-	// gets a Backup. A missed time is caught up once, and a failed backup is repeated up to four times.
-	// A world that sleeps, is stopped or is no longer included in replicas gets one backup after its
-	// last run, and is then skipped. If unset, backups are made only on request.
+	// schedule is a cron expression with five fields, such as "0 4 * * *". At that time, each world gets
+	// a Backup. If scheduled times were missed, one backup is made late. A failed backup is retried up
+	// to four times. A world that sleeps, is stopped or is no longer included in replicas gets one
+	// backup after it stops, and is then skipped. If unset, backups are made only on request.
 	Schedule *string `json:"schedule,omitempty"`
 	// drillSchedule is a cron expression with five fields, such as "0 6 * * 0". At that time, each world
-	// gets a drill, which reads its newest snapshot back and does not touch the world. If unset, drills
-	// are made only on request.
+	// gets a drill, which verifies the newest snapshot without changing the world. If unset, drills are
+	// made only on request.
 	DrillSchedule *string `json:"drillSchedule,omitempty"`
-	// timeZone is the IANA name of the time zone of both schedules, and of keepDaily, keepWeekly and
-	// keepMonthly, such as Europe/Berlin. Defaults to UTC.
+	// timeZone is the IANA name of the time zone for schedule, drillSchedule, keepDaily, keepWeekly and
+	// keepMonthly. An example is Europe/Berlin. Defaults to UTC.
 	TimeZone *string `json:"timeZone,omitempty"`
 	// keep is the number of most recent snapshots to keep for each world. Older snapshots are removed
-	// from the repository after a successful backup, except the last three from before an image change,
-	// and those of keepDaily, keepWeekly and keepMonthly. The operator keeps as many of the successful
-	// Backup objects that it has created, and three failed ones. Defaults to 7.
+	// after a successful backup. The exceptions are the snapshots that keepDaily, keepWeekly and
+	// keepMonthly retain, the last three from before an image change, the last of each earlier claim,
+	// and the last before the world shrank by more than half. Of the Backup objects that it creates, the
+	// operator keeps this many successful and three failed Backups. Defaults to 7.
 	Keep *int32 `json:"keep,omitempty"`
-	// keepDaily also keeps the last snapshot of each of this many days, and its Backup object. As with
-	// restic's --keep-daily, only days with a snapshot count. If unset, no daily snapshots are kept.
+	// keepDaily is the number of days for which the day's last snapshot and its Backup object are also
+	// kept. As with restic's --keep-daily, only days with a snapshot count. If unset, no daily snapshots
+	// are kept.
 	KeepDaily *int32 `json:"keepDaily,omitempty"`
 	// keepWeekly is like keepDaily, for weeks from Monday to Sunday.
 	KeepWeekly *int32 `json:"keepWeekly,omitempty"`
 	// keepMonthly is like keepDaily, for calendar months.
 	KeepMonthly *int32 `json:"keepMonthly,omitempty"`
-	// beforeImageChange backs up each world before a server starts on it with another value of
+	// beforeImageChange backs up each world before a server starts on it with a different value of
 	// spec.image, or of a variable in spec.env that selects the game's version, such as VERSION or TYPE.
-	// A running server is replaced only after its backup has succeeded, unless its world can
-	// be backed up only while it is stopped. A world whose last image is unknown is backed up too. A
-	// change of the claim alone causes no backup. Defaults to false.
+	// A running server is replaced only after its backup has succeeded. If the world cannot be backed up
+	// while it runs, the server stops first. A world whose last image is unknown is backed up too.
+	// Changing only the claim does not trigger a backup. Defaults to false.
 	BeforeImageChange *bool `json:"beforeImageChange,omitempty"`
 	// exclude lists restic's patterns for files that are not backed up, such as logs or *.jar. A
 	// pattern that starts with a slash is relative to server.dataDir.

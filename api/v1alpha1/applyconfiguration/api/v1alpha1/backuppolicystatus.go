@@ -13,8 +13,8 @@ import (
 //
 // BackupPolicyStatus summarizes the backups of a group.
 type BackupPolicyStatusApplyConfiguration struct {
-	// lastSuccessfulTime is the time of the last good backup of the world that has gone longest
-	// without one. It is unset while a world has no backup. Only ordinals below replicas count.
+	// lastSuccessfulTime is the oldest lastSuccessfulTime of all worlds that spec.replicas includes. It
+	// is unset while any of these worlds has no backup.
 	LastSuccessfulTime *v1.Time `json:"lastSuccessfulTime,omitempty"`
 	// lastScheduleTime is the last time at which scheduled backups were due.
 	LastScheduleTime *v1.Time `json:"lastScheduleTime,omitempty"`
@@ -24,10 +24,10 @@ type BackupPolicyStatusApplyConfiguration struct {
 	LastDrillScheduleTime *v1.Time `json:"lastDrillScheduleTime,omitempty"`
 	// nextDrillScheduleTime is the next time at which scheduled drills are due.
 	NextDrillScheduleTime *v1.Time `json:"nextDrillScheduleTime,omitempty"`
-	// repositoryID is restic's ID of the repository, as the last run has reported it. When it changes,
-	// the entries of worlds start anew.
+	// repositoryID is restic's ID of the repository, as reported by the last backup or restore. When it
+	// changes, the entries in worlds are reset.
 	RepositoryID *string `json:"repositoryID,omitempty"`
-	// repositorySeenAt is the time at which that run started.
+	// repositorySeenAt is the start time of the backup or restore that reported repositoryID.
 	RepositorySeenAt *v1.Time `json:"repositorySeenAt,omitempty"`
 	// worlds has one entry for each ordinal that has a claim.
 	Worlds []WorldBackupStatusApplyConfiguration `json:"worlds,omitempty"`

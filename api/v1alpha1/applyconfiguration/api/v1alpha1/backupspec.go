@@ -12,7 +12,7 @@ type BackupSpecApplyConfiguration struct {
 	// groupRef names the Persistent ServerGroup of the world. The group does not have to exist if
 	// claimName and repository are set.
 	GroupRef *GroupReferenceApplyConfiguration `json:"groupRef,omitempty"`
-	// ordinal selects the world of this ordinal. Its server may be running or stopped.
+	// ordinal is the number of the world to back up. Its server may be running or stopped.
 	Ordinal *int32 `json:"ordinal,omitempty"`
 	// claimName selects the world on this claim, for example an orphaned claim. The claim must belong
 	// to the group.

@@ -22,8 +22,8 @@ type BackupStatusApplyConfiguration struct {
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
 	// phase summarizes the conditions as Pending, Running, Succeeded or Failed.
 	Phase *apiv1alpha1.RunPhase `json:"phase,omitempty"`
-	// blockedSince is the time since which the backup cannot create its pod, for another reason than
-	// waiting for its turn. The backup fails 15 minutes later.
+	// blockedSince is when the backup became unable to create its pod. If it is still blocked 15 minutes
+	// later, it fails. Waiting in the queue does not count as blocked.
 	BlockedSince *metav1.Time `json:"blockedSince,omitempty"`
 	// podName is the name of the pod of the backup. The pod is deleted when the backup has ended.
 	PodName *string `json:"podName,omitempty"`
@@ -33,9 +33,9 @@ type BackupStatusApplyConfiguration struct {
 	CompletedAt *metav1.Time `json:"completedAt,omitempty"`
 	// snapshotID is restic's ID of the snapshot.
 	SnapshotID *string `json:"snapshotID,omitempty"`
-	// snapshotTime is the time of the world that the snapshot holds.
+	// snapshotTime is the time at which the snapshot was taken.
 	SnapshotTime *metav1.Time `json:"snapshotTime,omitempty"`
-	// software is what last ran the world in the snapshot. It is unset if that is unknown.
+	// software describes the server software that last ran the world in the snapshot, if known.
 	Software *WorldSoftwareApplyConfiguration `json:"software,omitempty"`
 	// sizeBytes is the total size of the snapshot's files.
 	SizeBytes *int64 `json:"sizeBytes,omitempty"`
@@ -45,9 +45,11 @@ type BackupStatusApplyConfiguration struct {
 	AddedBytes *int64 `json:"addedBytes,omitempty"`
 	// claimName is the claim that is backed up.
 	ClaimName *string `json:"claimName,omitempty"`
-	// repository names the Secret of the repository that is used, and after a slash its claim, if it has one.
+	// repository identifies the repository by the name of its Secret, or as SECRET/CLAIM if the
+	// repository is on a claim.
 	Repository *string `json:"repository,omitempty"`
-	// repositoryID is restic's ID of the repository. It is set at the end, if the pod could open it.
+	// repositoryID is restic's ID of the repository. It is set when the backup ends, if the repository
+	// could be opened.
 	RepositoryID *string `json:"repositoryID,omitempty"`
 }
 

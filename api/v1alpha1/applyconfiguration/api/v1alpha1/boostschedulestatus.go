@@ -17,10 +17,10 @@ type BoostScheduleStatusApplyConfiguration struct {
 	Name *string `json:"name,omitempty"`
 	// lastScheduleTime is the start of the last window for which a boost was created.
 	LastScheduleTime *v1.Time `json:"lastScheduleTime,omitempty"`
-	// openUntil is the end of that window. It is unset after the window has closed.
+	// openUntil is the end of the current window. It is unset after the window has closed.
 	OpenUntil *v1.Time `json:"openUntil,omitempty"`
-	// boostName names the ScaleBoost of the open window. It is unset if that boost was ended early.
-	// The operator does not create it again in this window.
+	// boostName names the ScaleBoost of the open window. It is unset if that boost was ended early. The
+	// operator does not recreate the boost in this window.
 	BoostName *string `json:"boostName,omitempty"`
 	// nextScheduleTime is the start of the next window. It is unset if the entry is invalid.
 	NextScheduleTime *v1.Time `json:"nextScheduleTime,omitempty"`

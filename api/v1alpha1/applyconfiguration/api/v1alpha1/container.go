@@ -12,9 +12,9 @@ import (
 // ContainerApplyConfiguration represents a declarative configuration of the Container type for use
 // with apply.
 //
-// Container is an init container or a sidecar of a server's pod. It runs as the game's user, with
-// no capabilities, and has a token only if the group sets serviceAccountName. Each field has the same
-// meaning as in a pod spec.
+// Container is an init container or a sidecar of a server's pod. It runs as the game's user, with no
+// capabilities, and has a ServiceAccount token only if the group sets serviceAccountName. Each field
+// has the same meaning as in a pod spec.
 type ContainerApplyConfiguration struct {
 	// name is the name of the container. The names of the operator's containers, and names that
 	// start with spawnery-, are rejected.

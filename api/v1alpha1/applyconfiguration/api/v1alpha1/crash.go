@@ -12,7 +12,7 @@ import (
 // CrashApplyConfiguration represents a declarative configuration of the Crash type for use
 // with apply.
 //
-// Crash is a run of a game that did not end as intended. It holds no text of the game.
+// Crash records a run of a game that ended unexpectedly. It does not include the game's output.
 type CrashApplyConfiguration struct {
 	// time is when the run ended.
 	Time *v1.Time `json:"time,omitempty"`

@@ -15,12 +15,13 @@ import (
 type CrashSeriesApplyConfiguration struct {
 	// lastCrashAt is the time of the latest crash. Earlier crashes are not counted again.
 	LastCrashAt *v1.Time `json:"lastCrashAt,omitempty"`
-	// crashes is the number of crashes. It is unset after a retry or a change of the pod.
+	// crashes is the number of consecutive crashes. It is cleared when you request a retry or change the
+	// pod settings.
 	Crashes *int32 `json:"crashes,omitempty"`
-	// replacements is the number of crashed servers that became Ready after the previous crash. Each
-	// doubles the delay before an Ephemeral group creates its next server.
+	// replacements is the number of servers that became Ready after a crash and then also crashed. Each
+	// of them doubles the delay before an Ephemeral group creates its next server.
 	Replacements *int32 `json:"replacements,omitempty"`
-	// lastReadySeconds is the number of seconds for which the server of the latest crash was Ready.
+	// lastReadySeconds is how long the server that crashed last had been Ready.
 	LastReadySeconds *int32 `json:"lastReadySeconds,omitempty"`
 }
 

@@ -17,7 +17,7 @@ type DeferUpdateApplyConfiguration struct {
 	// it keeps running, and gets the new spec when its world next wakes.
 	Until *apiv1alpha1.UpdateMoment `json:"until,omitempty"`
 	// maxDelaySeconds is how long a server may keep an old spec. It is then drained and recreated, even
-	// if it has players. They are warned in chat first. If unset, there is no limit.
+	// if it has players. The players are warned in chat first. If unset, there is no limit.
 	MaxDelaySeconds *int32 `json:"maxDelaySeconds,omitempty"`
 }
 

@@ -10,7 +10,8 @@ package v1alpha1
 // DiskUsage describes how full the file system of a world is.
 type DiskUsageApplyConfiguration struct {
 	// usedPercent is the used share of the file system's space or of its inodes, whichever is higher,
-	// rounded up. It is updated when it has changed by 5, and at every rise to 90 or more.
+	// rounded up. It is updated when it changes by at least 5 percentage points, and on every increase
+	// to a value of 90 or more.
 	UsedPercent *int32 `json:"usedPercent,omitempty"`
 	// shared is true if the file system is more than twice as large as the claim. The volume is then
 	// probably a directory on a larger disk, and usedPercent describes that whole disk.

@@ -9,8 +9,8 @@ package v1alpha1
 //
 // ExistingClaim assigns an existing PersistentVolumeClaim to one ordinal of a Persistent group.
 type ExistingClaimApplyConfiguration struct {
-	// ordinal is the number of the server that mounts the claim. An entry whose ordinal is not
-	// below replicas takes effect when replicas is raised.
+	// ordinal is the number of the server that mounts the claim. If replicas does not include this
+	// ordinal yet, the entry takes effect when you raise replicas.
 	Ordinal *int32 `json:"ordinal,omitempty"`
 	// name is the name of a claim in the group's namespace.
 	Name *string `json:"name,omitempty"`

@@ -29,8 +29,8 @@ type ExposeApplyConfiguration struct {
 	// hostPort configures the type HostPort, which opens a port on each node that runs a proxy.
 	HostPort *ExposeByHostPortApplyConfiguration `json:"hostPort,omitempty"`
 	// ipFamilyPolicy is the IP family policy of the Service: SingleStack, PreferDualStack or
-	// RequireDualStack. A change keeps the Service's primary address and restarts no pods. If unset,
-	// a new Service is SingleStack and an existing Service keeps its policy.
+	// RequireDualStack. A change keeps the Service's primary address and does not restart pods. If
+	// unset, a new Service is SingleStack and an existing Service keeps its policy.
 	IPFamilyPolicy *apiv1alpha1.IPFamilyPolicy `json:"ipFamilyPolicy,omitempty"`
 }
 

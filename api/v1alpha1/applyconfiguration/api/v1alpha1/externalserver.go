@@ -16,9 +16,9 @@ import (
 // ExternalServerApplyConfiguration represents a declarative configuration of the ExternalServer type for use
 // with apply.
 //
-// ExternalServer is a game server outside the cluster. Its name works like that of a ServerGroup. The
-// operator runs a pod that grants its seats and relays its players, and never starts or stops the
-// server itself.
+// ExternalServer is a game server outside the cluster. Routes and commands refer to it by name, like
+// a ServerGroup. The operator runs a pod that assigns seats and relays the players' connections. The
+// operator never starts or stops the game server.
 type ExternalServerApplyConfiguration struct {
 	v1.TypeMetaApplyConfiguration `json:""`
 	// metadata is the standard object metadata.

@@ -16,21 +16,21 @@ import (
 type ExternalServerSpecApplyConfiguration struct {
 	// networkRef names the Network whose proxies send players to the server. It cannot be changed.
 	NetworkRef *NetworkReferenceApplyConfiguration `json:"networkRef,omitempty"`
-	// address is the server's host and port, such as modded.example.org:25565 or [2001:db8::7]:25565.
-	// A name is resolved for each connection, without SRV records. Loopback and link-local addresses
+	// address is the server's host and port, such as modded.example.org:25565 or [2001:db8::7]:25565. A
+	// host name is resolved for each connection, without SRV records. Loopback and link-local addresses
 	// are refused.
 	Address *string `json:"address,omitempty"`
 	// maxPlayers is the number of seats. It must not exceed the server's own limit.
 	MaxPlayers *int32 `json:"maxPlayers,omitempty"`
-	// forwarding is Velocity or None. With None, the server accepts any name from anyone who reaches
-	// it. Defaults to Velocity.
+	// forwarding is Velocity or None. With None, the server accepts any player name from anyone who can
+	// connect to it. Defaults to Velocity.
 	Forwarding *apiv1alpha1.Forwarding `json:"forwarding,omitempty"`
 	// forwardingSecretRef names a Secret whose key "secret" holds this server's own forwarding secret.
-	// It is required unless forwarding is None. A new value in the Secret restarts nothing.
+	// It is required unless forwarding is None. Editing the Secret does not restart any pod.
 	ForwardingSecretRef *LocalReferenceApplyConfiguration `json:"forwardingSecretRef,omitempty"`
 	// displayName is the name that players see. Defaults to the object's name.
 	DisplayName *string `json:"displayName,omitempty"`
-	// joinPermission limits who may join. If unset, all players may.
+	// joinPermission limits who may join. If unset, all players may join.
 	JoinPermission *JoinPermissionApplyConfiguration `json:"joinPermission,omitempty"`
 }
 

@@ -23,23 +23,23 @@ type GameServerApplyConfiguration struct {
 	DataDir *string `json:"dataDir,omitempty"`
 	// port is the port that the game listens on. Defaults to 25565.
 	Port *int32 `json:"port,omitempty"`
-	// authentication is Proxy or Game. With Game, the game logs its players in itself, so that any
+	// authentication is Proxy or Game. With Game, the server authenticates players itself, so that any
 	// server software and version works. Players then cannot switch servers, and forwarding is ignored.
 	// Game needs a Persistent group with one world, and without privateWorlds or joinPermission. A
 	// change replaces the server. Defaults to Proxy.
 	Authentication *apiv1alpha1.Authentication `json:"authentication,omitempty"`
-	// forwarding selects how the server learns a player's identity. With Velocity, the proxy sends
-	// a signed identity. With None, the server accepts any player name. The flavor Vanilla requires
-	// None. A change that gives the players of a world other UUIDs is held until it is confirmed.
-	// Defaults to Velocity.
+	// forwarding selects how the server learns a player's identity. With Velocity, the proxy sends a
+	// signed identity. With None, the server accepts any player name. The flavor Vanilla requires None.
+	// In a Persistent group, a change that affects the players' UUIDs applies only after you confirm it
+	// with the spawnery.cloud/confirm-authentication annotation. Defaults to Velocity.
 	Forwarding *apiv1alpha1.Forwarding `json:"forwarding,omitempty"`
 	// managementServer is Enabled or Disabled. With Enabled, the agent uses the management server
 	// of Minecraft 1.21.9 and later to count players, save the world and stop the game. With
 	// Disabled, it counts players with the server list ping, and the game must save and stop on
 	// SIGTERM. Use Disabled for Folia. A change replaces the servers. Defaults to Enabled.
 	ManagementServer *apiv1alpha1.ManagementServer `json:"managementServer,omitempty"`
-	// readinessGates names what plugins must finish before a server is Ready, such as loading a map.
-	// After each start of the game, a plugin must remove each gate through the plugin API, within
+	// readinessGates names tasks that plugins must finish before a server is Ready, such as loading a
+	// map. After each start of the game, a plugin must remove each gate through the plugin API, within
 	// startupDeadlineSeconds. A change replaces the servers.
 	ReadinessGates []string `json:"readinessGates,omitempty"`
 	// acceptEula accepts the Minecraft End User License Agreement (https://aka.ms/MinecraftEULA) on

@@ -13,7 +13,7 @@ import (
 //
 // GameStart has the settings with which a game's container started.
 type GameStartApplyConfiguration struct {
-	// version is the value of the variable VERSION. It is unset if spec.env had no such value.
+	// version is the value of the VERSION variable. It is unset if spec.env did not specify a value.
 	Version *string `json:"version,omitempty"`
 	// authentication is Proxy or Game.
 	Authentication *apiv1alpha1.Authentication `json:"authentication,omitempty"`

@@ -9,7 +9,8 @@ package v1alpha1
 //
 // GameVersion describes the Minecraft version that games report.
 type GameVersionApplyConfiguration struct {
-	// version is the Minecraft version, such as 26.1.2. It is unset if the game names none.
+	// version is the Minecraft version, such as 26.1.2. It is unset if the game does not report a
+	// version.
 	Version *string `json:"version,omitempty"`
 	// protocols are the protocol numbers of the clients that may join. With ViaVersion, a game has
 	// more than one. The field is unset while they are unknown.

@@ -16,8 +16,8 @@ import (
 // JoinRuleApplyConfiguration represents a declarative configuration of the JoinRule type for use
 // with apply.
 //
-// JoinRule is a ban, an entry of the allowlist, the switch of the allowlist, a maintenance mode or a
-// queue. The proxies apply it at once. It has no status.
+// JoinRule bans players, adds players to the allowlist, or turns on the allowlist, maintenance mode
+// or a queue. The proxies apply it immediately. It has no status.
 type JoinRuleApplyConfiguration struct {
 	v1.TypeMetaApplyConfiguration `json:""`
 	// metadata is the standard object metadata.

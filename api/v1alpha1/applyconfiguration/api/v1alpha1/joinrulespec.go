@@ -20,14 +20,15 @@ type JoinRuleSpecApplyConfiguration struct {
 	Type *apiv1alpha1.JoinRuleType `json:"type,omitempty"`
 	// players lists players by name or UUID. It is required for the types Ban and Allow.
 	Players []string `json:"players,omitempty"`
-	// names lists players by any name that can log in, such as *Bedrock or max-m. It is required for
-	// the types BanName and AllowName, and optional for Ban and Allow.
+	// names lists players by name. Unlike the players field, it accepts any name that can log in, such
+	// as *Bedrock or max-m. It is required for the types BanName and AllowName, and optional for Ban and
+	// Allow.
 	Names []string `json:"names,omitempty"`
 	// addresses lists IP addresses and ranges, such as 203.0.113.7 or 2001:db8:1::/48. It is required
 	// for the type BanAddress. A range that is wider than /8, or /16 for IPv6, is not enforced.
 	Addresses []string `json:"addresses,omitempty"`
-	// groupRef names a ServerGroup. It is required for the type Queue, and limits the type Maintenance
-	// to one group.
+	// groupRef names a ServerGroup. It is required for the type Queue, and optional for the type
+	// Maintenance, which then applies only to this group.
 	GroupRef *GroupReferenceApplyConfiguration `json:"groupRef,omitempty"`
 	// reason is shown to the players who are refused.
 	Reason *string `json:"reason,omitempty"`

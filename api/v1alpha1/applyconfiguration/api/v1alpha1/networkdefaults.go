@@ -20,9 +20,9 @@ type NetworkDefaultsApplyConfiguration struct {
 	// have no requests and no limits.
 	Resources *v1.ResourceRequirements `json:"resources,omitempty"`
 	// agentResources are the compute resources of the agent and of the operator's init containers in
-	// server pods. Naming a resource in requests or limits replaces both of its defaults. The
-	// defaults are requests of 10m CPU and 32Mi of memory, and a memory limit of 128Mi (256Mi for
-	// copying a template). A memory limit must be at least 128Mi.
+	// server pods. If you set a request or a limit for a resource, neither its default request nor its
+	// default limit applies. The defaults are requests of 10m CPU and 32Mi of memory, and a memory limit
+	// of 128Mi (256Mi for copying a template). A memory limit must be at least 128Mi.
 	AgentResources *v1.ResourceRequirements `json:"agentResources,omitempty"`
 	// scheduling constrains the nodes on which servers and proxies run. If unset, there are no
 	// constraints.
@@ -31,13 +31,13 @@ type NetworkDefaultsApplyConfiguration struct {
 	// 1000.
 	User *ServerUserApplyConfiguration `json:"user,omitempty"`
 	// seLinuxLevel is the SELinux level of the pods of servers, Backups and Restores, such as
-	// s0:c25,c565. On nodes that enforce SELinux, a backup can read a world only with the level of its
-	// server. Leave it unset on OpenShift, which assigns a level to each namespace. A change replaces
-	// the servers.
+	// s0:c25,c565. On nodes that enforce SELinux, a backup can read a world only if it has the same
+	// level as the server. Leave it unset on OpenShift, which assigns a level to each namespace. A
+	// change replaces the servers.
 	SELinuxLevel *string `json:"seLinuxLevel,omitempty"`
-	// storagePods holds labels, annotations and the priority for the pods of Backups, Restores, drills
-	// and "kubectl spawnery files". These pods do not inherit those of the servers. A change applies to
-	// new pods, and restarts none.
+	// storagePods holds labels, annotations and the priority class for the pods of Backups, Restores,
+	// drills and "kubectl spawnery files". These pods do not inherit the servers' values. A change
+	// applies only to new pods.
 	StoragePods *StoragePodsApplyConfiguration `json:"storagePods,omitempty"`
 }
 

@@ -29,19 +29,19 @@ type NetworkSpecApplyConfiguration struct {
 	// permissions are the permission groups that the proxies use to authorize players. They take
 	// precedence over luckPerms. If both are unset, no player has any permission.
 	Permissions []PermissionGroupApplyConfiguration `json:"permissions,omitempty"`
-	// luckPerms makes the proxies ask LuckPerms for each permission that the field permissions
-	// neither grants nor denies. Its grants apply only to authenticated players. Setting or removing
-	// it replaces the proxies one at a time.
+	// luckPerms makes the proxies ask LuckPerms for each permission that spec.permissions neither grants
+	// nor denies. Grants from LuckPerms apply only to authenticated players. Setting or removing this
+	// field replaces the proxies one at a time.
 	LuckPerms *LuckPermsApplyConfiguration `json:"luckPerms,omitempty"`
 	// maxConcurrentRollouts limits how many Ephemeral groups may run extra servers for a rollout at the
-	// same time. The other groups wait for their turn. A group that makes no progress for ten minutes
-	// loses its turn. If unset, there is no limit.
+	// same time. The other groups wait. If a rollout does not make progress for ten minutes, the next
+	// group may start. If unset, there is no limit.
 	MaxConcurrentRollouts *int32 `json:"maxConcurrentRollouts,omitempty"`
-	// networkPolicy selects the NetworkPolicy that the operator creates for each ServerGroup.
-	// Ingress allows only this Network's proxies to reach the game and the agent, and opens the
-	// group's additional ports. Strict also blocks outgoing traffic, except to DNS, the manager and
+	// networkPolicy selects the NetworkPolicy that the operator creates for each ServerGroup. Ingress
+	// allows only this Network's proxies to reach the game and the agent, and opens the group's
+	// additional ports. Strict also blocks outgoing traffic, except to DNS, the manager and
 	// networkPolicyEgress. Disabled creates no policy. The cluster must enforce NetworkPolicies. A
-	// change restarts no pods. Defaults to Ingress.
+	// change does not restart pods. Defaults to Ingress.
 	NetworkPolicy *apiv1alpha1.PolicyMode `json:"networkPolicy,omitempty"`
 	// networkPolicyEgress lists the destinations that servers may reach in addition to DNS and the
 	// manager. It is only allowed when networkPolicy is Strict.

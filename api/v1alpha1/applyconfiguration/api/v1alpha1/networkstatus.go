@@ -15,9 +15,9 @@ import (
 // NetworkStatus is the observed state of a Network.
 type NetworkStatusApplyConfiguration struct {
 	// conditions describe the state of the Network. The types are Accepted, NamespacePrepared,
-	// ForwardingSecretReady, ForwardingSecretRotating, TicketKeyEnforced, OnlineModeSettled and
-	// ChannelDegraded.
-	// Reconciling and Stalled are present only while they are True.
+	// ForwardingSecretReady, ForwardingSecretRotating, TicketKeyEnforced, OnlineModeSettled,
+	// JoinRulesEnforced and ChannelDegraded. Reconciling and Stalled are present only while they are
+	// True.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 	// observedGeneration is the generation of the spec that this status is based on.
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
@@ -29,12 +29,12 @@ type NetworkStatusApplyConfiguration struct {
 	ServerGroups *int32 `json:"serverGroups,omitempty"`
 	// onlinePlayers is the total number of players on all servers.
 	OnlinePlayers *int32 `json:"onlinePlayers,omitempty"`
-	// lastHeartbeatTime is when the manager last wrote this status. It does so at least once a minute.
-	// After three minutes without it, all statuses in the namespace are stale. It is unset unless the
-	// Network is accepted.
+	// lastHeartbeatTime is when the manager last wrote this status. It is updated at least once a
+	// minute. If it is older than three minutes, all statuses in the namespace are stale. It is unset
+	// unless the Network is accepted.
 	LastHeartbeatTime *metav1.Time `json:"lastHeartbeatTime,omitempty"`
-	// observedJoinRules is an opaque digest of the JoinRules that this status is based on. Commands
-	// such as ban wait for it. It is unset if the Network has no JoinRules.
+	// observedJoinRules is an opaque digest of the JoinRules that this status is based on. Commands such
+	// as "kubectl spawnery ban" wait for it to be updated. It is unset if the Network has no JoinRules.
 	ObservedJoinRules *string `json:"observedJoinRules,omitempty"`
 }
 

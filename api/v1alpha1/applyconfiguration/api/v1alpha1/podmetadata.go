@@ -15,9 +15,9 @@ import (
 type PodMetadataApplyConfiguration struct {
 	// labels are added to each pod. Keys in the domain spawnery.cloud are rejected.
 	Labels map[string]apiv1alpha1.LabelValue `json:"labels,omitempty"`
-	// annotations are added to each pod. Keys in the domain spawnery.cloud are rejected. So are the
-	// annotations with which the operator protects players from node autoscalers, and those that
-	// select an AppArmor or seccomp profile.
+	// annotations are added to each pod. Keys in the domain spawnery.cloud are rejected. Annotations
+	// that select an AppArmor or seccomp profile, or that the operator uses to protect players from node
+	// autoscalers, are also rejected.
 	Annotations map[string]string `json:"annotations,omitempty"`
 }
 

@@ -10,10 +10,12 @@ package v1alpha1
 // PrivateWorlds makes a Persistent group a pool of worlds. A world runs only while it has a
 // WorldAssignment and is visited, and admits only the players of that assignment.
 type PrivateWorldsApplyConfiguration struct {
-	// maxAwake is the number of worlds that may run at the same time. A player whose world would exceed
-	// it waits until another has stopped. Lowering it stops no world.
+	// maxAwake is the maximum number of worlds that may run at the same time. At this limit, a player
+	// whose world is asleep waits until another world stops. Lowering the limit does not stop running
+	// worlds.
 	MaxAwake *int32 `json:"maxAwake,omitempty"`
-	// assignedBy names the ServerGroups whose plugins may assign worlds. If unset, no plugin may.
+	// assignedBy names the ServerGroups whose plugins may assign worlds. If unset, plugins cannot assign
+	// worlds.
 	AssignedBy []string `json:"assignedBy,omitempty"`
 }
 

@@ -24,11 +24,12 @@ type ProxyConfigApplyConfiguration struct {
 	// reports why. Changing name replaces the proxies one at a time, but changing key does not.
 	Favicon *FaviconSourceApplyConfiguration `json:"favicon,omitempty"`
 	// protocols names a ConfigMap with packet IDs for Minecraft patch releases that this operator
-	// release does not know. Each key holds a row or a list of rows in the format of the built-in
-	// table. A row replaces the built-in row of the same version. Invalid rows are ignored and
-	// reported in the ConfigApplied condition. Rows for later versions are also ignored, because
-	// those versions use a different login. Edits apply to new connections within about a minute.
-	// Changing name replaces the proxies one at a time. If unset, only the built-in table is used.
+	// release does not know. Each key holds a row or a list of rows in the format of the built-in table.
+	// A row replaces the built-in row of the same version. Invalid rows are ignored and reported in the
+	// ConfigApplied condition. Rows for versions outside the supported range are also ignored, except
+	// for patch releases of the newest supported version. Edits apply to new connections within about a
+	// minute. Changing name replaces the proxies one at a time. If unset, only the built-in table is
+	// used.
 	Protocols *LocalReferenceApplyConfiguration `json:"protocols,omitempty"`
 	// messages names a ConfigMap with custom texts and translations for the messages that proxies
 	// show to players. Edits take effect within about a minute. Invalid texts are ignored and

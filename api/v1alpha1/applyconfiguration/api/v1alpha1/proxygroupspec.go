@@ -17,18 +17,18 @@ type ProxyGroupSpecApplyConfiguration struct {
 	NetworkRef *NetworkReferenceApplyConfiguration `json:"networkRef,omitempty"`
 	// replicas is the desired number of proxies. It is ignored if scaling is set. Defaults to 1.
 	Replicas *int32 `json:"replicas,omitempty"`
-	// scaling makes the number of proxies follow the number of their players. Scaling down
-	// disconnects no player. If unset, the group runs replicas proxies.
+	// scaling adjusts the number of proxies to the player count. Scaling down does not disconnect
+	// players. If unset, spec.replicas applies.
 	Scaling *ProxyScalingApplyConfiguration `json:"scaling,omitempty"`
 	// image is the container image of the proxies. Defaults to the operator's image, which includes
 	// the proxy.
 	Image *string `json:"image,omitempty"`
 	// expose defines how players reach the proxies.
 	Expose *ExposeApplyConfiguration `json:"expose,omitempty"`
-	// upstream puts the group behind a Velocity proxy with modern forwarding. The proxies then take
-	// each player's name, UUID, skin and address from Velocity, and refuse all other logins. Instead
-	// of transferring a player, they let Velocity reconnect the player to the next entry of its try
-	// list. It can only be set when the group is created. If unset, players connect directly.
+	// upstream puts the group behind a Velocity proxy with modern forwarding. The proxies then take each
+	// player's name, UUID, skin and address from Velocity, and refuse all other logins. Instead of
+	// transferring a player, they let Velocity reconnect the player to the next entry of its try list.
+	// This field can only be set when the group is created. If unset, players connect directly.
 	Upstream *UpstreamApplyConfiguration `json:"upstream,omitempty"`
 	// routing defines which servers the proxies send players to.
 	Routing *RoutingApplyConfiguration `json:"routing,omitempty"`

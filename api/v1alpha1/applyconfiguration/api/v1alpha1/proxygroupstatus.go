@@ -16,9 +16,9 @@ import (
 type ProxyGroupStatusApplyConfiguration struct {
 	// conditions describe the state of the group. The types are Accepted, Available, Progressing,
 	// StartBlocked, Degraded, NodeDraining, ClientAddressHidden, ConfigApplied and LuckPermsConnected.
-	// ScalingLimited needs spec.scaling, and RoutesAllowed needs allowedGroups or refuseUnknownHosts.
-	// EntriesReady needs spec.upstream.entries.
-	// Reconciling and Stalled are present only while they are True.
+	// ScalingLimited is present only with spec.scaling, RoutesAllowed with allowedGroups or
+	// refuseUnknownHosts, and EntriesReady with spec.upstream.entries. Joinable is present only while it
+	// is False. Reconciling and Stalled are present only while they are True.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 	// observedGeneration is the generation of the spec that this status is based on.
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`

@@ -9,16 +9,16 @@ package v1alpha1
 //
 // ProxyScaling makes the number of proxies follow the number of their players.
 type ProxyScalingApplyConfiguration struct {
-	// minReplicas is the smallest number of proxies. The group is available while that many are
-	// ready. Defaults to 1.
+	// minReplicas is the smallest number of proxies. The group is available while at least this many
+	// proxies are ready. Defaults to 1.
 	MinReplicas *int32 `json:"minReplicas,omitempty"`
-	// maxReplicas is the largest number of proxies. A rollout adds one more.
+	// maxReplicas is the largest number of proxies. A rollout temporarily adds one more proxy.
 	MaxReplicas *int32 `json:"maxReplicas,omitempty"`
 	// playersPerProxy is the average number of players above which the group adds a proxy. It is
 	// not a limit, and no proxy refuses a player because of it.
 	PlayersPerProxy *int32 `json:"playersPerProxy,omitempty"`
-	// scaleDownStabilizationSeconds is how long the players must fit on fewer proxies, at 90 % of
-	// playersPerProxy, before the group scales down. Defaults to 300.
+	// scaleDownStabilizationSeconds is how long the group must have more proxies than it needs before it
+	// scales down. For a scale-down, the capacity of a proxy is 90% of playersPerProxy. Defaults to 300.
 	ScaleDownStabilizationSeconds *int32 `json:"scaleDownStabilizationSeconds,omitempty"`
 }
 

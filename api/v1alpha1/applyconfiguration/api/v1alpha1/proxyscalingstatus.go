@@ -13,10 +13,10 @@ import (
 //
 // ProxyScalingStatus is the latest decision about the size of a ProxyGroup.
 type ProxyScalingStatusApplyConfiguration struct {
-	// desiredReplicas is the number of proxies that the group runs instead of spec.replicas.
+	// desiredReplicas is the number of proxies that the group should run. It overrides spec.replicas.
 	DesiredReplicas *int32 `json:"desiredReplicas,omitempty"`
-	// reason is FollowsPlayers, or else says why the group does not scale down now: Stabilizing,
-	// CountsUnknown, ProxiesChanging or NoEmptyProxy.
+	// reason is FollowsPlayers when the player count determines the group's size. The other values
+	// explain why a scale-down is delayed: Stabilizing, CountsUnknown, ProxiesChanging or NoEmptyProxy.
 	Reason *apiv1alpha1.ProxyScalingReason `json:"reason,omitempty"`
 	// message explains the decision.
 	Message *string `json:"message,omitempty"`

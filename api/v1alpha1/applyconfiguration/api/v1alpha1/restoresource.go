@@ -17,8 +17,9 @@ type RestoreSourceApplyConfiguration struct {
 	SnapshotID *string `json:"snapshotID,omitempty"`
 	// ordinal selects the newest snapshot of the world of this ordinal.
 	Ordinal *int32 `json:"ordinal,omitempty"`
-	// title is the title of a private world. A snapshot that has a title is restored only with that title,
-	// and the new claim gets it. If the ordinal has no snapshot with the title, the other ordinals are searched.
+	// title is the title of a private world. A snapshot that has a title is restored only if this field
+	// matches. The new claim gets the same title. If the ordinal has no snapshot with the title, the
+	// other ordinals are searched.
 	Title *string `json:"title,omitempty"`
 	// before ignores snapshots that are newer than this time.
 	Before *v1.Time `json:"before,omitempty"`

@@ -20,27 +20,29 @@ type RestoreSpecApplyConfiguration struct {
 	Source *RestoreSourceApplyConfiguration `json:"source,omitempty"`
 	// repository is the restic repository. Defaults to the group's backup.repository.
 	Repository *BackupRepositoryApplyConfiguration `json:"repository,omitempty"`
-	// claimName is the name of the new claim. No claim with this name may exist, and it must not end
-	// like an ordinal's default claim, as in -0-data. Defaults to the name of the Restore.
+	// claimName is the name of the new claim. The claim must not exist yet. Suffixes such as -0-data are
+	// reserved for the default claims of ordinals. Defaults to the name of the Restore.
 	ClaimName *string `json:"claimName,omitempty"`
 	// size is the size of the new claim. Defaults to the group's storage.size.
 	Size *resource.Quantity `json:"size,omitempty"`
 	// storageClassName names the StorageClass of the new claim. Defaults to the group's
 	// storage.storageClassName.
 	StorageClassName *string `json:"storageClassName,omitempty"`
-	// drill makes this Restore a test that restores nothing. It reads the whole snapshot, compares it
-	// with what its backup recorded, and checks that it fits into size. It creates no claim, so
-	// claimName and storageClassName have no effect. Defaults to false.
+	// drill makes this Restore test the snapshot without restoring it. A drill reads the whole snapshot,
+	// compares it with what the backup recorded, and checks that it fits into spec.size. A drill does
+	// not create a claim, so claimName and storageClassName have no effect. Defaults to false.
 	Drill *bool `json:"drill,omitempty"`
-	// targetOrdinal is the ordinal that is to get the world. Without claimName, the new claim is that
-	// ordinal's default claim, such as survival-0-data, which needs no entry in storage.existingClaims.
-	// That claim must not exist.
+	// targetOrdinal is the ordinal that will use the restored world. Without claimName, the new claim is
+	// that ordinal's default claim, such as survival-0-data, which needs no entry in
+	// storage.existingClaims. That claim must not exist.
 	TargetOrdinal *int32 `json:"targetOrdinal,omitempty"`
-	// listWorlds makes this Restore a drill that reads no snapshot. It lists the worlds of the source's
-	// group in status.worlds, from source.ordinal on. Defaults to false.
+	// listWorlds makes this Restore only list the source group's worlds in status.worlds, starting at
+	// source.ordinal. The Restore runs as a drill, but does not read the files in any snapshot. Defaults
+	// to false.
 	ListWorlds *bool `json:"listWorlds,omitempty"`
-	// paths makes this Restore a drill that reads only these files, and hands them to kubectl spawnery
-	// restore --file. They are relative to the data directory. It fails if nothing fetches them.
+	// paths makes this Restore a drill that reads only these files, and sends them to "kubectl spawnery
+	// restore --file". The paths are relative to the data directory. The Restore fails if no client
+	// fetches the files.
 	Paths []string `json:"paths,omitempty"`
 }
 

@@ -22,8 +22,8 @@ type RestoreStatusApplyConfiguration struct {
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
 	// phase summarizes the conditions as Pending, Running, Succeeded or Failed.
 	Phase *apiv1alpha1.RunPhase `json:"phase,omitempty"`
-	// blockedSince is the time since which the restore cannot create its pod, for another reason than
-	// waiting for its turn. The restore fails 15 minutes later.
+	// blockedSince is when the restore became unable to create its pod. If it is still blocked 15
+	// minutes later, it fails. Waiting in the queue does not count as blocked.
 	BlockedSince *metav1.Time `json:"blockedSince,omitempty"`
 	// podName is the name of the pod of the restore. The pod is deleted when the restore has ended.
 	PodName *string `json:"podName,omitempty"`
@@ -33,10 +33,10 @@ type RestoreStatusApplyConfiguration struct {
 	CompletedAt *metav1.Time `json:"completedAt,omitempty"`
 	// snapshotID is restic's ID of the snapshot.
 	SnapshotID *string `json:"snapshotID,omitempty"`
-	// snapshotTime is the time of the world that the snapshot holds.
+	// snapshotTime is the time at which the snapshot was taken.
 	SnapshotTime *metav1.Time `json:"snapshotTime,omitempty"`
-	// software is what last ran the world in the snapshot. It is unset if that is unknown. With
-	// spec.listWorlds, it is that of the group's newest snapshot.
+	// software describes the server software that last ran the world in the snapshot, if known. With
+	// spec.listWorlds, it refers to the group's newest snapshot.
 	Software *WorldSoftwareApplyConfiguration `json:"software,omitempty"`
 	// sizeBytes is the total size of the snapshot's files.
 	SizeBytes *int64 `json:"sizeBytes,omitempty"`
@@ -44,15 +44,17 @@ type RestoreStatusApplyConfiguration struct {
 	Files *int64 `json:"files,omitempty"`
 	// claimName is the claim that was created.
 	ClaimName *string `json:"claimName,omitempty"`
-	// repository names the Secret of the repository that is used, and after a slash its claim, if it has one.
+	// repository identifies the repository by the name of its Secret, or as SECRET/CLAIM if the
+	// repository is on a claim.
 	Repository *string `json:"repository,omitempty"`
-	// repositoryID is restic's ID of the repository. It is set at the end, if the pod could open it.
+	// repositoryID is restic's ID of the repository. It is set when the restore ends, if the repository
+	// could be opened.
 	RepositoryID *string `json:"repositoryID,omitempty"`
-	// warning says why the snapshot of a successful Restore may not be the wanted world, for example
-	// because an older one is much larger. The condition Succeeded quotes it.
+	// warning explains why a successful Restore may have used the wrong snapshot, for example because an
+	// older snapshot is much larger. The Succeeded condition includes this warning.
 	Warning *string `json:"warning,omitempty"`
-	// worlds is the result of spec.listWorlds, lowest ordinal first. It holds only as many worlds as a pod
-	// can report. To get the rest, list again from the next ordinal until the result is empty.
+	// worlds is the result of spec.listWorlds, lowest ordinal first. A long list is truncated. To get
+	// the rest, repeat the Restore with the next ordinal in source.ordinal until the result is empty.
 	Worlds []StoredWorldApplyConfiguration `json:"worlds,omitempty"`
 }
 

@@ -22,20 +22,20 @@ type RoutingApplyConfiguration struct {
 	// takes precedence over wildcards, and a longer wildcard over a shorter wildcard. A group that
 	// does not exist is skipped and reported in the Accepted condition.
 	ForcedHosts []ForcedHostApplyConfiguration `json:"forcedHosts,omitempty"`
-	// refuseUnknownHosts closes a connection whose host name matches none of forcedHosts, so that it gets
-	// no login and no server list entry. Players who are online stay. It has no effect with
-	// spec.upstream. The RoutesAllowed condition names proxies that are too old for it.
+	// refuseUnknownHosts refuses logins and server list requests whose host name does not match an entry
+	// of forcedHosts. Connected players are not affected. The field has no effect with spec.upstream.
+	// The RoutesAllowed condition names proxies that are too old to support it.
 	RefuseUnknownHosts *bool `json:"refuseUnknownHosts,omitempty"`
-	// allowedGroups limits the proxies to these groups. Their players cannot join or see any other
-	// group. Players who are on a group when it leaves the list stay until they move or are
+	// allowedGroups limits the proxies to these groups. Players on these proxies cannot join or see any
+	// other group. If you remove a group from the list, its current players stay until they move or are
 	// transferred. A change takes effect without a restart. The RoutesAllowed condition names unknown
 	// groups, and routes to groups outside the list. If unset, all groups are allowed.
 	AllowedGroups []string `json:"allowedGroups,omitempty"`
 	// strategy selects how a proxy picks a server within a group. Spread picks the server with the
-	// fewest players, counted across all proxies. Fill picks the fullest server that has a free
-	// playable seat, so that an Ephemeral group needs fewer servers. Adaptive spreads players over
-	// the servers that are expected to stay, and lets the others become empty. A change applies from
-	// the next join. Defaults to Spread.
+	// fewest players, counted across all proxies. Fill picks the fullest server that has a free playable
+	// seat, so that an Ephemeral group needs fewer servers. Adaptive spreads players over the servers
+	// that are expected to keep running, and lets the others become empty. A change applies from the
+	// next join. Defaults to Spread.
 	Strategy *apiv1alpha1.RoutingStrategy `json:"strategy,omitempty"`
 	// holdSeconds is the number of seconds that a player may wait at the proxy when no server has a
 	// free seat. It also limits the wait for a sleeping group. With 0, the player is refused

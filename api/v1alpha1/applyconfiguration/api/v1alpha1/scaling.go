@@ -19,21 +19,21 @@ type ScalingApplyConfiguration struct {
 	// maxReplicas is the maximum number of servers. Player demand, boosts and rollouts never exceed
 	// it. Retiring and draining servers are not counted.
 	MaxReplicas *int32 `json:"maxReplicas,omitempty"`
-	// spareSlots is the number of free seats that the group keeps available. The group adds servers
-	// when it has fewer free seats. Set it to the number of players who may join before a new
-	// server is ready.
+	// spareSlots is the number of free seats that the group keeps available. The group adds servers when
+	// it has fewer free seats. Set it to the number of players that you expect to join while a new
+	// server starts.
 	SpareSlots *int32 `json:"spareSlots,omitempty"`
 	// scaleDownStabilizationSeconds is the number of seconds for which a server must be empty
 	// before a scale-down may delete it. Defaults to 300.
 	ScaleDownStabilizationSeconds *int32 `json:"scaleDownStabilizationSeconds,omitempty"`
-	// consolidation lets the group shrink even when every server has players. With Enabled, the
-	// group retires the emptiest server if its players would fit on the other servers with
-	// spareSlots still free. This must be true for scaleDownStabilizationSeconds before each
-	// retirement. The players stay until they leave. Reversible also unretires such a server when
-	// the group needs seats again. Defaults to Disabled.
+	// consolidation lets the group shrink even when every server has players. With Enabled, the group
+	// retires the emptiest server if its players would fit on the other servers with spareSlots still
+	// free. This must be true for scaleDownStabilizationSeconds before each retirement. The players stay
+	// until they leave. Reversible works like Enabled, but returns a retired server to service when the
+	// group needs seats again. Defaults to Disabled.
 	Consolidation *apiv1alpha1.Consolidation `json:"consolidation,omitempty"`
 	// schedules lists recurring windows in which the group has more servers. The operator creates a
-	// ScaleBoost for each window. A change restarts no pods.
+	// ScaleBoost for each window. A change does not restart pods.
 	Schedules []BoostScheduleApplyConfiguration `json:"schedules,omitempty"`
 }
 

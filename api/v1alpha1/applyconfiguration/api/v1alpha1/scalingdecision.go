@@ -19,22 +19,27 @@ type ScalingDecisionApplyConfiguration struct {
 	// parties is the number of parties that wait for seats on one server. Their players are included
 	// in waiting.
 	Parties *int32 `json:"parties,omitempty"`
-	// partiesWithoutRoom is the number of these parties that fit on no running or starting server.
+	// partiesWithoutRoom is the number of waiting parties that do not fit on any running or starting
+	// server.
 	PartiesWithoutRoom *int32 `json:"partiesWithoutRoom,omitempty"`
-	// toMove is the number of players who must move off a leaving node.
+	// toMove is the number of players who must move off nodes that are cordoned or tainted for removal.
 	ToMove *int32 `json:"toMove,omitempty"`
-	// wanted is the number of additional servers that demand requires.
+	// wanted is the number of additional servers needed for the spare seats and the players who need a
+	// seat.
 	Wanted *int32 `json:"wanted,omitempty"`
-	// alive is the number of servers that have not failed, are not leaving, and are not on a
-	// leaving node.
+	// alive is the number of servers that have not failed, are not being removed, and are not on a node
+	// that is cordoned or tainted for removal.
 	Alive *int32 `json:"alive,omitempty"`
-	// floor is minReplicas plus the active boosts, or the size of a pin.
+	// floor is the group's minimum size: minReplicas plus the active Add boosts, or the size that an
+	// Exact boost sets.
 	Floor *int32 `json:"floor,omitempty"`
-	// ceiling is maxReplicas, or the size of a pin.
+	// ceiling is the group's maximum size: maxReplicas, or the size that an Exact boost sets, if that is
+	// smaller.
 	Ceiling *int32 `json:"ceiling,omitempty"`
 	// outcome says what the group does, in words.
 	Outcome *string `json:"outcome,omitempty"`
-	// kept groups the alive servers by the reason why a scale-down keeps them.
+	// kept lists the servers that are counted in alive, grouped by the reason why a scale-down does not
+	// remove them.
 	Kept []KeptServersApplyConfiguration `json:"kept,omitempty"`
 }
 

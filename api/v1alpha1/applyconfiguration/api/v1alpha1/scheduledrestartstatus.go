@@ -21,8 +21,8 @@ type ScheduledRestartStatusApplyConfiguration struct {
 	LastRestartTime *v1.Time `json:"lastRestartTime,omitempty"`
 	// inProgress is true while servers still have to restart for lastScheduleTime.
 	InProgress *bool `json:"inProgress,omitempty"`
-	// announcedServer is the server whose players are being warned, of a scheduled restart or of the
-	// end of spec.deferUpdate.maxDelaySeconds.
+	// announcedServer is the server whose players are being warned of a restart. The cause is the
+	// schedule or spec.deferUpdate.maxDelaySeconds.
 	AnnouncedServer *string `json:"announcedServer,omitempty"`
 	// announcedTime is the time at which announcedServer restarts.
 	AnnouncedTime *v1.Time `json:"announcedTime,omitempty"`

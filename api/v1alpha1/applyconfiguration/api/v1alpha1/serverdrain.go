@@ -13,9 +13,9 @@ type ServerDrainApplyConfiguration struct {
 	// draining server. The server then stops, which disconnects the remaining players. A change
 	// also applies to running servers. Defaults to 60.
 	TimeoutSeconds *int32 `json:"timeoutSeconds,omitempty"`
-	// returnSeconds is how long the players who had to leave a restarting world wait for it. They are
-	// moved back when it is Ready, unless they have chosen another server. It applies only to a
-	// Persistent group. If unset, the players stay where they were moved.
+	// returnSeconds is how long players wait to return to a world that they had to leave because it
+	// restarted. They are moved back when the world is Ready, unless they have chosen another server.
+	// The field applies only to a Persistent group. If unset, the players stay where they were moved.
 	ReturnSeconds *int32 `json:"returnSeconds,omitempty"`
 }
 

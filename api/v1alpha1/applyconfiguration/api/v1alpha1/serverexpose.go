@@ -19,8 +19,8 @@ type ServerExposeApplyConfiguration struct {
 	Port *int32 `json:"port,omitempty"`
 	// nodePort is the game's port on every node. If unset, the cluster chooses one.
 	NodePort *int32 `json:"nodePort,omitempty"`
-	// ports selects entries of the group's ports to offer at the same address, such as those of
-	// Geyser or voice chat. Each needs from: Anywhere.
+	// ports selects entries of the group's ports to expose at the game's address, such as those of
+	// Geyser or voice chat. Each entry must set "from: Anywhere".
 	Ports []ServicePortApplyConfiguration `json:"ports,omitempty"`
 	// annotations are added to the Service.
 	Annotations map[string]string `json:"annotations,omitempty"`
@@ -30,9 +30,9 @@ type ServerExposeApplyConfiguration struct {
 	// loadBalancerClass selects the load balancer implementation for the type LoadBalancer. Kubernetes
 	// cannot change the class of an existing load balancer. If unset, the cluster's default is used.
 	LoadBalancerClass *string `json:"loadBalancerClass,omitempty"`
-	// confirmBypass accepts that direct players pass no JoinRule, wake no world, and can use any name
-	// in an offline Network. Without it, the Service leads nowhere while the allowlist is on, the group
-	// has sleep, or the Network is offline.
+	// confirmBypass confirms that players who connect directly bypass all JoinRules, cannot wake a
+	// sleeping world, and can use any name in offline mode. Unless it is true, the Service does not
+	// route traffic while the allowlist is on, the group sets sleep, or the Network is in offline mode.
 	ConfirmBypass *bool `json:"confirmBypass,omitempty"`
 }
 

@@ -25,10 +25,10 @@ type ServerGroupApplyConfiguration struct {
 	// spec is the desired state of the ServerGroup. Changing image, imagePullPolicy, maxPlayers, server,
 	// configOverlay, rolloutOnConfigMapChange, ports, command, args, env, envFrom, mounts, volumes,
 	// volumeMounts, initContainers, sidecars, resources, agentResources, scheduling, podMetadata,
-	// serviceAccountName or terminationGracePeriodSeconds replaces the servers. An Ephemeral group follows
-	// the settings in update. A Persistent group drains and recreates one server at a time, and keeps each
-	// server's claim. An entry of storage.existingClaims replaces only the server of its ordinal.
-	// All other fields apply to running servers.
+	// serviceAccountName or terminationGracePeriodSeconds replaces the servers. An Ephemeral group
+	// follows the settings in update. A Persistent group drains and recreates one server at a time, and
+	// keeps each server's claim. Changing an entry of storage.existingClaims replaces only the server of
+	// its ordinal. All other fields apply to running servers.
 	Spec *ServerGroupSpecApplyConfiguration `json:"spec,omitempty"`
 	// status is the observed state of the ServerGroup.
 	Status *ServerGroupStatusApplyConfiguration `json:"status,omitempty"`

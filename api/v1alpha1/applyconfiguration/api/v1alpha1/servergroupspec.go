@@ -30,10 +30,10 @@ type ServerGroupSpecApplyConfiguration struct {
 	// up to maxPlayers are for spectators. A plugin can override the value for its server. Defaults
 	// to maxPlayers.
 	PlayableSlots *int32 `json:"playableSlots,omitempty"`
-	// enforcePlayableSlots refuses logins to a server whose playable seats are taken, even if the
-	// player requests that server by name. Players with the permission spawnery.join.full.<group>
-	// may still join, up to maxPlayers, and do not count towards this limit. A change applies to
-	// running servers and kicks no players. Defaults to false.
+	// enforcePlayableSlots refuses logins to a server whose playable seats are taken, even if the player
+	// requests that server by name. Players with the permission spawnery.join.full.<group> may still
+	// join, up to maxPlayers, and do not count towards this limit. A change applies to running servers
+	// and does not kick players. Defaults to false.
 	EnforcePlayableSlots *bool `json:"enforcePlayableSlots,omitempty"`
 	// displayName is the name of the group that players see. Defaults to metadata.name.
 	DisplayName *string `json:"displayName,omitempty"`
@@ -56,24 +56,24 @@ type ServerGroupSpecApplyConfiguration struct {
 	// storage defines the PersistentVolumeClaim of each server. It is required for a Persistent
 	// group and not allowed for an Ephemeral group. The operator never deletes a claim.
 	Storage *StorageApplyConfiguration `json:"storage,omitempty"`
-	// backup defines the backups of the worlds. It is only allowed for a Persistent group. A change
-	// restarts no pods.
+	// backup defines the backups of the worlds. It is only allowed for a Persistent group. A change does
+	// not restart pods.
 	Backup *BackupPolicyApplyConfiguration `json:"backup,omitempty"`
-	// scheduledRestart restarts the servers at fixed times. It is only allowed for a Persistent group.
-	// A change restarts no pods.
+	// scheduledRestart restarts the servers at fixed times. It is only allowed for a Persistent group. A
+	// change does not restart pods.
 	ScheduledRestart *ScheduledRestartApplyConfiguration `json:"scheduledRestart,omitempty"`
-	// sleep stops a world that has no players, and starts it again when a player joins. It applies
-	// only to a Persistent group. A change restarts no pods.
+	// sleep stops a world that has no players, and starts it again when a player joins. It applies only
+	// to a Persistent group. A change does not restart pods.
 	Sleep *SleepApplyConfiguration `json:"sleep,omitempty"`
-	// privateWorlds makes the group a pool of worlds, which WorldAssignments give to players. replicas
-	// limits their number. Without sleep, a world sleeps after 300 seconds. It applies only to a
-	// Persistent group.
+	// privateWorlds makes the group a pool of worlds, which WorldAssignments give to players.
+	// spec.replicas limits the number of worlds. If spec.sleep is unset, an empty world sleeps after 300
+	// seconds. The field applies only to a Persistent group.
 	PrivateWorlds *PrivateWorldsApplyConfiguration `json:"privateWorlds,omitempty"`
 	// stoppedOrdinals lists the worlds that must not run. Their servers are drained and deleted, their
 	// claims are kept, and no player can wake them. It applies only to a Persistent group.
 	StoppedOrdinals []int32 `json:"stoppedOrdinals,omitempty"`
-	// deferUpdate lets each server keep an old spec until its world is empty or asleep. It applies
-	// only to a Persistent group. If unset, the servers are recreated at once, one at a time.
+	// deferUpdate lets each server keep an old spec until its world is empty or asleep. It applies only
+	// to a Persistent group. If unset, the servers are recreated without this delay, one at a time.
 	DeferUpdate *DeferUpdateApplyConfiguration `json:"deferUpdate,omitempty"`
 	// drain limits how long a server waits for its players to be moved before it is deleted.
 	Drain *ServerDrainApplyConfiguration `json:"drain,omitempty"`
@@ -85,10 +85,11 @@ type ServerGroupSpecApplyConfiguration struct {
 	// terminationGracePeriodSeconds is the number of seconds that a stopping server has to save its
 	// world before it is killed. Defaults to 60.
 	TerminationGracePeriodSeconds *int32 `json:"terminationGracePeriodSeconds,omitempty"`
-	// failedRetentionSeconds is the number of seconds for which a failed server is kept for
-	// diagnosis. In a Persistent group, the server is not replaced during this time, unless its spec
-	// is corrected or its game is frozen. An Ephemeral group keeps only the server that failed last,
-	// unless it hangs with an old spec. Defaults to 3600.
+	// failedRetentionSeconds is the number of seconds for which a failed server is kept for diagnosis.
+	// In a Persistent group, the server is not replaced during this time, unless you correct the spec,
+	// the game is frozen, or a group with spec.sleep retries earlier. An Ephemeral group keeps only the
+	// server that failed last. If that server froze, crashed without exiting or missed its startup
+	// deadline, it is deleted once its spec is outdated. Defaults to 3600.
 	FailedRetentionSeconds *int32 `json:"failedRetentionSeconds,omitempty"`
 	// slowRetrySeconds makes the group try again after six starts in a row have failed. It waits this
 	// many seconds after each further failure, and stays Degraded until a start succeeds. If unset,
@@ -100,11 +101,11 @@ type ServerGroupSpecApplyConfiguration struct {
 	// maps or metrics. The group's NetworkPolicy allows traffic to them. A sidecar can listen on
 	// them too.
 	Ports []ServerPortApplyConfiguration `json:"ports,omitempty"`
-	// service makes the operator create the Service <group>-server for some of the ports. A change
-	// restarts no pods. If unset, the group has no Service.
+	// service makes the operator create the Service <group>-server for some of the ports. A change does
+	// not restart pods. If unset, the group has no Service.
 	Service *ServerServiceApplyConfiguration `json:"service,omitempty"`
 	// expose makes the operator create the Service <group>-game, through which players join without a
-	// proxy. It needs server.authentication: Game. A change restarts no pods.
+	// proxy. It needs server.authentication: Game. A change does not restart pods.
 	Expose *ServerExposeApplyConfiguration `json:"expose,omitempty"`
 	// command replaces the entrypoint of the game image. $(NAME) is replaced with the value of a
 	// variable.
@@ -130,9 +131,9 @@ type ServerGroupSpecApplyConfiguration struct {
 	// initContainers run one after another, after server.template is copied and before the
 	// operator writes the game's configuration. If one fails, the server fails to start.
 	InitContainers []ContainerApplyConfiguration `json:"initContainers,omitempty"`
-	// sidecars run beside the game. They start before it, are restarted when they exit, and are
-	// stopped after it. A sidecar that crashes while the game runs does not affect the server's
-	// phase. The Server's condition SidecarsRunning reports it.
+	// sidecars run beside the game. They start before it, are restarted when they exit, and are stopped
+	// after it. A sidecar that crashes while the game runs does not affect the server's phase. The
+	// Server's SidecarsRunning condition reports the crash.
 	Sidecars []ContainerApplyConfiguration `json:"sidecars,omitempty"`
 	// configOverlay applies files from ConfigMaps to the data directory before the game starts.
 	// Later entries are applied on top of earlier entries. The files may contain
@@ -141,7 +142,8 @@ type ServerGroupSpecApplyConfiguration struct {
 	// Edits to a ConfigMap apply only to servers that start later; see rolloutOnConfigMapChange.
 	ConfigOverlay []ConfigOverlayApplyConfiguration `json:"configOverlay,omitempty"`
 	// rolloutOnConfigMapChange replaces the servers when the content of a ConfigMap that they use
-	// changes. Setting or removing it also replaces them. Secrets are not followed. Defaults to false.
+	// changes. Setting or removing this field also replaces the servers. It does not apply to Secrets.
+	// Defaults to false.
 	RolloutOnConfigMapChange *bool `json:"rolloutOnConfigMapChange,omitempty"`
 	// resources are the compute resources of the game container. Defaults to the Network's
 	// defaults.resources.
@@ -154,8 +156,8 @@ type ServerGroupSpecApplyConfiguration struct {
 	// defaults.scheduling.
 	Scheduling *SchedulingApplyConfiguration `json:"scheduling,omitempty"`
 	// serviceAccountName names the ServiceAccount of the pods. The game, the init containers and the
-	// sidecars get its token. The name must start with spawnery-game-, which is how an account allows
-	// every ServerGroup of its namespace to use it. If unset, they get no token.
+	// sidecars get its token. The name must start with spawnery-game-. Every ServerGroup in the
+	// namespace can use any account with this prefix. If unset, these containers do not get a token.
 	ServiceAccountName *string `json:"serviceAccountName,omitempty"`
 	// podMetadata holds labels and annotations for the pods. A change replaces the servers.
 	PodMetadata *PodMetadataApplyConfiguration `json:"podMetadata,omitempty"`

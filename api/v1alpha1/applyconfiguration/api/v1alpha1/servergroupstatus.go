@@ -23,8 +23,8 @@ type ServerGroupStatusApplyConfiguration struct {
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
 	// phase summarizes the conditions as Pending, Ready or Degraded.
 	Phase *apiv1alpha1.GroupPhase `json:"phase,omitempty"`
-	// address is where players reach the Service of spec.expose. It is unset while a load balancer has no
-	// address, and for a node port while the world has no pod.
+	// address is where players reach the Service of spec.expose. It is unset while a load balancer has
+	// no address. With NodePort, it is unset while the world has no pod.
 	Address *string `json:"address,omitempty"`
 	// replicas is the current number of servers.
 	Replicas *int32 `json:"replicas,omitempty"`
@@ -36,8 +36,8 @@ type ServerGroupStatusApplyConfiguration struct {
 	UpdatedReplicas *int32 `json:"updatedReplicas,omitempty"`
 	// onlinePlayers is the total number of players on the servers of this group.
 	OnlinePlayers *int32 `json:"onlinePlayers,omitempty"`
-	// freeSlots is the number of free seats that the proxies can send players to. Autoscaling
-	// compares it with scaling.spareSlots.
+	// freeSlots is the number of free seats that the proxies can send players to. Autoscaling uses
+	// decision.provisional instead, which also accounts for reserved seats and starting servers.
 	FreeSlots *int32 `json:"freeSlots,omitempty"`
 	// queuedPlayers is the number of players in the group's queue. It is unset if there are none.
 	QueuedPlayers *int32 `json:"queuedPlayers,omitempty"`
@@ -60,28 +60,30 @@ type ServerGroupStatusApplyConfiguration struct {
 	// recentCrashes lists the last five crashes, freezes and failed starts of the group's games, newest
 	// first. The games' own error lines are in the ConfigMap spawnery-crashes.
 	RecentCrashes []CrashApplyConfiguration `json:"recentCrashes,omitempty"`
-	// observedPodHash is the digest of the pod that this status is based on. A restart changes it
-	// too. A change resets consecutiveFailures and crashSeries.
+	// observedPodHash is a digest of the pod settings that this status is based on. Restarting the group
+	// also changes it. A new digest resets consecutiveFailures and crashSeries.
 	ObservedPodHash *string `json:"observedPodHash,omitempty"`
 	// crashSeries counts the recent crashes and freezes of servers that had the current spec and had
-	// been Ready. It is removed after ten minutes without one.
+	// been Ready. It is removed after ten minutes without a crash or freeze.
 	CrashSeries *CrashSeriesApplyConfiguration `json:"crashSeries,omitempty"`
-	// preferredServers says which servers new players get first during a RollingUpdate. It is Current
-	// once a server with the new spec has stayed up, and Outdated while those servers crash.
-	// Otherwise it is unset.
+	// preferredServers says which servers receive new players first during a RollingUpdate. It is
+	// Current once a server with the new spec has been Ready for update.minReadySeconds, and Outdated
+	// while a crash has paused the rollout. Otherwise it is unset.
 	PreferredServers *apiv1alpha1.ServerPreference `json:"preferredServers,omitempty"`
 	// firstRegisteredAt is the time at which a server of this group was first registered with the
 	// proxies. It is never cleared.
 	FirstRegisteredAt *metav1.Time `json:"firstRegisteredAt,omitempty"`
 	// game has the version of a Ready server, and the protocols of all Ready servers. While no server
-	// runs, it keeps its value until the spec changes.
+	// runs, the field keeps its last value until the spec changes.
 	Game *GameVersionApplyConfiguration `json:"game,omitempty"`
-	// allowedVersion is the variable VERSION with which the worlds of a Persistent group may start.
+	// allowedVersion records the value of the VERSION variable with which the worlds of a Persistent
+	// group may start.
 	AllowedVersion *AllowedVersionApplyConfiguration `json:"allowedVersion,omitempty"`
 	// lastStart describes the last game that started in a Persistent group, even if it never became Ready.
 	LastStart *GameStartApplyConfiguration `json:"lastStart,omitempty"`
-	// identitySource says from where the last Ready server of a Persistent group had its players' UUIDs.
-	// In an online Network, a change to or from Name needs a confirmation.
+	// identitySource records how the last Ready server of a Persistent group obtained its players'
+	// UUIDs. The value Name means that it derived them from player names. In online mode, you must
+	// confirm a change to or from Name.
 	IdentitySource *apiv1alpha1.IdentitySource `json:"identitySource,omitempty"`
 	// backup summarizes the backups. It is unset unless spec.backup is set.
 	Backup *BackupPolicyStatusApplyConfiguration `json:"backup,omitempty"`
@@ -99,10 +101,9 @@ type ServerGroupStatusApplyConfiguration struct {
 	// lastDecision describes the latest scaling decision, with its reason and the numbers that it
 	// is based on. It is updated when the decision changes.
 	LastDecision *string `json:"lastDecision,omitempty"`
-	// decision is lastDecision of an Ephemeral group as data, with the reason for each server that
-	// a scale-down keeps. It is written only when another field of the status changes. The reasons
-	// CountUnknown, Occupied, Consolidating and Stabilizing can therefore be older than the status
-	// of a Server.
+	// decision is the structured form of an Ephemeral group's lastDecision, including why a scale-down
+	// keeps each server. It is updated only when another status field changes, so the reasons
+	// CountUnknown, Occupied, Consolidating and Stabilizing can lag behind the status of a Server.
 	Decision *ScalingDecisionApplyConfiguration `json:"decision,omitempty"`
 }
 

@@ -19,9 +19,8 @@ type ServerPortApplyConfiguration struct {
 	Port *int32 `json:"port,omitempty"`
 	// protocol is TCP or UDP. Defaults to TCP.
 	Protocol *apiv1alpha1.Protocol `json:"protocol,omitempty"`
-	// from selects the clients that the NetworkPolicy allows on this port. Cluster allows all pods
-	// in the cluster, and Anywhere allows any address. A change restarts no pods. Defaults to
-	// Cluster.
+	// from selects the clients that the NetworkPolicy allows on this port. Cluster allows all pods in
+	// the cluster, and Anywhere allows any address. A change does not restart pods. Defaults to Cluster.
 	From *apiv1alpha1.PortAccess `json:"from,omitempty"`
 }
 

@@ -14,8 +14,8 @@ import (
 // ServerService defines a Service for additional ports of a group. It spreads connections over all
 // ready pods of the group.
 type ServerServiceApplyConfiguration struct {
-	// type is ClusterIP, NodePort or LoadBalancer. With the last two, each port of the Service must
-	// have from: Anywhere in the group's ports. Defaults to ClusterIP.
+	// type is ClusterIP, NodePort or LoadBalancer. With NodePort or LoadBalancer, each port of the
+	// Service must set "from: Anywhere" in the group's ports. Defaults to ClusterIP.
 	Type *apiv1alpha1.ServiceType `json:"type,omitempty"`
 	// ports selects the entries of the group's ports that the Service exposes.
 	Ports []ServicePortApplyConfiguration `json:"ports,omitempty"`

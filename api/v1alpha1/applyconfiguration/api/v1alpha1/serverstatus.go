@@ -17,7 +17,8 @@ import (
 // longer in a large network. Important changes are written immediately.
 type ServerStatusApplyConfiguration struct {
 	// conditions describe the state of the server. The types are Accepted, Ready, ForwardingActive,
-	// ForwardingSecretCurrent, ConfigMapsCurrent, CountsAgree, Lagging, DrainProgressing and SidecarsRunning.
+	// ForwardingSecretCurrent, ConfigMapsCurrent, TemplateCopied, CountsAgree, Lagging, DrainProgressing
+	// and SidecarsRunning.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 	// phase is the current stage in the server's lifecycle.
 	Phase *apiv1alpha1.ServerPhase `json:"phase,omitempty"`
@@ -27,10 +28,11 @@ type ServerStatusApplyConfiguration struct {
 	PodUID *string `json:"podUID,omitempty"`
 	// address is the IP address and port at which the proxies reach the game.
 	Address *string `json:"address,omitempty"`
-	// authentication is Game if the game in this server's pod logs its players in. Otherwise it is unset.
+	// authentication is Game if the game in this server's pod authenticates players itself. Otherwise it
+	// is unset.
 	Authentication *apiv1alpha1.Authentication `json:"authentication,omitempty"`
-	// game is the version of the game. It is unset until the agent has reported it, which an older
-	// agent does not.
+	// game is the version of the game. It is unset until the agent has reported it. Older agents do not
+	// report it.
 	Game *GameVersionApplyConfiguration `json:"game,omitempty"`
 	// players is the number of players on the server. It is unset while the count is unknown.
 	Players *int32 `json:"players,omitempty"`
@@ -43,8 +45,8 @@ type ServerStatusApplyConfiguration struct {
 	// joinsOpen is false while a plugin has closed the server to new players, for example during a
 	// round. It is unset while the state is unknown.
 	JoinsOpen *bool `json:"joinsOpen,omitempty"`
-	// labels are the labels that the server's plugins have published, such as its map. They can lag
-	// like the player count.
+	// labels are the labels that the server's plugins have published, such as its map. Like the player
+	// count, they can be updated with a delay.
 	Labels map[string]string `json:"labels,omitempty"`
 	// roundEndedAt is the time at which a plugin reported the end of the round. After that, an exit
 	// with code 0 is not a failure, even if the server was ready only briefly. It is unset if no
@@ -75,14 +77,15 @@ type ServerStatusApplyConfiguration struct {
 	// readinessLosses is the number of times that this server has lost readiness. It is reset after
 	// the server has been ready for ten minutes.
 	ReadinessLosses *int32 `json:"readinessLosses,omitempty"`
-	// readyRestartCount is the restart count of the game's container when the game was last ready. It
-	// tells a crash from a failed restart, and is unset until a restarted game has become ready.
+	// readyRestartCount is the restart count of the game's container when the game was last ready. The
+	// operator uses it to distinguish a crash from a failed restart. It is unset until a restarted game
+	// has become ready.
 	ReadyRestartCount *int32 `json:"readyRestartCount,omitempty"`
-	// lastRun describes the latest failed start, crash, freeze or intended stop of the game. It stays
-	// when the game runs again.
+	// lastRun describes the game's latest failed start, crash, freeze or intended stop, or a loss of
+	// readiness that made the server fail. It is kept when the game restarts.
 	LastRun *GameRunApplyConfiguration `json:"lastRun,omitempty"`
 	// disk describes the file system that holds a persistent world. It is unset until the agent has
-	// reported it, which an older agent does not.
+	// reported it. Older agents do not report it.
 	Disk *DiskUsageApplyConfiguration `json:"disk,omitempty"`
 	// storageResizePending is true if the server must restart to complete the expansion of its
 	// claim.

@@ -21,8 +21,8 @@ type ServerUpdateApplyConfiguration struct {
 	// maxUnavailable is the maximum number of servers that a rollout may retire or drain at the
 	// same time. Defaults to 1.
 	MaxUnavailable *int32 `json:"maxUnavailable,omitempty"`
-	// maxStaleSeconds is the number of seconds that players may stay on a server that a rollout or
-	// a pin has retired. The server is then drained. The value 0 means no limit, and is required
+	// maxStaleSeconds is the number of seconds that players may stay on a server that a rollout or an
+	// Exact boost has retired. The server is then drained. The value 0 means no limit, and is required
 	// with the strategy WhenEmpty. Defaults to 0.
 	MaxStaleSeconds *int32 `json:"maxStaleSeconds,omitempty"`
 	// minAvailable is the minimum number of joinable servers that a rollout must keep. It must be

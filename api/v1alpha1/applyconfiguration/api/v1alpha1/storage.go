@@ -26,11 +26,12 @@ type StorageApplyConfiguration struct {
 	// annotations are added to each claim when it is created, for example for provisioners,
 	// autoresizers or backup tools. Changes do not affect existing claims.
 	Annotations map[string]string `json:"annotations,omitempty"`
-	// existingClaims gives ordinals an existing claim instead of <group>-<ordinal>-data. The
-	// operator never creates such a claim. It mounts the claim once the claim has the labels
-	// spawnery.cloud/managed-by=spawnery-operator and spawnery.cloud/world-of=<group>, has no owner,
-	// and no other pod can write to it. Only size applies to it. Adding, changing or removing an
-	// entry drains and recreates the server of that ordinal, and keeps its old claim.
+	// existingClaims gives ordinals an existing claim instead of <group>-<ordinal>-data. The operator
+	// never creates such a claim. It mounts the claim once the claim has the labels
+	// spawnery.cloud/managed-by=spawnery-operator and spawnery.cloud/world-of=<group>, has no owner, and
+	// no other pod can write to it. Of the other storage fields, only size applies to an existing claim.
+	// Adding, changing or removing an entry drains and recreates the server of that ordinal, and keeps
+	// its old claim.
 	ExistingClaims []ExistingClaimApplyConfiguration `json:"existingClaims,omitempty"`
 }
 

@@ -14,9 +14,9 @@ import (
 // StoragePods holds the settings of the short-lived pods that work on worlds and their backups.
 type StoragePodsApplyConfiguration struct {
 	PodMetadataApplyConfiguration `json:""`
-	// priorityClassName is the name of the pods' PriorityClass. Give that class preemptionPolicy: Never,
-	// or these pods can preempt servers and proxies of a lower priority. If unset, the cluster's default
-	// applies.
+	// priorityClassName is the name of the pods' PriorityClass. Set preemptionPolicy: Never in that
+	// class. Otherwise these pods can preempt servers and proxies of a lower priority. If unset, the
+	// cluster's default applies.
 	PriorityClassName *string `json:"priorityClassName,omitempty"`
 }
 

@@ -11,7 +11,7 @@ package v1alpha1
 type StoredWorldApplyConfiguration struct {
 	// ordinal is the number of the world.
 	Ordinal *int32 `json:"ordinal,omitempty"`
-	// snapshotID is the start of restic's ID of the snapshot.
+	// snapshotID is a prefix of restic's ID of the snapshot.
 	SnapshotID *string `json:"snapshotID,omitempty"`
 	// title is the title of a private world.
 	Title *string `json:"title,omitempty"`

@@ -28,10 +28,10 @@ type TemplateLayerApplyConfiguration struct {
 	// path is the absolute path of the directory to copy from the image or claim. Defaults to the
 	// root directory.
 	Path *string `json:"path,omitempty"`
-	// mode selects how to handle each file that already exists. IfMissing keeps the file, so that
-	// edits survive a restart. Always overwrites it. Neither mode deletes files. IfMissing copies a
-	// world whole or not at all. Defaults to IfMissing in a Persistent group and to Always in an
-	// Ephemeral group.
+	// mode selects how to handle each file that already exists. IfMissing keeps the file, so that edits
+	// survive a restart. Always overwrites it. Neither mode deletes files. IfMissing copies a world
+	// folder either completely or not at all. Defaults to IfMissing in a Persistent group and to Always
+	// in an Ephemeral group.
 	Mode *apiv1alpha1.TemplateMode `json:"mode,omitempty"`
 }
 

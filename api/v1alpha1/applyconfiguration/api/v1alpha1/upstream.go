@@ -18,9 +18,9 @@ type UpstreamApplyConfiguration struct {
 	// trustedCIDRs are the IP address ranges that Velocity connects from. Logins and server list
 	// requests from other addresses are refused. A change applies from the next connection.
 	TrustedCIDRs []string `json:"trustedCIDRs,omitempty"`
-	// entries let Velocity see groups as servers of their own. Each entry gets a port on the proxies
-	// and on the Service. A move to a listed group then goes through Velocity. A change restarts no
-	// proxy. The EntriesReady condition reports problems.
+	// entries expose groups to Velocity as separate servers. Each entry gets a port on the proxies and
+	// on the Service. Players then switch to a listed group through Velocity. A change does not restart
+	// proxies. The EntriesReady condition reports problems.
 	Entries []UpstreamEntryApplyConfiguration `json:"entries,omitempty"`
 }
 

@@ -11,7 +11,7 @@ package v1alpha1
 type UpstreamEntryApplyConfiguration struct {
 	// name is the server's name in velocity.toml, in lower case.
 	Name *string `json:"name,omitempty"`
-	// group names the ServerGroup or ExternalServer that a login on the port joins.
+	// group names the ServerGroup or ExternalServer that players join through this entry's port.
 	Group *string `json:"group,omitempty"`
 	// port is the TCP port that Velocity connects to for this entry.
 	Port *int32 `json:"port,omitempty"`

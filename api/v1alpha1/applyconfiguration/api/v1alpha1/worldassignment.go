@@ -16,9 +16,10 @@ import (
 // WorldAssignmentApplyConfiguration represents a declarative configuration of the WorldAssignment type for use
 // with apply.
 //
-// WorldAssignment gives one world of a ServerGroup to a player or a party. Its name is that of the
-// world, such as islands-17, so an ordinal has at most one. It has no status. The group's condition
-// AssignmentsEnforced reports its problems. Deleting it stops the world and keeps its claim.
+// WorldAssignment gives one world of a ServerGroup to a player or a party. It must be named after
+// the world, such as islands-17, so each world has at most one assignment. It has no status. The
+// group's AssignmentsEnforced condition reports problems. Deleting the assignment stops the world
+// and keeps the world's claim.
 type WorldAssignmentApplyConfiguration struct {
 	v1.TypeMetaApplyConfiguration `json:""`
 	// metadata is the standard object metadata.

@@ -16,8 +16,8 @@ type WorldAssignmentSpecApplyConfiguration struct {
 	// title identifies the world within its group, on its claim and in its backups. Players and plugins
 	// reach the world as GROUP/TITLE. It is immutable.
 	Title *string `json:"title,omitempty"`
-	// players lists who may join the world, by UUID or by name. Prefer UUIDs, because a name can pass to
-	// another player. A player who is removed stays in the world until they leave it.
+	// players lists who may join the world, by UUID or by name. Prefer UUIDs, because another player can
+	// later take a name. A player who is removed stays in the world until they leave it.
 	Players []string `json:"players,omitempty"`
 }
 

@@ -12,36 +12,39 @@ import (
 // with apply.
 //
 // WorldBackupStatus summarizes the backups of one world in the group's repository. It remains when
-// the Backup objects are deleted, and starts anew with another claim or repository.
+// the Backup objects are deleted, and is reset when the claim, the repository or a private world's
+// title changes.
 type WorldBackupStatusApplyConfiguration struct {
 	// ordinal is the ordinal of the world.
 	Ordinal *int32 `json:"ordinal,omitempty"`
 	// claimName is the claim that holds the world.
 	ClaimName *string `json:"claimName,omitempty"`
-	// claimUID is the UID of that claim.
+	// claimUID is the UID of the world's claim.
 	ClaimUID *string `json:"claimUID,omitempty"`
-	// title is the title of the private world on that claim.
+	// title is the world's title, if it is a private world.
 	Title *string `json:"title,omitempty"`
-	// repository names the Secret of the repository, and after a slash its claim, if it has one.
+	// repository identifies the repository by the name of its Secret, or as SECRET/CLAIM if the
+	// repository is on a claim.
 	Repository *string `json:"repository,omitempty"`
 	// image is the only image that may start on the world without another backup. It is set only with
 	// beforeImageChange, and is unset while the world's last image is unknown.
 	Image *string `json:"image,omitempty"`
 	// versionDigest is a hash of the variables in spec.env that select the game's version. It is set
-	// together with image. Other values of these variables need another backup.
+	// together with image. Changing these variables requires another backup.
 	VersionDigest *string `json:"versionDigest,omitempty"`
 	// lastSuccessfulTime is the time at which the last successful backup ended. It is unset while the
 	// snapshot of that backup is lost.
 	LastSuccessfulTime *v1.Time `json:"lastSuccessfulTime,omitempty"`
 	// lastFailureTime is the time at which a backup last failed.
 	LastFailureTime *v1.Time `json:"lastFailureTime,omitempty"`
-	// lastScheduleTime is the last scheduled time for which the world needs no further Backup object.
+	// lastScheduleTime is the last scheduled time for which the world's Backup was created or was not
+	// needed.
 	LastScheduleTime *v1.Time `json:"lastScheduleTime,omitempty"`
-	// dueSince is the first scheduled time after which no backup has succeeded. It is unset while no
-	// backup is due.
+	// dueSince is the scheduled time since which the world has been waiting for a successful backup. It
+	// is unset while no backup is due.
 	DueSince *v1.Time `json:"dueSince,omitempty"`
 	// stoppedAt is set while the world has no pod, because it sleeps, is stopped or is not included in
-	// replicas. The schedule skips the world once it has a later backup.
+	// replicas. The schedule skips the world once it has a backup from after this time.
 	StoppedAt *v1.Time `json:"stoppedAt,omitempty"`
 	// drill summarizes the drills of the world.
 	Drill *WorldDrillStatusApplyConfiguration `json:"drill,omitempty"`

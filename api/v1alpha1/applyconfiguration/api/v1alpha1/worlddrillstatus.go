@@ -16,16 +16,17 @@ import (
 type WorldDrillStatusApplyConfiguration struct {
 	// result is the outcome of the last drill: Passed, Failed or NoSnapshot.
 	Result *apiv1alpha1.DrillResult `json:"result,omitempty"`
-	// reason is the reason of the last drill's condition Succeeded, such as RepositoryDamaged.
+	// reason is the reason of the last drill's Succeeded condition, such as RepositoryDamaged.
 	Reason *string `json:"reason,omitempty"`
 	// completedAt is the time at which the last drill ended.
 	CompletedAt *v1.Time `json:"completedAt,omitempty"`
 	// lastSuccessfulTime is the time at which a drill last passed.
 	LastSuccessfulTime *v1.Time `json:"lastSuccessfulTime,omitempty"`
-	// lastScheduleTime is the last scheduled time for which the world needs no further drill.
+	// lastScheduleTime is the last scheduled time for which the world's drill was created or was not
+	// needed.
 	LastScheduleTime *v1.Time `json:"lastScheduleTime,omitempty"`
-	// dueSince is the first scheduled time after which no drill has had a result. It is unset while no
-	// drill is due.
+	// dueSince is the scheduled time since which the world has been waiting for a drill result. It is
+	// unset while no drill is due.
 	DueSince *v1.Time `json:"dueSince,omitempty"`
 }
 

@@ -13,8 +13,8 @@ type WorldSoftwareApplyConfiguration struct {
 	Image *string `json:"image,omitempty"`
 	// version is the Minecraft version, such as 1.21.4.
 	Version *string `json:"version,omitempty"`
-	// variables are the entries of the group's env that chose the version, the server software and the
-	// modpack. A value that may hold a secret is replaced with "hidden:" and a short hash.
+	// variables are the entries of the group's env that selected the version, the server software and
+	// the modpack. A value that may hold a secret is replaced with "hidden:" and a short hash.
 	Variables map[string]string `json:"variables,omitempty"`
 }
 

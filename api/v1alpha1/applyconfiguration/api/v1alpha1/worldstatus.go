@@ -34,11 +34,12 @@ type WorldStatusApplyConfiguration struct {
 	WaitingSince *v1.Time `json:"waitingSince,omitempty"`
 	// stoppedAt is set while the world has no Server. The world has not run since that time.
 	StoppedAt *v1.Time `json:"stoppedAt,omitempty"`
-	// failedAt is the time at which the world's last server failed. Only a world with this field waits
-	// for the group's back-off. It is unset once the world is Ready or the back-off is reset, and if the
-	// group has no spec.sleep.
+	// failedAt is the time at which the world's last server failed. The group's back-off delays only
+	// worlds that have this field. The field is cleared when the world is Ready or the back-off is
+	// reset. It is set only in groups whose worlds can sleep.
 	FailedAt *v1.Time `json:"failedAt,omitempty"`
-	// failures counts the failed starts in a row of a private world, which has a back-off of its own.
+	// failures counts the consecutive failed starts of a private world. Each private world has its own
+	// back-off.
 	Failures *int32 `json:"failures,omitempty"`
 	// lastStartSeconds is how long the world's last start took, from the creation of its pod until it
 	// was Ready. It is unset until a start has succeeded.
@@ -46,11 +47,13 @@ type WorldStatusApplyConfiguration struct {
 	// diskUsedPercent is the last status.disk.usedPercent of the world's Server. It is kept while the
 	// world sleeps. It is unset if the disk is shared, or the world is stopped.
 	DiskUsedPercent *int32 `json:"diskUsedPercent,omitempty"`
-	// protocol is set if the world's game accepted only this protocol number when it last ran with
-	// the current spec and a literal VERSION. Other clients do not wake the world.
+	// protocol is the only protocol number that the game accepted when it last ran with the current
+	// spec. It is set only if VERSION is a fixed version. Clients with a different protocol do not wake
+	// the world.
 	Protocol *int32 `json:"protocol,omitempty"`
-	// claim describes the claim of the world's next start: Usable, Unusable, or Lost if it was deleted and
-	// the next start creates a new world. It is unset before the first start. Later versions may add values.
+	// claim is the state of the claim that the world will start on: Usable, Unusable or Lost. Lost means
+	// that the claim was deleted, so the next start creates a new world. The field is unset before the
+	// first start. Later versions may add values.
 	Claim *apiv1alpha1.WorldClaimState `json:"claim,omitempty"`
 }
 
