@@ -133,13 +133,17 @@ func TestRemovedStoredVersionIsRefused(t *testing.T) {
 	}
 }
 
-// releasedBundle returns the folder of a release's bundle. A baseline without a stored bundle is
+// releasedBundle returns the folder of a release's bundle. An older baseline without a stored bundle is
 // named after a commit. The baseline's own CRDs lack the rules' messages, which OLM compares too.
 func releasedBundle(t *testing.T, release string) string {
 	t.Helper()
 	stored := filepath.Join(root, "bundles", release)
 	if _, err := os.Stat(stored); err == nil {
 		return stored
+	}
+	// A release commit has its own baseline, and only the next commit stores its bundle.
+	if version, err := os.ReadFile(filepath.Join(root, "VERSION")); err == nil && string(version) == release+"\n" {
+		return filepath.Join(root, "bundle")
 	}
 	folder := t.TempDir()
 	archive := filepath.Join(folder, "bundle.tar")
