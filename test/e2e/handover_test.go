@@ -78,7 +78,7 @@ var _ = Describe("A standby manager", Label("manager", slowLabel), orderHandover
 			if call.Verb == "create" && (call.Resource == "servers" || call.Resource == "pods") {
 				created = append(created, call.Resource)
 			}
-			// The old leader's pod can win the lease again after its container has restarted.
+			// The old leader's pod can win the lease again after its manager has restarted.
 			if call.Pod == leader.Name && framework.HolderPod(newLease) != leader.Name {
 				Expect(call.At).To(BeTemporally("<", electedAt), "the old leader wrote: %s %s", call.Verb, call.URI)
 			}
@@ -129,7 +129,9 @@ func pauseLeader(_ context.Context, leader *corev1.Pod) func(context.Context) {
 	DeferCleanup(replaceManagerPod, leader.Name)
 	return func(ctx context.Context) {
 		Expect(syscall.Kill(pid, syscall.SIGCONT)).To(Succeed())
-		Eventually(ctx, func() error { return syscall.Kill(pid, 0) }).Should(MatchError(syscall.ESRCH), "the resumed manager must exit")
+		// The manager restarts inside its container, and keeps its PID.
+		Eventually(ctx, cluster.Kubectl).WithArguments("", "logs", leader.Name, inSystem).WithPolling(time.Second).
+			Should(MatchRegexp(`leader election lost.*; restarting in place(?s:.*)Attempting to acquire leader lease`), "the resumed manager must restart")
 	}
 }
 
