@@ -7,6 +7,7 @@ package e2e
 import (
 	"os"
 	"os/exec"
+	"os/signal"
 	"syscall"
 	"time"
 
@@ -69,21 +70,25 @@ var _ = Describe("An owner's files", Label("files"), orderContent, func() {
 		players := startScenario(ctx)
 		Expect(joinWorld(ctx, players, "Ada", group)).To(Equal(1))
 		kubectl(ctx, "delete", "pvc", claim, inNetwork, "--wait=false")
-		Expect(errorOf(spawnery(ctx, "stop", group, "--yes"))).To(MatchError(ContainSubstring("files export")))
+		Expect(errorOf(spawnery(ctx, "stop", group, "--yes"))).To(MatchError(MatchRegexp("kubectl spawnery files .*export " + server)))
 		Expect(onFiles(ctx, "export", group, local+"/rescue.zip")).To(HavePrefix("Exported world "))
 		runToEnd(ctx, "restart", server, "--force-stop", "--yes")
 		Expect(onFiles(ctx, "import", group, local+"/rescue.zip", "--restart", "--yes")).To(HaveSuffix(server + " is ready.\n"))
 		Expect(joinWorld(ctx, players, "Ben", group)).To(Equal(2))
 	})
 
-	DescribeTable("leave no world stopped if the command ends during --restart", Label(slowLabel), func(ctx SpecContext, signal syscall.Signal) {
+	DescribeTable("leave no world stopped if the command ends during --restart", Label(slowLabel), func(ctx SpecContext, ending syscall.Signal) {
 		createPersistentGroups(ctx, persistentGroup{name: group, replicas: 1})
 		old, printed := podUID(ctx, server), gbytes.NewBuffer()
 		command := exec.CommandContext(ctx, buildPlugin(ctx, local), "files", "rm", group, "eula.txt", "--restart", "--yes", asOwner, inNetwork, "--kubeconfig", *kubeconfig)
 		command.Stdout, command.Stderr = printed, GinkgoWriter
+		// Under nohup, the plugin would inherit an ignored SIGHUP. It does not inherit a handler.
+		hangups := make(chan os.Signal, 1)
+		signal.Notify(hangups, syscall.SIGHUP)
+		defer signal.Stop(hangups)
 		Expect(command.Start()).To(Succeed())
 		Eventually(ctx, printed).Should(gbytes.Say("Stopping"))
-		Expect(command.Process.Signal(signal)).To(Succeed())
+		Expect(command.Process.Signal(ending)).To(Succeed())
 		Expect(command.Wait()).NotTo(Succeed())
 		waitForNewPod(ctx, server, old)
 		waitForSize(ctx, group, 1)
