@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
@@ -38,7 +39,9 @@ var _ = Describe(backupSpecs+" on a claim", Label("backup"), orderBackups, func(
 		createBackedUpGroup(ctx, persistentGroup{name: group, replicas: 1}, createRepositoryClaim(ctx, "undone-repository"))
 		inWorld(ctx, framework.Namespace, server, "echo old >"+file)
 		pod := podUID(ctx, server)
-		patchGroup(ctx, group, `{"spec":{"backup":{"beforeImageChange":true},"env":[{"name":"VERSION","value":"26.1.2"}]}}`)
+		// The double reports the newest release. A patch of it is an update that the manager does not hold.
+		_, newest := protocol.NewestBuiltIn()
+		patchGroup(ctx, group, `{"spec":{"backup":{"beforeImageChange":true},"env":[{"name":"VERSION","value":"`+newest+`.1"}]}}`)
 		waitForNewPod(ctx, server, pod)
 		inWorld(ctx, framework.Namespace, server, "echo converted >"+file)
 
