@@ -17,9 +17,9 @@ func TestVolumesThatCannotBeMountedTwice(t *testing.T) {
 		backedUp = "backup: {repository: {secretRef: {name: s3}}}"
 	)
 	for name, tt := range map[string]struct{ spec, driver, mode, want string }{
-		"ZFS":              {backedUp, "zfs.csi.openebs.io", "ReadWriteOnce", "zfs.csi.openebs.io refuses"},
-		"LVM":              {backedUp, "local.csi.openebs.io", "ReadWriteOnce", "local.csi.openebs.io refuses"},
-		"ReadWriteOncePod": {backedUp, "other", "ReadWriteOncePod", "ReadWriteOncePod access mode refuses"},
+		"ZFS":              {backedUp, "zfs.csi.openebs.io", "ReadWriteOnce", "zfs.csi.openebs.io does not let a second pod"},
+		"LVM":              {backedUp, "local.csi.openebs.io", "ReadWriteOnce", "local.csi.openebs.io does not let a second pod"},
+		"ReadWriteOncePod": {backedUp, "other", "ReadWriteOncePod", "ReadWriteOncePod access mode does not let a second pod"},
 		"another driver":   {backedUp, "other", "ReadWriteOnce", ""},
 		"no backups":       {"", "zfs.csi.openebs.io", "ReadWriteOnce", ""},
 		"a moved world":    {backedUp + ", storage: {existingClaims: [{ordinal: 0, name: moved}]}", "zfs.csi.openebs.io", "ReadWriteOnce", ""},

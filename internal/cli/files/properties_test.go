@@ -49,7 +49,7 @@ func TestCommandsKeepThePreparedProperties(t *testing.T) {
 	} {
 		t.Run(line, func(t *testing.T) {
 			h := newWhitelistedWorld(t)
-			h.succeeds(line, "sets them: management-server-secret, server-port, white-list.\n")
+			h.succeeds(line, "sets these keys: management-server-secret, server-port, white-list.\n")
 			h.expectPreparedKeys("hard")
 		})
 	}

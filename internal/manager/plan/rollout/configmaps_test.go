@@ -20,7 +20,7 @@ func TestRolloutWaitsUntilAllServersHaveNoticedAnEdit(t *testing.T) {
 		other change
 		want  string
 	}{
-		"the other has not noticed it":         {119 * time.Second, aged(time.Hour), "waiting until 2026-09-18T20:00:01Z at most"},
+		"the other has not noticed it":         {119 * time.Second, aged(time.Hour), "waiting until 2026-09-18T20:00:01Z at the latest"},
 		"the other has noticed it":             {time.Minute, noticed(0), "creating the first server"},
 		"the other was created after the edit": {time.Minute, aged(30 * time.Second), "1 server is being removed"},
 		"the other does not use that key":      {2 * time.Minute, aged(time.Hour), "1 server is being removed"},
