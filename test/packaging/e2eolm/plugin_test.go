@@ -114,7 +114,7 @@ func (p kubectlPlugin) putAndGet(ctx context.Context, world, content string, put
 	Expect(os.WriteFile(local, []byte(content), 0o644)).To(Succeed())
 	p.run(ctx, append([]string{"files", "put", world, local, copiedFile}, putFlags...)...)
 	Expect(p.get(ctx, world)).To(Equal(content))
-	Eventually(ctx, cluster.Pods).WithArguments(naming.RoleFiles).Should(BeEmpty())
+	Eventually(ctx, cluster.Pods).WithArguments(naming.Role(naming.RoleFiles)).Should(BeEmpty())
 }
 
 // get returns the content of copiedFile.
