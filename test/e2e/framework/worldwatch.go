@@ -14,6 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
 // StopStage says how far a world is on its way from running to asleep.
@@ -187,8 +189,11 @@ func (w *WorldWatch) checkClaim(pod *corev1.Pod) error {
 }
 
 // claimOf returns the name of the first claim that a pod mounts. It returns "" if there is none, or if
-// the pod only reads it, as a backup does.
+// the pod only reads it, as a backup does. A files pod has its claim from its admission until it exits.
 func claimOf(pod *corev1.Pod) string {
+	if naming.IsFilesPod(pod) && (pod.Annotations[naming.AnnotationAdmitted] == "" || podstatus.Finished(pod)) {
+		return ""
+	}
 	for i := range pod.Spec.Volumes {
 		if claim := pod.Spec.Volumes[i].PersistentVolumeClaim; claim != nil {
 			if claim.ReadOnly {
