@@ -150,7 +150,7 @@ var _ = Describe("A Backup", Label("backup"), func() {
 		}}}
 		f.create(r.object)
 		Expect(reconciler.Reconcile(f.ctx, get[v1alpha1.Backup]("nightly"))).Error().NotTo(HaveOccurred())
-		Expect(r.succeeded()).To(HavePrefix("Unknown Queued: another pod is being created"))
+		Expect(r.succeeded()).To(HavePrefix("Unknown Queued: waiting, because another pod is being created"))
 
 		outdated := get[v1alpha1.Backup]("nightly")
 		r.expect("Unknown PodStarting")
