@@ -176,7 +176,7 @@ func (w *WorldWatch) checkClaim(pod *corev1.Pod) error {
 		return nil
 	}
 	for _, other := range w.pods {
-		if other.UID != pod.UID && claimOf(other) == claim {
+		if other.UID != pod.UID && claimOf(other) == claim && !isHandover(pod, other) && !isHandover(other, pod) {
 			return fmt.Errorf("the pods %s and %s both used the claim %s", other.Name, pod.Name, claim)
 		}
 	}
@@ -188,12 +188,16 @@ func (w *WorldWatch) checkClaim(pod *corev1.Pod) error {
 	return nil
 }
 
+// isHandover reports whether files is a files pod that cannot write at the same time as other. Either the
+// manager has not admitted it yet, or all containers of one of the pods have exited.
+func isHandover(files, other *corev1.Pod) bool {
+	return naming.IsFilesPod(files) &&
+		(files.Annotations[naming.AnnotationAdmitted] == "" || podstatus.Finished(files) || podstatus.Finished(other))
+}
+
 // claimOf returns the name of the first claim that a pod mounts. It returns "" if there is none, or if
-// the pod only reads it, as a backup does. A files pod has its claim from its admission until it exits.
+// the pod only reads it, as a backup does.
 func claimOf(pod *corev1.Pod) string {
-	if naming.IsFilesPod(pod) && (pod.Annotations[naming.AnnotationAdmitted] == "" || podstatus.Finished(pod)) {
-		return ""
-	}
 	for i := range pod.Spec.Volumes {
 		if claim := pod.Spec.Volumes[i].PersistentVolumeClaim; claim != nil {
 			if claim.ReadOnly {
