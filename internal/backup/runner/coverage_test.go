@@ -12,7 +12,7 @@ import (
 )
 
 func TestWhatTheSnapshotLacksIsNamed(t *testing.T) {
-	const missing, lacking = "failed: The world would not be in the snapshot, because ", "point outside the data directory: "
+	const missing, lacking = "failed: The world would not be in the snapshot, because ", "outside the data directory. These paths are affected: "
 	onClaim := tree{"world/level.dat": "", "logs/latest.log": ""}
 	for name, test := range map[string]struct {
 		files            tree
