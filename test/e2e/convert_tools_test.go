@@ -74,6 +74,7 @@ var _ = Describe("The steps of kubectl spawnery convert", Label("import", slowLa
 		old["deployment/old"] = strings.Replace(old["deployment/old"], "- {name: EULA", "- {name: TYPE, value: PAPER}\n        - {name: EULA", 1)
 		m.write("old.yaml", strings.Join(slices.Collect(maps.Values(old)), "\n---\n"))
 		m.run(ctx, "kubectl create namespace from-velocity && kubectl apply -f old.yaml")
+		kubectl(ctx, "rollout", "status", "deployment/old", "-n", m.namespace, timeoutArg)
 		// The bot acts like this Velocity.
 		kubectl(ctx, "create", "deployment", "front", "--image=spawnery.test/velocity", "--replicas=0", "-n", m.namespace)
 		m.instructions = m.run(ctx, "kubectl get deploy,svc,pvc -n from-velocity -o yaml | kubectl spawnery convert - --only old --online-mode=true > spawnery.yaml")
