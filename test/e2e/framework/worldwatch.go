@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -62,6 +63,7 @@ func (w World) Stage() StopStage {
 // WorldWatch follows the network's Servers and pods. Unlike polling, it sees states that last only
 // milliseconds. It is safe for concurrent use.
 type WorldWatch struct {
+	began   time.Time
 	cancel  context.CancelFunc
 	watches sync.WaitGroup
 
@@ -69,6 +71,8 @@ type WorldWatch struct {
 	servers    map[string]*v1alpha1.Server
 	pods       map[string]*corev1.Pod
 	serverUIDs map[string][]types.UID
+	// earlierRestarts has the restart count of each pod that existed when the watch began.
+	earlierRestarts map[types.UID]int32
 	// violations has the first violation of each pod.
 	violations map[types.UID]error
 	// changed is closed and replaced at every change.
@@ -78,14 +82,18 @@ type WorldWatch struct {
 // WatchWorlds starts a watch that runs until ctx ends or Stop is called.
 func (c *Cluster) WatchWorlds(ctx context.Context) *WorldWatch {
 	ctx, cancel := context.WithCancel(ctx)
-	w := &WorldWatch{
-		cancel: cancel, changed: make(chan struct{}),
-		servers: map[string]*v1alpha1.Server{}, pods: map[string]*corev1.Pod{},
-		serverUIDs: map[string][]types.UID{}, violations: map[types.UID]error{},
-	}
+	w := newWorldWatch(time.Now(), cancel)
 	w.watches.Go(func() { c.follow(ctx, &v1alpha1.ServerList{}, &w.mu, w.recordServer) })
 	w.watches.Go(func() { c.follow(ctx, &corev1.PodList{}, &w.mu, w.recordPod) })
 	return w
+}
+
+func newWorldWatch(began time.Time, cancel context.CancelFunc) *WorldWatch {
+	return &WorldWatch{
+		began: began, cancel: cancel, changed: make(chan struct{}),
+		servers: map[string]*v1alpha1.Server{}, pods: map[string]*corev1.Pod{}, serverUIDs: map[string][]types.UID{},
+		earlierRestarts: map[types.UID]int32{}, violations: map[types.UID]error{},
+	}
 }
 
 // Stop stops the watch.
@@ -116,7 +124,7 @@ func (w *WorldWatch) WaitFor(ctx context.Context, name, goal string, match func(
 }
 
 // Violations returns an error if two pods have used one claim at the same time, or if a game on a
-// claim was restarted. A game exits if another holds the lock of its world.
+// claim was restarted during the watch. A game exits if another holds the lock of its world.
 func (w *WorldWatch) Violations() error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -163,6 +171,9 @@ func (w *WorldWatch) recordPod(change watch.Event) {
 	case change.Type == watch.Deleted:
 		delete(w.pods, pod.Name)
 	default:
+		if _, seen := w.earlierRestarts[pod.UID]; !seen && pod.CreationTimestamp.Time.Before(w.began) {
+			w.earlierRestarts[pod.UID] = restartCount(pod)
+		}
 		if err := w.checkClaim(pod); err != nil && w.violations[pod.UID] == nil {
 			w.violations[pod.UID] = err
 		}
@@ -180,12 +191,18 @@ func (w *WorldWatch) checkClaim(pod *corev1.Pod) error {
 			return fmt.Errorf("the pods %s and %s both used the claim %s", other.Name, pod.Name, claim)
 		}
 	}
-	for _, status := range pod.Status.ContainerStatuses {
-		if status.RestartCount > 0 {
-			return fmt.Errorf("the game of %s was restarted: %v", pod.Name, status.LastTerminationState.Terminated)
-		}
+	if restartCount(pod) > w.earlierRestarts[pod.UID] {
+		return fmt.Errorf("the game of %s was restarted: %v", pod.Name, pod.Status.ContainerStatuses[0].LastTerminationState.Terminated)
 	}
 	return nil
+}
+
+func restartCount(pod *corev1.Pod) int32 {
+	var count int32
+	for i := range pod.Status.ContainerStatuses {
+		count += pod.Status.ContainerStatuses[i].RestartCount
+	}
+	return count
 }
 
 // isHandover reports whether files is a files pod that cannot write at the same time as other. Either the
