@@ -29,7 +29,7 @@ rebuild() {
 old_plugin() {
 	local plugin=$work/kubectl-spawnery-$1 commit
 	if [[ -f $plugin ]]; then return; fi
-	commit=$(sed -n 's/^ *"commit": "\(.*\)",$/\1/p' "bundles/$1.json")
+	commit=$(hack/release-field.sh "$1" commit)
 	mkdir -p "$plugin.source"
 	git archive "$commit" | tar --extract --directory="$plugin.source"
 	go build -C "$plugin.source" -ldflags '-s -w' -o "$plugin" ./cmd/kubectl-spawnery

@@ -30,9 +30,7 @@ if [[ ! $IMAGE_TAG_BASE =~ ^[A-Za-z0-9.-]+(:[0-9]+)?(/[a-z0-9][a-z0-9._-]*)+$ ]]
 	exit 1
 fi
 
-# field NAME prints a text of the release's record, which has one field per line.
-# The first digest is the one that the bundle names.
-field() { sed -n "s/^ *\"$1\": \"\(.*\)\",$/\1/p; T; q" "bundles/$version.json"; }
+field() { hack/release-field.sh "$version" "$1"; }
 
 # Another version of Go builds another digest. With this variable, go downloads the recorded one.
 if [[ -f bundles/$version.json ]]; then GOTOOLCHAIN=$(field go) && export GOTOOLCHAIN; fi

@@ -32,9 +32,7 @@ if [[ ! -f $record ]]; then
 	echo "released: $version is not stored; there are: $(cd bundles && echo *.json)" >&2
 	exit 1
 fi
-# field NAME is what the record says; it is written with one field a line.
-# The first digest is the one that the bundle names.
-field() { sed -n "s/^ *\"$1\": \"\(.*\)\",$/\1/p; T; q" "$record"; }
+field() { hack/release-field.sh "$version" "$1"; }
 commit=$(field commit)
 platforms=${IMAGE_PLATFORMS:-host}
 if [[ $platforms != host && $platforms != all ]]; then

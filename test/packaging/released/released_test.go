@@ -63,7 +63,7 @@ func TestReleasedCommitRebuildsStoredBundle(t *testing.T) {
 func TestMissingCommitErrorExplainsHowToFetch(t *testing.T) {
 	record := lastRecord(t)
 	clone := t.TempDir()
-	for _, file := range []string{"hack/released.sh", "hack/rebuild.sh", "bundles/" + record.Version + ".json"} {
+	for _, file := range []string{"hack/released.sh", "hack/release-field.sh", "hack/rebuild.sh", "bundles/" + record.Version + ".json"} {
 		content, err := os.ReadFile(filepath.Join("../../..", file))
 		if err != nil {
 			t.Fatal(err)
