@@ -17,7 +17,7 @@ func (p *Plan) moveOffNode(in *Input, held map[int]int) {
 	var servers []model.Server
 	for _, s := range in.Servers {
 		stays := s.Node != model.NodeDeparting || s.Phase == v1alpha1.ServerFailed
-		switch w := in.checkAmong(&s, forNodeMove, stranded|gameWrites); {
+		switch w := in.checkAmong(&s, forNodeMove, staysOnNode); {
 		case stays || s.Leaving() || s.Ordinal >= in.Replicas || held[s.Ordinal] != 1:
 		case w.found():
 			p.NodeWait = w.note()

@@ -77,6 +77,8 @@ const (
 
 	// stranded has the obstacles that last until the owner acts. Other servers go first meanwhile.
 	stranded = claimDeleted | claimUnusable | volumeBound | downgrade
+	// staysOnNode has the obstacles that let other servers leave a departing node first.
+	staysOnNode = stranded | gameWrites
 	// ofServer has the obstacles that do not depend on the rest of the group.
 	ofServer = stranded | gameWrites | notEmpty | imageNeedsBackup | backupStarted | backupQueued | backupDue
 	// noReturn has the obstacles that would keep a stopped world down until the owner acts.
