@@ -152,7 +152,9 @@ func describePhase(rs *reconcileState) string {
 		return note + " Its players are " + authentication.DrainEffect(authenticationOf(rs)) + "."
 	case isHang(reason) && kept != "":
 		return note + " Its pod is not replaced, because " + kept
-	case reason == v1alpha1.ReasonNodeNotReady, reason == v1alpha1.ReasonSavingWorld, reason == v1alpha1.ReasonUpgradingWorld, reason == "":
+	case reason == v1alpha1.ReasonNodeNotReady, reason == v1alpha1.ReasonSavingWorld, reason == v1alpha1.ReasonUpgradingWorld:
+	case reason == "":
+		// The rule keeps the previous reason, for example while the agent is disconnected. The agent's last detail may be stale.
 	case detail != "":
 		return strings.TrimSuffix(note, ".") + ": " + detail
 	}
