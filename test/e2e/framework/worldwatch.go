@@ -192,9 +192,20 @@ func (w *WorldWatch) checkClaim(pod *corev1.Pod) error {
 		}
 	}
 	if restartCount(pod) > w.earlierRestarts[pod.UID] {
-		return fmt.Errorf("the game of %s was restarted: %v", pod.Name, pod.Status.ContainerStatuses[0].LastTerminationState.Terminated)
+		return fmt.Errorf("a container of %s was restarted: %v", pod.Name, lastExits(pod))
 	}
 	return nil
+}
+
+// lastExits describes the last exit of each container that has restarted.
+func lastExits(pod *corev1.Pod) []string {
+	var exits []string
+	for i := range pod.Status.ContainerStatuses {
+		if status := &pod.Status.ContainerStatuses[i]; status.RestartCount > 0 {
+			exits = append(exits, fmt.Sprintf("%s: %v", status.Name, status.LastTerminationState.Terminated))
+		}
+	}
+	return exits
 }
 
 func restartCount(pod *corev1.Pod) int32 {

@@ -40,6 +40,12 @@ func TestWorldWatchReportsViolations(t *testing.T) {
 	readOnly := func(p *corev1.Pod) { p.Spec.Volumes[0].PersistentVolumeClaim.ReadOnly = true }
 	old := func(p *corev1.Pod) { p.CreationTimestamp = metav1.NewTime(watchBegan.Add(-time.Minute)) }
 	restarted := func(p *corev1.Pod) { p.Status.ContainerStatuses[0].RestartCount++ }
+	restartedSidecar := func(p *corev1.Pod) {
+		p.Status.ContainerStatuses = append(p.Status.ContainerStatuses, corev1.ContainerStatus{
+			Name: "sidecar", RestartCount: 1,
+			LastTerminationState: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Reason: "OOMKilled"}},
+		})
+	}
 	const shared, restart = "both used the claim world", "was restarted"
 	type pods = []*corev1.Pod
 
@@ -59,6 +65,7 @@ func TestWorldWatchReportsViolations(t *testing.T) {
 		"a new pod is first seen after its restart":  {pods{podOnClaim("a", restarted)}, restart},
 		"a game restarted before the watch":          {pods{podOnClaim("a", old, restarted), podOnClaim("a", old, restarted)}, ""},
 		"a game restarts again during the watch":     {pods{podOnClaim("a", old, restarted), podOnClaim("a", old, restarted, restarted)}, restart},
+		"the second container restarts":              {pods{podOnClaim("a", restartedSidecar)}, "OOMKilled"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
