@@ -30,7 +30,7 @@ if [[ ! $IMAGE_TAG_BASE =~ ^[A-Za-z0-9.-]+(:[0-9]+)?(/[a-z0-9][a-z0-9._-]*)+$ ]]
 	exit 1
 fi
 
-field() { hack/release-field.sh "$version" "$1"; }
+field() { "$root/hack/release-field.sh" "$version" "$1"; }
 
 # Another version of Go builds another digest. With this variable, go downloads the recorded one.
 if [[ -f bundles/$version.json ]]; then GOTOOLCHAIN=$(field go) && export GOTOOLCHAIN; fi
