@@ -29,7 +29,8 @@ type Hints struct {
 	namespace, flags, helmFlags string
 }
 
-// HintsOf returns the Hints for the flags of the running command.
+// HintsOf returns the Hints for the flags of the running command. It is not safe for concurrent use,
+// because FlagSet.Visit caches the sorted flags (spf13/pflag v1.0.10, flag.go).
 func HintsOf(flags *pflag.FlagSet) Hints {
 	var h Hints
 	flags.Visit(func(flag *pflag.Flag) {
