@@ -40,6 +40,8 @@ func helpOutput(t *testing.T, command string) string {
 	t.Helper()
 	run := exec.CommandContext(t.Context(), "go", strings.Fields("run "+command+" --help")...)
 	run.Dir = root
+	// make race enables cgo, with which all libraries would be compiled again.
+	run.Env = append(os.Environ(), "CGO_ENABLED=0")
 	out, err := run.CombinedOutput()
 	if err != nil {
 		t.Fatalf("%s: %v\n%s", run, err, out)
