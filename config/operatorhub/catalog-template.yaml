@@ -11,6 +11,7 @@ candidate:
   - image: IMAGE_TAG_BASE-bundle:v0.3.0
   - image: IMAGE_TAG_BASE-bundle:v0.4.0
   - image: IMAGE_TAG_BASE-bundle:v0.5.0
+  - image: IMAGE_TAG_BASE-bundle:v0.6.0
   - image: WORKING_TREE
 stable:
   bundles:
@@ -19,4 +20,5 @@ stable:
   - image: IMAGE_TAG_BASE-bundle:v0.3.0
   - image: IMAGE_TAG_BASE-bundle:v0.4.0
   - image: IMAGE_TAG_BASE-bundle:v0.5.0
+  - image: IMAGE_TAG_BASE-bundle:v0.6.0
   - image: WORKING_TREE
