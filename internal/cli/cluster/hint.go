@@ -29,22 +29,24 @@ type Hints struct {
 	namespace, flags, helmFlags string
 }
 
-// HintsOf returns the Hints for the flags of the running command. It is not safe for concurrent use,
-// because FlagSet.Visit caches the sorted flags (spf13/pflag v1.0.10, flag.go).
+// HintsOf returns the Hints for the flags of the running command. It is safe for concurrent use, so it
+// avoids FlagSet.Visit, which writes a cache (spf13/pflag v1.0.10, flag.go).
 func HintsOf(flags *pflag.FlagSet) Hints {
 	var h Hints
-	flags.Visit(func(flag *pflag.Flag) {
-		value := terminal.Clean(terminal.Shell(flag.Value.String()))
-		switch flag.Name {
-		case "namespace":
+	for _, name := range []string{"cluster", "context", "kubeconfig", "namespace", "server", "user"} {
+		if !flags.Changed(name) {
+			continue
+		}
+		value := terminal.Clean(terminal.Shell(flags.Lookup(name).Value.String()))
+		if name == "namespace" {
 			h.namespace = " -n " + value
-		case "kubeconfig", "context", "cluster", "user", "server":
-			h.flags += " --" + flag.Name + "=" + value
+			continue
 		}
-		if name := helmNames[flag.Name]; name != "" {
-			h.helmFlags += " --" + name + "=" + value
+		h.flags += " --" + name + "=" + value
+		if helmName := helmNames[name]; helmName != "" {
+			h.helmFlags += " --" + helmName + "=" + value
 		}
-	})
+	}
 	if flags.Changed("cluster") {
 		// Helm cannot select a cluster by its name. With this placeholder it fails, and uses no other cluster.
 		h.helmFlags += " --kube-context=CONTEXT_OF_THAT_CLUSTER"

@@ -28,6 +28,13 @@ func TestPrintedCommandsTargetSameCluster(t *testing.T) {
 	}
 }
 
+func TestHintsRepeatEveryFlagThatSelectsTheCluster(t *testing.T) {
+	hints := hintsFor(t, "--user=u", "--server=s", "--token=hidden", "-n", "mc", "--kubeconfig=k", "--context=x", "--cluster=c")
+	if got, want := hints.Command("", "get pods"), "kubectl get pods -n mc --cluster=c --context=x --kubeconfig=k --server=s --user=u"; got != want {
+		t.Errorf("Command() = %s, want %s", got, want)
+	}
+}
+
 func TestCommandsInMessagesTargetSameCluster(t *testing.T) {
 	hints := hintsFor(t, "-n", "mc", "--context", "prod")
 	for message, want := range map[string]string{

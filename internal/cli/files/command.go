@@ -43,7 +43,6 @@ func newCommand(connection *cluster.Connection, newRunner func(*cluster.Client) 
 		cmd.ValidArgsFunction = completeTarget(connection)
 		cmd.RunE = connection.Run(func(cmd *cobra.Command, c *cluster.Client, args []string) error {
 			in.cmd, in.connector = cmd, remote.Connector{Client: c, Run: newRunner(c), Note: in.note}
-			in.hints = cluster.HintsOf(cmd.Flags())
 			var err error
 			if in.target, err = remote.Find(cmd.Context(), c, args[0]); err != nil {
 				return err
@@ -79,8 +78,6 @@ func arguments(more int, names ...string) cobra.PositionalArgs {
 type invocation struct {
 	cmd       *cobra.Command
 	connector remote.Connector
-	// hints is computed once, because other goroutines print notes.
-	hints cluster.Hints
 	// target is as it was at the start.
 	target  *remote.Target
 	restart lifecycle.Restart
@@ -96,7 +93,7 @@ func (in *invocation) say(format string, arguments ...any) {
 }
 
 func (in *invocation) note(text string) {
-	in.printStatus(terminal.Clean(in.hints.Complete(text)) + "\n")
+	in.printStatus(terminal.Clean(cluster.HintsOf(in.cmd.Flags()).Complete(text)) + "\n")
 }
 
 // printStatus replaces the line of progress, if there is one.
@@ -109,7 +106,7 @@ func (in *invocation) printStatus(text string) {
 	in.cmd.PrintErr(text)
 }
 
-func (in *invocation) hint(args ...string) string { return in.hints.Line(args) }
+func (in *invocation) hint(args ...string) string { return cluster.HintsOf(in.cmd.Flags()).Line(args) }
 
 // request builds a request for paths as the owner has typed them.
 func (in *invocation) request(operation files.Operation, given ...string) (files.Request, error) {
