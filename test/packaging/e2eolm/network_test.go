@@ -69,8 +69,11 @@ func (n *runningNetwork) start(ctx context.Context) {
 	n.joinWorld(ctx, "Builder")
 	n.players.Leave()
 	restartWorld(ctx)
-	n.joinWorld(ctx, "Wilma")
+	// A lobby's bot can reach the world before the routing change reaches the proxy. Wilma joins
+	// last, so that n.joins includes such a join.
 	n.join(ctx, hub, "Anna", "Bert", "Carl", "Dora")
+	n.joinWorld(ctx, "Wilma")
+	kubectl(ctx, framework.FallbackGroupsArgs(edge, hub)...)
 	n.remember(ctx)
 }
 
