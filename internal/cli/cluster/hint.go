@@ -29,7 +29,7 @@ type Hints struct {
 	namespace, flags, helmFlags string
 }
 
-// HintsOf returns the Hints for the flags of the running command. It is safe for concurrent use, so it
+// HintsOf returns the Hints for the flags of the running command. To be safe for concurrent use, it
 // avoids FlagSet.Visit, which writes a cache (spf13/pflag v1.0.10, flag.go).
 func HintsOf(flags *pflag.FlagSet) Hints {
 	var h Hints
