@@ -188,7 +188,7 @@ func (w *WorldWatch) checkClaim(pod *corev1.Pod) error {
 	}
 	for _, other := range w.pods {
 		if other.UID != pod.UID && claimOf(other) == claim && !isHandover(pod, other) && !isHandover(other, pod) {
-			return fmt.Errorf("the pods %s and %s both used the claim %s", other.Name, pod.Name, claim)
+			return fmt.Errorf("the pods %s (%s) and %s (%s) both used the claim %s", other.Name, other.Status.Phase, pod.Name, pod.Status.Phase, claim)
 		}
 	}
 	if restartCount(pod) > w.earlierRestarts[pod.UID] {
@@ -216,11 +216,13 @@ func restartCount(pod *corev1.Pod) int32 {
 	return count
 }
 
-// isHandover reports whether files is a files pod that cannot write at the same time as other. Either the
-// manager has not admitted it yet, or all containers of one of the pods have exited.
-func isHandover(files, other *corev1.Pod) bool {
-	return naming.IsFilesPod(files) &&
-		(files.Annotations[naming.AnnotationAdmitted] == "" || podstatus.Finished(files) || podstatus.Finished(other))
+// isHandover reports whether pod is a files pod or a restore that cannot write at the same time as other.
+// The object of a finished pod exists until the kubelet has cleaned up, and the manager does not wait for that.
+func isHandover(pod, other *corev1.Pod) bool {
+	if naming.IsFilesPod(pod) {
+		return pod.Annotations[naming.AnnotationAdmitted] == "" || podstatus.Finished(pod) || podstatus.Finished(other)
+	}
+	return naming.IsRunPod(pod) && podstatus.Finished(pod)
 }
 
 // claimOf returns the name of the first claim that a pod mounts. It returns "" if there is none, or if

@@ -36,6 +36,10 @@ func TestWorldWatchReportsViolations(t *testing.T) {
 	t.Parallel()
 	files := func(p *corev1.Pod) { p.Labels = map[string]string{naming.LabelRole: naming.RoleFiles} }
 	admitted := func(p *corev1.Pod) { p.Annotations = map[string]string{naming.AnnotationAdmitted: "true"} }
+	restore := func(p *corev1.Pod) {
+		p.Labels = map[string]string{naming.LabelRole: naming.RunRoleRestore, naming.LabelRestore: "rescued"}
+	}
+	deleted := func(p *corev1.Pod) { p.DeletionTimestamp = new(metav1.NewTime(watchBegan.Add(time.Hour))) }
 	exited := func(p *corev1.Pod) { p.Status.Phase = corev1.PodSucceeded }
 	readOnly := func(p *corev1.Pod) { p.Spec.Volumes[0].PersistentVolumeClaim.ReadOnly = true }
 	old := func(p *corev1.Pod) { p.CreationTimestamp = metav1.NewTime(watchBegan.Add(-time.Minute)) }
@@ -61,6 +65,10 @@ func TestWorldWatchReportsViolations(t *testing.T) {
 		"a files pod waits beside a game":            {pods{podOnClaim("a"), podOnClaim("b", files)}, ""},
 		"a files pod follows an exited game":         {pods{podOnClaim("a", exited), podOnClaim("b", files, admitted)}, ""},
 		"a game follows an exited files pod":         {pods{podOnClaim("a", files, admitted, exited), podOnClaim("b")}, ""},
+		"a game starts beside a restore":             {pods{podOnClaim("a", restore), podOnClaim("b"), podOnClaim("a", restore, exited)}, shared},
+		"a game starts beside a terminating restore": {pods{podOnClaim("a", restore, deleted), podOnClaim("b")}, shared},
+		"a restore starts beside an exited game":     {pods{podOnClaim("a", exited), podOnClaim("b", restore)}, shared},
+		"a game follows an exited restore":           {pods{podOnClaim("a", restore, exited), podOnClaim("b"), podOnClaim("a", restore, exited, deleted)}, ""},
 		"a backup reads beside a game":               {pods{podOnClaim("a"), podOnClaim("b", readOnly)}, ""},
 		"a new pod is first seen after its restart":  {pods{podOnClaim("a", restarted)}, restart},
 		"a game restarted before the watch":          {pods{podOnClaim("a", old, restarted), podOnClaim("a", old, restarted)}, ""},
