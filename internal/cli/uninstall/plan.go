@@ -17,6 +17,7 @@ type plan struct {
 	// networks are deleted while the manager runs, and the operator's objects after it has stopped.
 	networks, operator []object
 	stays, next        []string
+	hasManager         bool
 }
 
 // Summary is a plan as it is printed.
@@ -26,6 +27,8 @@ type Summary struct {
 	Stays    []string `json:"stays"`
 	// Next holds the steps that are left to the user.
 	Next []string `json:"next,omitempty"`
+
+	hasManager bool
 }
 
 // decide makes the plan, or says why the removal must not start.
@@ -36,7 +39,7 @@ func decide(s *survey) (plan, error) {
 	if err := checkNetworks(s); err != nil {
 		return plan{}, err
 	}
-	p := plan{networks: s.networks, stays: describeAll(s.kept)}
+	p := plan{networks: s.networks, stays: describeAll(s.kept), hasManager: s.manager != nil}
 	p.addOperator(s)
 	if s.sharedWith != "" {
 		p.stays = append(p.stays, "the CRDs, the ClusterRoles and the admission policy, because "+s.sharedWith)
@@ -118,13 +121,16 @@ func (p *plan) summary() Summary {
 	if servers, pods := len(ofKind(p.networks, "Server")), len(ofKind(p.networks, "Pod")); servers+pods > 0 {
 		networks = append(networks, fmt.Sprintf("their Servers (%d) and pods (%d)", servers, pods))
 	}
-	return Summary{Networks: networks, Operator: describeAll(p.operator), Stays: p.stays, Next: p.next}
+	return Summary{Networks: networks, Operator: describeAll(p.operator), Stays: p.stays, Next: p.next, hasManager: p.hasManager}
 }
 
 func (s Summary) text() string {
-	text := section("Drains and deletes the following, which disconnects all players:", s.Networks) + section("Stops the manager and deletes:", s.Operator)
-	text = cmp.Or(text, "There is nothing to delete.\n")
-	return text + section("Stays:", s.Stays) + section("Left for you to do afterwards:", s.Next)
+	operator, nothing := "Deletes:", "There is nothing to delete.\n"
+	if s.hasManager {
+		operator, nothing = "Stops the manager and deletes:", "The operator is still installed, but this command cannot delete it.\n"
+	}
+	text := section("Drains and deletes the following, which disconnects all players:", s.Networks) + section(operator, s.Operator)
+	return cmp.Or(text, nothing) + section("Stays:", s.Stays) + section("Left for you to do afterwards:", s.Next)
 }
 
 func section(title string, lines []string) string {

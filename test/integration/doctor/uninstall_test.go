@@ -117,9 +117,10 @@ var _ = Describe("uninstall", Ordered, ContinueOnFailure, orderUninstall, func()
 		Expect(spawnery(ctx, "uninstall", "--yes")).To(ContainSubstring("helm --kubeconfig=%s uninstall games -n spawnery-system", kubeconfig))
 		expectGone(ctx, ours("Network", "production"), core("Pod", "world-0"))
 		expectIntact(ctx, deployment(system), lease(system), crd("servers"), crd("networks"), claim())
+		Expect(spawnery(ctx, "uninstall", "--yes")).To(MatchRegexp(`(?s)^The operator is still installed.*Left for you.* uninstall games `))
 
 		remove(ctx, deployment(system))
-		Expect(spawnery(ctx, "uninstall", "--dry-run")).To(MatchRegexp(`(?s)CustomResourceDefinition servers.spawnery.cloud\n.*Stays:`))
+		Expect(spawnery(ctx, "uninstall", "--dry-run")).To(MatchRegexp(`(?s)^Deletes:.*CustomResourceDefinition servers.spawnery.cloud\n.*Stays:`))
 	})
 
 	It("waits for the drain and the manager's pod, continues after an interruption, and leaves only the worlds", func(ctx SpecContext) {
