@@ -166,7 +166,7 @@ func writeData(ctx context.Context, command string, opts options) error {
 	debug.SetMemoryLimit(spec.MemoryLimit() - 32<<20)
 	return prepare.Run(ctx, prepare.Config{
 		Spec: spec, RunDir: opts.runDir, ForwardingDir: opts.forwardingDir,
-		OverlayDir: opts.overlayDir, LookupEnv: os.LookupEnv, Environment: os.Environ(),
+		OverlayDir: opts.overlayDir, LookupEnv: os.LookupEnv, Environment: os.Environ(), TerminationLog: opts.terminationLog,
 	})
 }
 

@@ -111,6 +111,8 @@ type Place struct {
 	OtherVolumes []string `json:"otherVolumes,omitempty"`
 	// Level is the main world's folder according to the spec. It may be empty.
 	Level string `json:"level,omitempty"`
+	// LevelUnset is true if the claim has a group, and its spec chooses no main world.
+	LevelUnset bool `json:"levelUnset,omitempty"`
 	// Agent pauses the autosave of a running game.
 	Agent *job.Agent `json:"agent,omitempty"`
 	// Prepared is nil unless the game has a pod.

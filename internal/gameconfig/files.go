@@ -160,17 +160,19 @@ func checkSecrets(spec serverspec.Spec, secrets Secrets) error {
 	return nil
 }
 
-const eulaPath = "eula.txt"
+const (
+	eulaPath = "eula.txt"
+	eulaKey  = "eula"
+)
 
 // mergeEULA sets eula=true. A file that already has this value keeps its date and comments.
 func mergeEULA(existing []byte) ([]byte, error) {
-	const key = "eula"
 	merged, err := parseProperties(existing)
 	if err != nil {
 		return nil, err
 	}
-	if value, found := merged.get(key); found && strings.EqualFold(value, "true") {
+	if value, found := merged.get(eulaKey); found && strings.EqualFold(value, "true") {
 		return merged.write()
 	}
-	return setProperties(merged, []setting{{key, "true"}})
+	return setProperties(merged, []setting{{eulaKey, "true"}})
 }

@@ -14,7 +14,12 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 )
 
-const serverPropertiesPath = "server.properties"
+const (
+	serverPropertiesPath = "server.properties"
+	managementHostKey    = "management-server-host"
+	levelKey             = "level-name"
+	defaultLevel         = "world"
+)
 
 // CompressionThreshold is the packet size in bytes at which compression starts. Proxies and servers
 // use the same value, so that the proxy does not have to compress packets again.
@@ -71,7 +76,7 @@ func fixedProperties(spec serverspec.Spec, secrets Secrets) []setting {
 		{"accepts-transfers", "false"},
 		{"network-compression-threshold", strconv.Itoa(CompressionThreshold)},
 		{"management-server-enabled", strconv.FormatBool(!spec.ManagementDisabled)},
-		{"management-server-host", managementHost},
+		{managementHostKey, managementHost},
 		{"management-server-port", strconv.Itoa(int(spec.ManagementPort()))},
 		{"management-server-secret", secrets.Management},
 		// With TLS and no keystore, the game fails to start. The traffic stays inside the pod.
@@ -121,7 +126,7 @@ func ReadProperties(content []byte) map[string]string {
 
 // LevelName returns the directory of the main world, given the content of server.properties. It
 // returns the game's default if the file is missing or invalid.
-func LevelName(content []byte) string { return cmp.Or(ReadProperties(content)["level-name"], "world") }
+func LevelName(content []byte) string { return cmp.Or(ReadProperties(content)[levelKey], defaultLevel) }
 
 // WithLevelName returns the content of a server.properties with another main world.
 func WithLevelName(content []byte, name string) ([]byte, error) {
@@ -129,7 +134,7 @@ func WithLevelName(content []byte, name string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return setProperties(file, []setting{{"level-name", name}})
+	return setProperties(file, []setting{{levelKey, name}})
 }
 
 // ChosenProperties returns the properties that the user or the operator has set, without the operator's
@@ -137,16 +142,23 @@ func WithLevelName(content []byte, name string) ([]byte, error) {
 func ChosenProperties(spec serverspec.Spec, overlays Overlays) map[string]string {
 	chosen := map[string]string{}
 	maps.Copy(chosen, spec.Properties)
-	for _, overlay := range overlays.Files {
-		if overlay.Path == serverPropertiesPath {
-			for key, value := range ReadProperties(overlay.Content) {
-				chosen[key], _ = overlays.Values.replace(value)
-			}
-		}
-	}
+	maps.Copy(chosen, overlaidProperties(overlays))
 	for _, s := range fixedProperties(spec, Secrets{}) {
 		chosen[s.key] = s.value
 	}
 	delete(chosen, "management-server-secret")
 	return chosen
+}
+
+// overlaidProperties returns the keys that overlays set in server.properties.
+func overlaidProperties(overlays Overlays) map[string]string {
+	overlaid := map[string]string{}
+	for _, overlay := range overlays.Files {
+		if overlay.Path == serverPropertiesPath {
+			for key, value := range ReadProperties(overlay.Content) {
+				overlaid[key], _ = overlays.Values.replace(value)
+			}
+		}
+	}
+	return overlaid
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
@@ -165,6 +166,17 @@ func (f *propertiesFile) set(from propertyLine) {
 	}
 	f.last[from.key] = len(f.lines)
 	f.lines = append(f.lines, line)
+}
+
+// remove deletes all lines that set a key.
+func (f *propertiesFile) remove(key string) {
+	f.lines = slices.DeleteFunc(f.lines, func(line propertyLine) bool { return line.isSetting && line.key == key })
+	delete(f.last, key)
+	for at, line := range f.lines {
+		if line.isSetting {
+			f.last[line.key] = at
+		}
+	}
 }
 
 // escapeProperty escapes a key or a value. Characters above the code point highest are written as

@@ -16,9 +16,9 @@ func ReapplyProperties(spec serverspec.Spec, overlays [][]byte, current, next []
 	prepared, chosen := ReadProperties(current), map[string]string{}
 	maps.Copy(chosen, spec.Properties)
 	var kept []string
-	if spec.Itzg.Pack && chosen["level-name"] != "" {
+	if spec.Itzg.Pack && chosen[levelKey] != "" {
 		// The prepare container may have kept the modpack's world.
-		kept = append(kept, "level-name")
+		kept = append(kept, levelKey)
 	}
 	for _, overlay := range overlays {
 		kept = slices.AppendSeq(kept, maps.Keys(ReadProperties(overlay)))

@@ -22,7 +22,9 @@ func (s *server) lastWorld() string {
 	return path.Clean(datadir.MainWorld(s.dir.FS()))
 }
 
-func (s *server) nextWorld() string { return datadir.NextWorld(s.dir.FS(), s.Level) }
+func (s *server) nextWorld() string {
+	return datadir.NextWorld(s.dir.FS(), datadir.Level{Name: s.Level, Unset: s.LevelUnset})
+}
 
 // mainWorld returns the world that is played, or that waits for the next start.
 func (s *server) mainWorld() string {

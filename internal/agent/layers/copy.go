@@ -50,7 +50,8 @@ func (c *layerCopier) visit(ctx context.Context, name string, entry fs.DirEntry,
 	switch {
 	case ctx.Err() != nil:
 		return fmt.Errorf("interrupted: %w", context.Cause(ctx))
-	case name == lostAndFound, name == stagingDir, name == serverspec.SoftwareFile, strings.HasPrefix(name, serverspec.UploadMarkPrefix):
+	case name == lostAndFound, name == stagingDir, name == serverspec.SoftwareFile, name == serverspec.SettingsFile,
+		strings.HasPrefix(name, serverspec.UploadMarkPrefix):
 		return skip(entry)
 	case err != nil:
 		return readError(name, err)

@@ -61,5 +61,5 @@ func (d dataDir) worldOfPack(wanted string) string {
 }
 
 func (d dataDir) hasWorld(name string) bool {
-	return datadir.Inspect(d.root.FS(), path.Clean(name)).Exists()
+	return datadir.HasWorld(d.root.FS(), name)
 }

@@ -40,6 +40,8 @@ type Config struct {
 	LookupEnv func(name string) (string, bool)
 	// Environment holds the container's variables, like os.Environ.
 	Environment []string
+	// TerminationLog receives a note if a setting that has left the spec cannot be restored.
+	TerminationLog string
 }
 
 // Run writes the server's configuration files. It is idempotent.
@@ -75,11 +77,7 @@ func Run(ctx context.Context, cfg Config) error {
 	if err := dir.tryWrite("."); err != nil {
 		return dir.volumeError(err)
 	}
-	changes, err := dir.plan(log, dir.withEnvFile(files, overlays))
-	if err != nil {
-		return err
-	}
-	if err := dir.apply(log, changes); err != nil {
+	if err := dir.writeFiles(log, dir.withEnvFile(files, overlays), overlays, cfg.TerminationLog); err != nil {
 		return err
 	}
 	if err := dir.markUpgrade(cfg.RunDir); err != nil {
@@ -159,6 +157,8 @@ type change struct {
 
 	content []byte
 	mode    fs.FileMode
+	// remove is true if the file must no longer exist.
+	remove bool
 }
 
 // plan computes the new content of all files before any file is written. One error can then list
@@ -200,18 +200,24 @@ func (d dataDir) merge(file gameconfig.File) (change, error) {
 		return change{}, fmt.Errorf("%s: the merged file would be larger than %d MiB", file.Path, maxFileSize>>20)
 	case existing != nil && bytes.Equal(existing, merged):
 		merged = nil
+	case existing != nil && merged == nil && !file.Overlaid:
+		return change{File: file, remove: true}, nil
 	}
 	return change{File: file, content: merged, mode: mode}, nil
 }
 
 func (d dataDir) apply(log logr.Logger, changes []change) error {
 	for _, c := range changes {
-		if c.content != nil {
-			if err := d.replace(c.Path, c.content, c.mode); err != nil {
-				return fmt.Errorf("writing %s: %w", c.Path, d.writeError(c.Path, err))
-			}
+		var err error
+		if c.remove {
+			err = d.root.Remove(c.Path)
+		} else if c.content != nil {
+			err = d.replace(c.Path, c.content, c.mode)
 		}
-		log.Info("prepared a configuration file", "path", path.Join(d.spec.DataDir, c.Path), "changed", c.content != nil)
+		if err != nil {
+			return fmt.Errorf("writing %s: %w", c.Path, d.writeError(c.Path, err))
+		}
+		log.Info("prepared a configuration file", "path", path.Join(d.spec.DataDir, c.Path), "changed", c.remove || c.content != nil)
 	}
 	return nil
 }

@@ -23,7 +23,7 @@ type mainWorld struct {
 
 // findMainWorld ignores backup.exclude. It prefers the world that the next start opens, if that exists.
 func (b *backup) findMainWorld() mainWorld {
-	world := datadir.Inspect(b.layout, datadir.NextWorld(b.layout, b.Spec.Level))
+	world := datadir.Inspect(b.layout, datadir.NextWorld(b.layout, datadir.Level{Name: b.Spec.Level, Unset: b.Spec.LevelUnset}))
 	if !world.Exists() {
 		world = datadir.Inspect(b.layout, b.layout.levelName())
 	}

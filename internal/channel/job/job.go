@@ -81,6 +81,8 @@ type Spec struct {
 	DataDir string `json:"dataDir,omitempty"`
 	// Level is the level-name of the group's spec, if it has one and no server runs.
 	Level string `json:"level,omitempty"`
+	// LevelUnset is true if the group's spec has no level-name, and no server runs.
+	LevelUnset bool `json:"levelUnset,omitempty"`
 	// OtherVolumes lists the paths below DataDir at which the game sees other volumes, relative to it.
 	OtherVolumes []string `json:"otherVolumes,omitempty"`
 	// BeforeImageChange tags the snapshot, so that it outlasts Keep. Such a backup removes nothing.

@@ -165,6 +165,15 @@ func TestImportGoesWhereTheNextStartLooks(t *testing.T) {
 	h.succeeds("export survival out.zip", "Exported season2 ")
 }
 
+func TestImportGoesToTheWorldThatARemovedLevelNameRestores(t *testing.T) {
+	h := newHarness(t, tree{
+		"server.properties": "level-name=event\nmanagement-server-host=127.0.0.1", "world/level.dat": "old", "event/level.dat": "event",
+		serverspec.SettingsFile: `{"server.properties": {"level-name": {"written": ["event"]}}}`,
+	}, tree{"castle/level.dat": "new"})
+	h.succeeds("export survival out.zip", "Exported world ")
+	h.succeeds("import survival castle", "into world/")
+}
+
 func TestImportWarnsOfAGuessedEncoding(t *testing.T) {
 	const legacy = "w/\x95\x5c.zip"
 	var withUnicode bytes.Buffer

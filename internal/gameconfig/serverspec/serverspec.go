@@ -61,6 +61,8 @@ const (
 	InternalFileMarker = ".spawnery-"
 	// SoftwareFile in the data directory of a world records what last ran it.
 	SoftwareFile = InternalFileMarker + "software"
+	// SettingsFile in the data directory of a world records the values that the spec has replaced.
+	SettingsFile = InternalFileMarker + "settings"
 	// UploadMarkPrefix begins the name of a file that records an unfinished SFTP upload.
 	UploadMarkPrefix = InternalFileMarker + "upload-"
 	// ImageEnvFile is the itzg.EnvFile in the data directory.

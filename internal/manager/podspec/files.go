@@ -86,7 +86,7 @@ func (f Files) shareWith(pod, other *corev1.Pod) {
 // Place describes the directory as the pod sees it.
 func (f Files) Place() files.Place {
 	in := f.Inputs()
-	place := files.Place{Mount: files.ClaimDir, SubPath: f.SubPath, Level: in.levelName()}
+	place := files.Place{Mount: files.ClaimDir, SubPath: f.SubPath, Level: in.levelName(), LevelUnset: f.levelUnset(in)}
 	_, place.OtherVolumes = f.dataLayout(in)
 	if f.Server != nil {
 		place.SubPath, place.Agent = dataMount(f.Server).SubPath, agentOf(f.Server)
@@ -124,6 +124,9 @@ func (r Run) settleImport(pod *corev1.Pod, in Inputs) {
 	at := slices.IndexFunc(pod.Spec.Volumes, func(volume corev1.Volume) bool { return volume.Name == volumeWorld })
 	pod.Spec.Volumes[at].PersistentVolumeClaim.ReadOnly = false
 }
+
+// levelUnset reports whether there is a group, and its spec chooses no main world.
+func (r Run) levelUnset(in Inputs) bool { return r.Group != nil && in.levelName() == "" }
 
 // levelName returns the main world that the spec chooses, or "".
 func (in Inputs) levelName() string {

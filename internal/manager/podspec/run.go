@@ -117,7 +117,7 @@ func BuildRunPod(run Run, group string) (*corev1.Pod, error) {
 	if run.Kind == KindBackup {
 		run.Job.DataDir, run.Job.OtherVolumes = run.dataLayout(in)
 		if run.Server == nil {
-			run.Job.Level = in.levelName()
+			run.Job.Level, run.Job.LevelUnset = in.levelName(), run.levelUnset(in)
 		}
 	}
 	document, err := json.Marshal(run.Job)

@@ -87,7 +87,10 @@ func TestBackupIsToldOfOtherVolumesInTheDataDirectory(t *testing.T) {
 	stopped.Group = group
 	running.Group, running.Server = load[v1alpha1.ServerGroup](t, "survival"), server
 	for name, run := range map[string]podspec.Run{"a stopped world": stopped, "a server with an older spec": running} {
-		const want = `"dataDir":"/srv/mc","otherVolumes":["plugins/map","world"]`
+		want := `"dataDir":"/srv/mc","otherVolumes":["plugins/map","world"]`
+		if run.Server == nil {
+			want = `"dataDir":"/srv/mc","levelUnset":true,"otherVolumes":["plugins/map","world"]`
+		}
 		if got := runPod(t, run, group.Name).Spec.Containers[0].Env[0].Value; !strings.Contains(got, want) {
 			t.Errorf("%s: the job is %s, want %s", name, got, want)
 		}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/itzg"
 )
 
@@ -29,14 +30,30 @@ const (
 // a named pipe is never opened.
 func MainWorld(data fs.FS) string { return worldOf(data, GameDir(data)) }
 
-// NextWorld returns the folder that the next start opens. level is the spec's level-name, or "". The spec
-// may have changed since the last start, but an installed server pack keeps its world.
-func NextWorld(data fs.FS, level string) string {
-	if level != "" && GameDir(data) == "." {
-		return path.Clean(level)
-	}
-	return path.Clean(MainWorld(data))
+// Level is what a group's spec says about the main world. The zero value says nothing.
+type Level struct {
+	// Name is the spec's level-name.
+	Name string
+	// Unset is true if the spec is known to have none, so that the next start restores the earlier one.
+	Unset bool
 }
+
+// NextWorld returns the folder that the next start opens. The spec may have changed since the last
+// start, but an installed server pack keeps its world.
+func NextWorld(data fs.FS, level Level) string {
+	if level == (Level{}) || GameDir(data) != "." {
+		return path.Clean(MainWorld(data))
+	}
+	if level.Name != "" {
+		return path.Clean(level.Name)
+	}
+	// A damaged record restores nothing.
+	record, _ := gameconfig.ParseRecord(readSettings(data, serverspec.SettingsFile))
+	return path.Clean(gameconfig.UndoneLevel(record, readSettings(data, PropertiesFile), func(name string) bool { return HasWorld(data, name) }))
+}
+
+// HasWorld reports whether the folder that a level-name specifies contains a world.
+func HasWorld(data fs.FS, level string) bool { return Inspect(data, path.Clean(level)).Exists() }
 
 // GameDir returns the folder with the game's server.properties. That is ".", unless a server pack has
 // its own. An earlier type leaves its files behind, so the world that was saved last decides.
@@ -67,14 +84,18 @@ func GameDir(data fs.FS) string {
 
 // worldOf returns the game's default if the folder has no readable server.properties.
 func worldOf(data fs.FS, dir string) string {
-	name := path.Join(dir, PropertiesFile)
-	var content []byte
-	if info, err := fs.Stat(data, name); err == nil && info.Mode().IsRegular() && info.Size() <= MaxPropertiesBytes {
-		content, _ = fs.ReadFile(data, name)
-	}
-	level := gameconfig.LevelName(content)
+	level := gameconfig.LevelName(readSettings(data, path.Join(dir, PropertiesFile)))
 	if path.IsAbs(level) {
 		return level
 	}
 	return path.Join(dir, level)
+}
+
+// readSettings returns nil unless name is a readable, regular file of at most MaxPropertiesBytes.
+func readSettings(data fs.FS, name string) []byte {
+	if info, err := fs.Stat(data, name); err != nil || !info.Mode().IsRegular() || info.Size() > MaxPropertiesBytes {
+		return nil
+	}
+	content, _ := fs.ReadFile(data, name)
+	return content
 }
