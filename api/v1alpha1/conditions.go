@@ -112,6 +112,9 @@ const (
 	// ConditionTemplateCopied is False if a world of server.template was left out of a server's data
 	// directory, and is absent otherwise.
 	ConditionTemplateCopied = "TemplateCopied"
+	// ConditionSettingsRestored is False if a world could not restore a setting that was removed from
+	// the spec, and is absent otherwise.
+	ConditionSettingsRestored = "SettingsRestored"
 	// ConditionAddressAssigned is False while a load balancer of a ServerGroup has no address, and is
 	// absent otherwise.
 	ConditionAddressAssigned = "AddressAssigned"
@@ -408,9 +411,10 @@ const (
 	ReasonPlayersWarned             = "PlayersWarned"
 )
 
-// Reasons of the conditions TemplateCopied and AddressAssigned.
+// Reasons of the conditions TemplateCopied, SettingsRestored and AddressAssigned.
 const (
 	ReasonWorldLeftOut        = "WorldLeftOut"
+	ReasonSettingKept         = "SettingKept"
 	ReasonLoadBalancerPending = "LoadBalancerPending"
 )
 

@@ -69,8 +69,8 @@ type ServerSpec struct {
 // +kubebuilder:validation:MinProperties=1
 type ServerStatus struct {
 	// conditions describe the state of the server. The types are Accepted, Ready, ForwardingActive,
-	// ForwardingSecretCurrent, ConfigMapsCurrent, TemplateCopied, CountsAgree, Lagging, DrainProgressing
-	// and SidecarsRunning.
+	// ForwardingSecretCurrent, ConfigMapsCurrent, TemplateCopied, SettingsRestored, CountsAgree, Lagging,
+	// DrainProgressing and SidecarsRunning.
 	//
 	// +optional
 	// +listType=map

@@ -349,6 +349,7 @@ type GameServer struct {
 	AcceptEULA *bool `json:"acceptEula,omitempty"`
 
 	// properties are merged into server.properties. Keys that the operator manages are rejected.
+	// In a persistent world, a key that you remove gets its earlier value back.
 	//
 	// +optional
 	// +kubebuilder:validation:MaxProperties=64

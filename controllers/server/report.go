@@ -45,6 +45,7 @@ func (r *Reconciler) report(ctx context.Context, rs *reconcileState, outcome res
 	reportLag(conditions, rs)
 	reportSidecars(conditions, rs.observed)
 	reportTemplate(conditions, rs.observed.pod)
+	reportSettings(conditions, rs.observed.pod)
 	// Direct players are in no roster, and passed ones only claim their names.
 	if authenticationOf(rs) != v1alpha1.AuthenticationGame {
 		reportCounts(conditions, rs.observed.counts)

@@ -16,15 +16,20 @@ import (
 // reportTemplate sets the condition TemplateCopied. After a success, the container template has a
 // termination message only if it has left out a world. pod may be nil.
 func reportTemplate(conditions *status.Conditions, pod *corev1.Pod) {
-	if pod == nil {
-		return
-	}
-	container := podstatus.Container(pod.Status.InitContainerStatuses, naming.ContainerTemplate)
-	if container == nil {
-		return
-	}
-	if exit := container.State.Terminated; exit != nil && exit.ExitCode == 0 && exit.Message != "" {
+	if note := noteOf(pod, naming.ContainerTemplate); note != "" {
 		conditions.False(v1alpha1.ConditionTemplateCopied, v1alpha1.ReasonWorldLeftOut, fmt.Sprintf(
-			"%s. To replace a world, run: kubectl spawnery files import %s ZIP_OR_FOLDER --restart -n %s", exit.Message, pod.Name, pod.Namespace))
+			"%s. To replace a world, run: kubectl spawnery files import %s ZIP_OR_FOLDER --restart -n %s", note, pod.Name, pod.Namespace))
 	}
+}
+
+// noteOf returns the termination message of an init container that has succeeded, or "". pod may be nil.
+func noteOf(pod *corev1.Pod, name string) string {
+	if pod == nil {
+		return ""
+	}
+	container := podstatus.Container(pod.Status.InitContainerStatuses, name)
+	if container == nil || container.State.Terminated == nil || container.State.Terminated.ExitCode != 0 {
+		return ""
+	}
+	return container.State.Terminated.Message
 }

@@ -46,7 +46,7 @@ func isStoredAs(key, written, stored string) bool {
 	case key == "generator-settings":
 		return isSameJSON(cmp.Or(written, "{}"), stored)
 	}
-	return stored == strconv.FormatBool(strings.EqualFold(written, "true"))
+	return strings.EqualFold(stored, strconv.FormatBool(strings.EqualFold(written, "true")))
 }
 
 func isNameStoredAs(names []string, written, stored string) bool {

@@ -7,6 +7,7 @@ import "testing"
 func TestTheGamesOwnSpellingIsNotAnEdit(t *testing.T) {
 	for _, test := range []struct{ key, written, stored, edited string }{
 		{"white-list", "TRUE", "true", "false"},
+		{"white-list", "true", "TRUE", "FALSE"},
 		{"pvp", "yes", "false", "true"},
 		{"gamemode", "1", "creative", "survival"},
 		{"difficulty", "hard", "hard", "easy"},

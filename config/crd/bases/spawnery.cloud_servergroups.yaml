@@ -2218,8 +2218,9 @@ spec:
                   properties:
                     additionalProperties:
                       type: string
-                    description: properties are merged into server.properties. Keys
-                      that the operator manages are rejected.
+                    description: |-
+                      properties are merged into server.properties. Keys that the operator manages are rejected.
+                      In a persistent world, a key that you remove gets its earlier value back.
                     maxProperties: 64
                     type: object
                     x-kubernetes-validations:

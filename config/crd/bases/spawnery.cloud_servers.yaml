@@ -161,8 +161,8 @@ spec:
               conditions:
                 description: |-
                   conditions describe the state of the server. The types are Accepted, Ready, ForwardingActive,
-                  ForwardingSecretCurrent, ConfigMapsCurrent, TemplateCopied, CountsAgree, Lagging, DrainProgressing
-                  and SidecarsRunning.
+                  ForwardingSecretCurrent, ConfigMapsCurrent, TemplateCopied, SettingsRestored, CountsAgree, Lagging,
+                  DrainProgressing and SidecarsRunning.
                 items:
                   properties:
                     lastTransitionTime:

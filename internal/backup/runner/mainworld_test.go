@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 )
 
 func TestPatternThatAlsoMatchesTheMainWorldIsReported(t *testing.T) {
@@ -26,6 +27,21 @@ func TestPatternThatAlsoMatchesTheMainWorldIsReported(t *testing.T) {
 	if _, files := f.restore(); !maps.Equal(files, smallWorld) || len(f.ids("snapshots")) != 2 {
 		t.Errorf("restored %v from %v, want the world from one snapshot with its receipt", files, f.ids("snapshots"))
 	}
+}
+
+func TestSnapshotNeedsTheWorldThatARemovedLevelNameRestores(t *testing.T) {
+	f := newFixture(t)
+	withOnly(tree{
+		"server.properties": "level-name=event\nmanagement-server-host=127.0.0.1", "world/level.dat": "", "event/level.dat": "",
+		serverspec.SettingsFile: `{"server.properties": {"level-name": {"written": ["event"]}}}`,
+	})(f)
+	f.Spec.Exclude = []string{"/world"}
+	f.backUp()
+	if _, files := f.restore(); files[serverspec.SettingsFile] == "" {
+		t.Errorf("the snapshot lacks the record of the settings: %v", files)
+	}
+	f.Spec.LevelUnset = true
+	f.expect(Backup(t.Context(), f.Config), job.WorldUnreadable, "the snapshot lacks world/level.dat")
 }
 
 func TestSnapshotIsComparedWithTheMainWorld(t *testing.T) {

@@ -31,3 +31,23 @@ var _ = Describe("A world with a template in the game's image", Label("server"),
 		Expect(f.get.serverCondition(server, "TemplateCopied")).To(MatchRegexp("^False WorldLeftOut: world was kept.*kubectl spawnery files import " + server))
 	})
 })
+
+var _ = Describe("A world that cannot restore a setting", Label("server"), func() {
+	It("reports the note of the container prepare, but not its failure", func() {
+		const server = "survival-0"
+		f.createNetworkWith(newPersistentGroup(1))
+		f.reconcileUntilStable(serverKind, server)
+		endPrepare := func(code int32) {
+			f.kubelet.setPodStatus(server, func(pod *corev1.Pod) {
+				ended := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: code, Message: "level-name was kept"}}
+				pod.Status.InitContainerStatuses = []corev1.ContainerStatus{{Name: naming.ContainerPrepare, State: ended}}
+			})
+		}
+		endPrepare(1)
+		f.reconcileUntilStable(serverKind, server)
+		Expect(get[v1alpha1.Server](server).Status.Conditions).NotTo(ContainElement(HaveField("Type", "SettingsRestored")))
+		endPrepare(0)
+		f.startServer(server, 0)
+		Expect(f.get.serverCondition(server, "SettingsRestored")).To(Equal("False SettingKept: level-name was kept"))
+	})
+})

@@ -19,3 +19,10 @@ func templateCopied(kind string) []Entry {
 			"The condition is informational, and is present only in this case."),
 	)
 }
+
+func settingsRestored(kind string) []Entry {
+	return entries(kind, v1alpha1.ConditionSettingsRestored,
+		isFalse(v1alpha1.ReasonSettingKept, Warning, "`level-name` was removed from the spec but keeps its value, because the earlier world does not exist. "+
+			"Or the record of the earlier values was damaged. The condition is present only in these cases."),
+	)
+}

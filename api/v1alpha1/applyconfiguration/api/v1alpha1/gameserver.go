@@ -47,6 +47,7 @@ type GameServerApplyConfiguration struct {
 	// Defaults to false.
 	AcceptEULA *bool `json:"acceptEula,omitempty"`
 	// properties are merged into server.properties. Keys that the operator manages are rejected.
+	// In a persistent world, a key that you remove gets its earlier value back.
 	Properties map[string]string `json:"properties,omitempty"`
 	// template lists layers of files, such as plugins and maps, to copy into the data directory
 	// before the game's configuration is written. If several layers contain the same file, the last

@@ -17,8 +17,8 @@ import (
 // longer in a large network. Important changes are written immediately.
 type ServerStatusApplyConfiguration struct {
 	// conditions describe the state of the server. The types are Accepted, Ready, ForwardingActive,
-	// ForwardingSecretCurrent, ConfigMapsCurrent, TemplateCopied, CountsAgree, Lagging, DrainProgressing
-	// and SidecarsRunning.
+	// ForwardingSecretCurrent, ConfigMapsCurrent, TemplateCopied, SettingsRestored, CountsAgree, Lagging,
+	// DrainProgressing and SidecarsRunning.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 	// phase is the current stage in the server's lifecycle.
 	Phase *apiv1alpha1.ServerPhase `json:"phase,omitempty"`
