@@ -115,6 +115,9 @@ const (
 	// ConditionSettingsRestored is False if a world could not restore a setting that was removed from
 	// the spec, and is absent otherwise.
 	ConditionSettingsRestored = "SettingsRestored"
+	// ConditionFoldersWritable is False if the game cannot write to a folder that contains a mount, and
+	// is absent otherwise.
+	ConditionFoldersWritable = "FoldersWritable"
 	// ConditionAddressAssigned is False while a load balancer of a ServerGroup has no address, and is
 	// absent otherwise.
 	ConditionAddressAssigned = "AddressAssigned"
@@ -411,10 +414,11 @@ const (
 	ReasonPlayersWarned             = "PlayersWarned"
 )
 
-// Reasons of the conditions TemplateCopied, SettingsRestored and AddressAssigned.
+// Reasons of the conditions TemplateCopied, SettingsRestored, FoldersWritable and AddressAssigned.
 const (
 	ReasonWorldLeftOut        = "WorldLeftOut"
 	ReasonSettingKept         = "SettingKept"
+	ReasonFolderOwnedByRoot   = "FolderOwnedByRoot"
 	ReasonLoadBalancerPending = "LoadBalancerPending"
 )
 

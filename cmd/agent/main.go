@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Command agent runs in each server's pod. Its subcommands configmaps, install, template and prepare
-// run in init containers and set up the pod. The subcommand run is the game's sidecar. On a
+// Command agent runs in each server's pod. Its subcommands configmaps, install, template, folders and
+// prepare run in init containers and set up the pod. The subcommand run is the game's sidecar. On a
 // plugin author's machine, "agent serve --local" serves the plugin API without a cluster or a game.
 package main
 
@@ -26,6 +26,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/agent/configmaps"
 	"github.com/spawnery/spawnery-operator/internal/agent/fileserver"
 	"github.com/spawnery/spawnery-operator/internal/agent/layers"
+	"github.com/spawnery/spawnery-operator/internal/agent/mountpoints"
 	"github.com/spawnery/spawnery-operator/internal/agent/pluginapi"
 	"github.com/spawnery/spawnery-operator/internal/agent/prepare"
 	"github.com/spawnery/spawnery-operator/internal/agent/secret"
@@ -39,11 +40,12 @@ import (
 // version is set at link time.
 var version = "dev"
 
-const usage = `usage: agent <configmaps|install|template|prepare|run|external|rcon|backup|restore|drill|probe|files|serve> [flags]
+const usage = `usage: agent <configmaps|install|template|folders|prepare|run|external|rcon|backup|restore|drill|probe|files|serve> [flags]
 
 configmaps  record the content of the pod's ConfigMaps, so that run notices a change
 install     copy this binary to --program-dir, for a container with another image
 template    copy the layers of server.template into the data directory
+folders     create the parent folders of the mount points that follow the flags
 prepare     write the game's configuration files into the data directory
 run         count players, grant seats and stop the game cleanly
 external    grant the seats of a server outside the cluster, and relay its players
@@ -61,6 +63,8 @@ type options struct {
 	specFile, runDir, forwardingDir, overlayDir, channelDir, tokenFile, terminationLog, listen, listenLocal string
 	programDir, layersDataDir, configMapsDir                                                                string
 	verbosity                                                                                               int
+	// mountPoints are the arguments of the command folders.
+	mountPoints []string
 }
 
 func main() {
@@ -98,6 +102,8 @@ func runInServerPod(command string, opts options) {
 		err = recordFailure(opts, layers.Install(opts.programDir))
 	case "template", "prepare":
 		err = recordFailure(opts, writeData(ctx, command, opts))
+	case "folders":
+		err = recordFailure(opts, createFolders(ctx, opts))
 	case "run":
 		err = run(ctx, opts)
 	case serverspec.ExternalCommand:
@@ -125,11 +131,12 @@ func parseFlags(command string, args []string) options {
 	flags.StringVar(&opts.tokenFile, "token-file", serverspec.TokenFile, "file with the pod's token")
 	flags.StringVar(&opts.terminationLog, "termination-log", serverspec.TerminationLog, "file that receives the reason for a failure")
 	flags.StringVar(&opts.programDir, "program-dir", serverspec.ProgramDir, "directory that install copies the binary to")
-	flags.StringVar(&opts.layersDataDir, "layers-data-dir", serverspec.LayersDataDir, "data directory that template copies the layers to")
+	flags.StringVar(&opts.layersDataDir, "layers-data-dir", serverspec.LayersDataDir, "data directory of template and folders")
 	flags.StringVar(&opts.listen, "listen", ":"+strconv.Itoa(serverspec.Port), "address for proxies and the kubelet")
 	flags.StringVar(&opts.listenLocal, "listen-local", pluginapi.Address(), "loopback address of the plugin API")
 	flags.IntVar(&opts.verbosity, "v", 0, "log verbosity")
 	_ = flags.Parse(args) // exits on error
+	opts.mountPoints = flags.Args()
 	return opts
 }
 
@@ -168,6 +175,21 @@ func writeData(ctx context.Context, command string, opts options) error {
 		Spec: spec, RunDir: opts.runDir, ForwardingDir: opts.forwardingDir,
 		OverlayDir: opts.overlayDir, LookupEnv: os.LookupEnv, Environment: os.Environ(), TerminationLog: opts.terminationLog,
 	})
+}
+
+// createFolders leaves it to prepare to report the folders that still belong to root.
+func createFolders(ctx context.Context, opts options) error {
+	syscall.Umask(groupWritable)
+	// A new folder must not take the place of a world that is half swapped.
+	if err := fileserver.Settle(ctx, opts.layersDataDir); err != nil {
+		return err
+	}
+	data, err := os.OpenRoot(opts.layersDataDir)
+	if err != nil {
+		return fmt.Errorf("opening the data directory: %w", err)
+	}
+	mountpoints.CreateParents(logr.FromContextOrDiscard(ctx), data, opts.mountPoints)
+	return data.Close()
 }
 
 // recordFailure writes err, if any, to the termination log and returns it. The manager shows the

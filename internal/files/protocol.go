@@ -67,6 +67,8 @@ const (
 	Import Operation = "import"
 	// Export: a Reply with one entry, and a tar stream that ends only if it is consistent.
 	Export Operation = "export"
+	// Worlds: a Reply with the paths of the worlds. It was added without a new Revision, so a pod may refuse it.
+	Worlds Operation = "worlds"
 	// SFTP: that protocol, in both directions.
 	SFTP Operation = "sftp"
 )
@@ -96,6 +98,9 @@ type Request struct {
 	Version string `json:"version,omitempty"`
 	// Force skips the checks of whether a world suits its destination.
 	Force bool `json:"force,omitempty"`
+	// KnownWorlds is the answer to Worlds from before the first SFTP connection. Any other world may be an
+	// upload of another connection, so it is in use only while the game has locked it.
+	KnownWorlds []string `json:"knownWorlds,omitempty"`
 	// SinglePlayer converts an Export to the vanilla layout.
 	SinglePlayer bool `json:"singlePlayer,omitempty"`
 }
@@ -113,6 +118,8 @@ type Place struct {
 	Level string `json:"level,omitempty"`
 	// LevelUnset is true if the claim has a group, and its spec chooses no main world.
 	LevelUnset bool `json:"levelUnset,omitempty"`
+	// LacksBukkit is true if the spec names a game that is not based on Bukkit.
+	LacksBukkit bool `json:"lacksBukkit,omitempty"`
 	// Agent pauses the autosave of a running game.
 	Agent *job.Agent `json:"agent,omitempty"`
 	// Prepared is nil unless the game has a pod.
@@ -129,6 +136,8 @@ type Entry struct {
 	Modified time.Time `json:"modified,omitzero"`
 	Link     string    `json:"link,omitempty"`
 	IsWorld  bool      `json:"isWorld,omitempty"`
+	// Worlds names some of the worlds below the folder of a Get, relative to it.
+	Worlds []string `json:"worlds,omitempty"`
 	// Digest is set for a world in the list of a Put.
 	Digest Digest `json:"digest,omitzero"`
 	// IsDimension and Terrain describe the source of an Import, as datadir.World does.

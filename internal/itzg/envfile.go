@@ -132,7 +132,7 @@ var irregularVariables = map[string][]string{
 	"enable-jmx-monitoring": {"ENABLE_JMX"},
 	"enforce-whitelist":     {"ENFORCE_WHITELIST", "ENABLE_WHITELIST", "WHITELIST", "WHITELIST_FILE"},
 	"gamemode":              {"MODE"},
-	levelKey:                {"LEVEL", "CF_SET_LEVEL_FROM"},
+	levelKey:                {LevelVariable, "CF_SET_LEVEL_FROM"},
 	"level-seed":            {"SEED"},
 	"require-resource-pack": {"RESOURCE_PACK_ENFORCE"},
 	"white-list":            {"WHITELIST_PROP", "ENABLE_WHITELIST", "WHITELIST", "WHITELIST_FILE"},

@@ -44,6 +44,8 @@ const (
 	serverPack = "CURSEFORGE"
 	// ServerPackDir is that directory by default (scripts/start-deployCF).
 	ServerPackDir = "FeedTheBeast"
+	// LevelVariable overrides level-name (files/property-definitions.json).
+	LevelVariable = "LEVEL"
 	// RCONFile has the line "password=..." while RCON is on (scripts/start-configuration).
 	RCONFile = ".rcon-cli.env"
 )
@@ -98,6 +100,12 @@ func TypeOf(name string) Type {
 	found := types[name]
 	found.Name, found.Flavor = name, cmp.Or(found.Flavor, "Custom")
 	return found
+}
+
+// LacksBukkit reports whether the type is known not to be based on Bukkit. CUSTOM can be any game.
+func (t Type) LacksBukkit() bool {
+	_, known := types[t.Name]
+	return known && t.Name != "CUSTOM" && t.Flavor != flavorPaper && !t.Bukkit
 }
 
 var typeVariables = []string{"TYPE", "MODPACK_PLATFORM", "MOD_PLATFORM"}

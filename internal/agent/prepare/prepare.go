@@ -21,6 +21,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/agent/secret"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/itzg"
 )
 
 // maxFileSize limits the size of a merged file. The game's files are far smaller.
@@ -40,7 +41,8 @@ type Config struct {
 	LookupEnv func(name string) (string, bool)
 	// Environment holds the container's variables, like os.Environ.
 	Environment []string
-	// TerminationLog receives a note if a setting that has left the spec cannot be restored.
+	// TerminationLog receives a note if a setting that has left the spec cannot be restored, or if a
+	// folder belongs to root.
 	TerminationLog string
 }
 
@@ -49,7 +51,8 @@ func Run(ctx context.Context, cfg Config) error {
 	if err := gameconfig.CheckEnvFrom(cfg.Spec, cfg.Environment); err != nil {
 		return err
 	}
-	cfg.Spec.Itzg = cfg.Spec.Itzg.With(gameconfig.EnvFrom(cfg.Spec, cfg.Environment))
+	envFrom := gameconfig.EnvFrom(cfg.Spec, cfg.Environment)
+	cfg.Spec.Itzg, cfg.Spec.Level = cfg.Spec.Itzg.With(envFrom), cmp.Or(cfg.Spec.Level, envFrom[itzg.LevelVariable].Text)
 	secrets, err := collectSecrets(cfg)
 	if err != nil {
 		return err
@@ -71,15 +74,17 @@ func Run(ctx context.Context, cfg Config) error {
 	// An os.Root buffers no writes, so the error from Close can be ignored.
 	defer func() { _ = root.Close() }()
 	dir := dataDir{root: root, spec: cfg.Spec}
-	if err := dir.checkVersion(); err != nil {
+	if err := dir.checkVersion(overlays); err != nil {
 		return err
 	}
 	if err := dir.tryWrite("."); err != nil {
 		return dir.volumeError(err)
 	}
+	ofRoot := dir.prepareFolders(log)
 	if err := dir.writeFiles(log, dir.withEnvFile(files, overlays), overlays, cfg.TerminationLog); err != nil {
 		return err
 	}
+	reportFolders(log, cfg.TerminationLog, ofRoot)
 	if err := dir.markUpgrade(cfg.RunDir); err != nil {
 		return err
 	}

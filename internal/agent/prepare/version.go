@@ -3,9 +3,12 @@
 package prepare
 
 import (
+	"cmp"
 	"fmt"
+	"strings"
 
 	"github.com/spawnery/spawnery-operator/internal/agent/upgrademark"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/lastrun"
@@ -20,14 +23,21 @@ func (e VersionHeldError) Error() string {
 }
 
 // checkVersion runs before anything is written, so that the record of the last run stays as it is.
-func (d dataDir) checkVersion() error {
+func (d dataDir) checkVersion(overlays gameconfig.Overlays) error {
 	if d.spec.Software.Version == "" {
 		return nil
 	}
-	if change := lastrun.ChangeTo(d.root.FS(), d.spec.Software); d.spec.VersionGuard.Holds(change) {
+	if change := lastrun.ChangeTo(d.root.FS(), d.nextWorld(overlays), d.spec.Software); d.spec.VersionGuard.Holds(change) {
 		return VersionHeldError{change}
 	}
 	return nil
+}
+
+// nextWorld returns the folder that the game opens once its files are written.
+func (d dataDir) nextWorld(overlays gameconfig.Overlays) string {
+	wanted := gameconfig.ChosenProperties(d.spec, overlays)["level-name"]
+	name := cmp.Or(d.spec.Level, d.worldOfPack(wanted), wanted)
+	return strings.TrimPrefix(datadir.NextWorld(d.root.FS(), datadir.Level{Name: name, Unset: name == ""}), d.spec.DataDir+"/")
 }
 
 // markUpgrade tells the agent if the game is newer than the world that it opens. It runs after
@@ -39,7 +49,7 @@ func (d dataDir) markUpgrade(runDir string) error {
 	data := d.root.FS()
 	change := serverspec.VersionChange{From: datadir.Inspect(data, datadir.MainWorld(data)).Version(), To: d.spec.Software.Version}
 	if change.From == "" {
-		change = lastrun.ChangeTo(data, d.spec.Software)
+		change = lastrun.ChangeTo(data, datadir.MainWorld(data), d.spec.Software)
 	}
 	if !change.IsUpgrade() {
 		return nil

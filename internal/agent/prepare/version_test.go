@@ -3,6 +3,7 @@
 package prepare_test
 
 import (
+	"errors"
 	"testing"
 
 	"github.com/spawnery/spawnery-operator/internal/agent/prepare"
@@ -36,6 +37,46 @@ func TestStartOnANewerVersionIsMarkedAsAnUpgrade(t *testing.T) {
 		}
 		if got := upgrademark.IsSet(cfg.RunDir); got != test.want {
 			t.Errorf("%s: marked = %t, want %t", name, got, test.want)
+		}
+	}
+}
+
+func TestDowngradeIsHeldByTheWorldThatTheStartOpens(t *testing.T) {
+	const record = `{"started":{"image":"game","version":"26.1.2"},"earlier":{"image":"game","version":"26.1.2"}}`
+	newer := filetree.Level("26.2")
+	two := filetree.Tree{"world/level.dat": filetree.Level("26.1.2"), "castle/level.dat": newer, serverspec.SoftwareFile: record}
+	for name, test := range map[string]struct {
+		files filetree.Tree
+		edit  func(*prepare.Config)
+		held  bool
+	}{
+		"no record":                      {files: filetree.Tree{"world/level.dat": newer}, held: true},
+		"the record of a replaced world": {files: filetree.Tree{"world/level.dat": newer, serverspec.SoftwareFile: record}, held: true},
+		"an uploaded level-name":         {files: filetree.Tree{"server.properties": "level-name=castle", "castle/level.dat": newer}, held: true},
+		"a new level-name":               {two, func(c *prepare.Config) { c.Spec.Properties = map[string]string{"level-name": "castle"} }, true},
+		"the variable LEVEL":             {two, func(c *prepare.Config) { c.Spec.Level = "castle" }, true},
+		"LEVEL in envFrom": {two, func(c *prepare.Config) {
+			c.Spec.EnvFrom.Sources, c.Environment = []string{"Secret a"}, []string{serverspec.EnvFromPrefix(0) + "LEVEL=castle"}
+		}, true},
+		"a world that is not opened": {files: two},
+		"an older world":             {files: filetree.Tree{"world/level.dat": filetree.Level("1.21.4")}},
+		"an unknown version":         {files: filetree.Tree{"world/level.dat": "damaged"}},
+	} {
+		cfg := newConfig(t)
+		cfg.Spec.Software = serverspec.Software{Image: "game", Version: "26.1.2"}
+		test.files.Write(t, cfg.Spec.DataDir)
+		if test.edit != nil {
+			test.edit(&cfg)
+		}
+		if test.held {
+			held, _ := errors.AsType[prepare.VersionHeldError](prepare.Run(t.Context(), cfg))
+			if cfg.Spec.VersionGuard.ConfirmedDowngrade = held.Change.String(); held.Change.String() != "26.2-to-26.1.2" {
+				t.Errorf("%s: the held change is %q", name, held.Change)
+			}
+			test.files.Expect(t, cfg.Spec.DataDir)
+		}
+		if err := prepare.Run(t.Context(), cfg); err != nil {
+			t.Errorf("%s: %v", name, err)
 		}
 	}
 }

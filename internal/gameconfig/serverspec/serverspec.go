@@ -78,6 +78,14 @@ const (
 // StoppedByKubelet ends the agent's termination message if the game's preStop hook has run.
 const StoppedByKubelet = "\nStoppedByKubelet"
 
+// FoldersOfRoot precedes a list of folders at the end of the termination message of the prepare container.
+// They belong to root, and could not be replaced.
+const FoldersOfRoot = "\nFoldersOfRoot: "
+
+// ReplaceFolderAdvice says how to get a writable copy of such a folder. A rename needs access only to the parent.
+const ReplaceFolderAdvice = "stop the world, download the folder with kubectl spawnery files get, rename it through kubectl spawnery files sftp, " +
+	"and upload the copy with kubectl spawnery files put"
+
 // Paths in the container that copies layers. That container mounts the data volume at a different
 // path than the game's container. At the game's path, the volume would hide the image's files.
 const (
@@ -169,6 +177,8 @@ type Spec struct {
 	// DataVolume describes that volume, such as "the claim survival-0-data". It appears in the
 	// error if the directory is not writable.
 	DataVolume string `json:"dataVolume,omitempty"`
+	// MountPoints are the paths in the data directory at which, or from which, a container has a mount.
+	MountPoints []string `json:"mountPoints,omitempty"`
 	// Port is the port on which the game listens.
 	Port int32 `json:"port"`
 	// MaxPlayers is the player limit that the game enforces.
@@ -205,6 +215,8 @@ type Spec struct {
 	Software Software `json:"software,omitzero"`
 	// VersionGuard says which worlds Software must not open.
 	VersionGuard VersionGuard `json:"versionGuard,omitzero"`
+	// Level is the game's variable LEVEL, with which itzg's image overrides level-name.
+	Level string `json:"level,omitempty"`
 	// EnvFrom describes the game's envFrom, which the prepare container checks.
 	EnvFrom EnvFromCheck `json:"envFrom,omitzero"`
 	// MemoryBytes is the memory limit of the prepare container. Zero means DefaultMemoryBytes.

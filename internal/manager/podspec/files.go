@@ -12,6 +12,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
 	"github.com/spawnery/spawnery-operator/internal/files"
+	"github.com/spawnery/spawnery-operator/internal/itzg"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
@@ -88,6 +89,7 @@ func (f Files) Place() files.Place {
 	in := f.Inputs()
 	place := files.Place{Mount: files.ClaimDir, SubPath: f.SubPath, Level: in.levelName(), LevelUnset: f.levelUnset(in)}
 	_, place.OtherVolumes = f.dataLayout(in)
+	place.LacksBukkit = in.lacksBukkit()
 	if f.Server != nil {
 		place.SubPath, place.Agent = dataMount(f.Server).SubPath, agentOf(f.Server)
 		place.Prepared = f.prepared()
@@ -130,5 +132,13 @@ func (r Run) levelUnset(in Inputs) bool { return r.Group != nil && in.levelName(
 
 // levelName returns the main world that the spec chooses, or "".
 func (in Inputs) levelName() string {
-	return cmp.Or(in.gameConfigInput().Env["LEVEL"].Text, in.properties["level-name"])
+	return cmp.Or(in.levelVariable(), in.properties["level-name"])
+}
+
+func (in Inputs) levelVariable() string { return in.gameConfigInput().Env[itzg.LevelVariable].Text }
+
+// lacksBukkit reports whether the spec names a game that is known not to be based on Bukkit.
+func (in Inputs) lacksBukkit() bool {
+	game := itzg.TypeOf(in.gameConfigInput().Env.Type())
+	return game.LacksBukkit() || !game.Bukkit && (in.flavor == v1alpha1.FlavorVanilla || in.flavor == v1alpha1.FlavorFabric)
 }

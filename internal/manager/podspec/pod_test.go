@@ -154,7 +154,7 @@ func TestPodPassesSpecToAgent(t *testing.T) {
 		}
 		compare(t, serverspec.Spec{
 			Server: "survival-1", Group: "survival", Ordinal: new(int32(1)),
-			Flavor: "Paper", DataDir: "/srv/world", DataVolume: "the claim survival-1-data",
+			Flavor: "Paper", DataDir: "/srv/world", DataVolume: "the claim survival-1-data", MountPoints: []string{"plugins/Greeter"},
 			Port: 25570, MaxPlayers: 20, Forwarding: "Velocity", OnlineMode: true, AcceptEULA: true,
 			Properties:   map[string]string{"motd": `Win $$$ with $(SPAWNERY_SERVER)!`},
 			GraceSeconds: 180, StopToken: "a-stop-token",

@@ -63,7 +63,9 @@ func BuildServerPod(in Inputs, runtime Runtime) (*corev1.Pod, error) {
 	pod.spec.Itzg = in.gameConfigInput().Setup()
 	if runtime.Server.Spec.Ordinal != nil {
 		pod.spec.Software, pod.spec.VersionGuard = softwareOf(in.image, in.env), runtime.VersionGuard
+		pod.spec.Level = in.levelVariable()
 	}
+	pod.spec.MountPoints = pod.mountPoints()
 	pod.configMaps = pod.followedConfigMaps()
 	pod.spec.ConfigMaps = agentConfigMaps(pod.configMaps)
 	document, err := pod.spec.Encode()

@@ -71,10 +71,8 @@ func (p serverPod) initContainers() []corev1.Container {
 	for i := range sidecars {
 		sidecars[i].RestartPolicy = new(corev1.ContainerRestartPolicyAlways)
 	}
-	return slices.Concat(
-		p.templateContainers(), p.userContainers(p.extension.InitContainers),
-		[]corev1.Container{p.withLogMounts(p.prepareContainer()), p.withLogMounts(p.agentContainer())}, sidecars,
-	)
+	early := append(p.userContainers(p.extension.InitContainers), p.withLogMounts(p.prepareContainer()))
+	return slices.Concat(p.templateContainers(), p.withFoldersContainer(early), []corev1.Container{p.withLogMounts(p.agentContainer())}, sidecars)
 }
 
 // userContainers builds the user's containers. Their logs are not copied into the pod's status,

@@ -52,17 +52,26 @@ func Read(data fs.FS) serverspec.Software {
 	return found.Started.Checked()
 }
 
-// ChangeTo returns the change of version that a start of software means for the main world. It is zero if
-// there is no such world, or if Read does not know what ran it.
-func ChangeTo(data fs.FS, software serverspec.Software) serverspec.VersionChange {
+// ChangeTo returns the change of version that a start of software on a world means. The record may be
+// missing, or be that of a world that was replaced since. So the world's level.dat counts if it is newer.
+func ChangeTo(data fs.FS, world string, software serverspec.Software) serverspec.VersionChange {
+	from, saved := recordedVersion(data), protocol.FindVersion(datadir.Inspect(data, world).Version())
+	if from == "" || protocol.IsNewer(saved, from) {
+		from = saved
+	}
+	return serverspec.VersionChange{From: from, To: software.Version}
+}
+
+// recordedVersion returns "" if there is no main world, or if Read does not know what ran it.
+func recordedVersion(data fs.FS) string {
 	last := Read(data)
 	if entries, _ := fs.ReadDir(data, datadir.MainWorld(data)); len(entries) == 0 || last.Image == "" {
-		return serverspec.VersionChange{}
+		return ""
 	}
 	if last.Version == "" {
 		last = WithSavedVersion(data, last)
 	}
-	return serverspec.VersionChange{From: protocol.FindVersion(last.Version), To: software.Version}
+	return protocol.FindVersion(last.Version)
 }
 
 // WithSavedVersion returns software with the version that last saved the world, if level.dat names one.

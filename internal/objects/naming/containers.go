@@ -17,6 +17,8 @@ const (
 	ContainerInstall = "install"
 	// ContainerTemplate copies the template layers into the data directory.
 	ContainerTemplate = "template"
+	// ContainerFolders creates the parent folders of the mounts that are needed before ContainerPrepare has run.
+	ContainerFolders = "spawnery-folders"
 	// ContainerPrepare writes the game's configuration files before the game starts.
 	ContainerPrepare = "prepare"
 	// ContainerAgent is the sidecar that reports the game's state to the manager.
@@ -41,7 +43,7 @@ const (
 // PreparingContainers returns the names of the init containers that must finish before the game
 // server starts, in the order in which they run.
 func PreparingContainers() []string {
-	return []string{ContainerConfigMaps, ContainerInstall, ContainerTemplate, ContainerPrepare}
+	return []string{ContainerConfigMaps, ContainerInstall, ContainerTemplate, ContainerFolders, ContainerPrepare}
 }
 
 // UserInitContainers returns the names of the containers of spec.initContainers in an existing pod.

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
@@ -49,5 +50,20 @@ var _ = Describe("A world that cannot restore a setting", Label("server"), func(
 		endPrepare(0)
 		f.startServer(server, 0)
 		Expect(f.get.serverCondition(server, "SettingsRestored")).To(Equal("False SettingKept: level-name was kept"))
+	})
+})
+
+var _ = Describe("A world with a folder that belongs to root", Label("server"), func() {
+	It("names the folder and the remedy", func() {
+		const server = "survival-0"
+		f.createNetworkWith(newPersistentGroup(1))
+		f.reconcileUntilStable(serverKind, server)
+		f.kubelet.setPodStatus(server, func(pod *corev1.Pod) {
+			ended := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: serverspec.FoldersOfRoot + "plugins"}}
+			pod.Status.InitContainerStatuses = []corev1.ContainerStatus{{Name: naming.ContainerPrepare, State: ended}}
+		})
+		f.reconcileUntilStable(serverKind, server)
+		Expect(f.get.serverCondition(server, "FoldersWritable")).To(MatchRegexp("^False FolderOwnedByRoot: .*root: plugins.*files sftp"))
+		Expect(get[v1alpha1.Server](server).Status.Conditions).NotTo(ContainElement(HaveField("Type", "SettingsRestored")))
 	})
 })

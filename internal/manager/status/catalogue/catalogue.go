@@ -301,6 +301,7 @@ func serverConditions() []Entry {
 	rows = append(rows, configMapsCurrent(kind)...)
 	rows = append(rows, templateCopied(kind)...)
 	rows = append(rows, settingsRestored(kind)...)
+	rows = append(rows, foldersWritable(kind)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionSidecarsRunning,
 		isTrue(v1alpha1.ReasonSidecarsRunning, None, "All containers of spec.sidecars are running. A server without sidecars does not have this condition."),
 		isFalse(v1alpha1.ReasonSidecarNotRunning, Error, "A sidecar has exited or cannot start. The message names the sidecar. If the game is running, its players stay connected."),

@@ -20,6 +20,13 @@ func templateCopied(kind string) []Entry {
 	)
 }
 
+func foldersWritable(kind string) []Entry {
+	return entries(kind, v1alpha1.ConditionFoldersWritable,
+		isFalse(v1alpha1.ReasonFolderOwnedByRoot, Warning, "A folder that contains a mount belongs to root and could not be replaced, so the game cannot write to it. "+
+			"The message names the folder and the remedy. The condition is present only in this case."),
+	)
+}
+
 func settingsRestored(kind string) []Entry {
 	return entries(kind, v1alpha1.ConditionSettingsRestored,
 		isFalse(v1alpha1.ReasonSettingKept, Warning, "`level-name` was removed from the spec but keeps its value, because the earlier world does not exist. "+

@@ -18,7 +18,7 @@ import (
 type ServerStatusApplyConfiguration struct {
 	// conditions describe the state of the server. The types are Accepted, Ready, ForwardingActive,
 	// ForwardingSecretCurrent, ConfigMapsCurrent, TemplateCopied, SettingsRestored, CountsAgree, Lagging,
-	// DrainProgressing and SidecarsRunning.
+	// DrainProgressing, FoldersWritable and SidecarsRunning.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 	// phase is the current stage in the server's lifecycle.
 	Phase *apiv1alpha1.ServerPhase `json:"phase,omitempty"`

@@ -132,7 +132,7 @@ spec:
     env:
     - name: SPAWNERY_SERVER_SPEC
       value: '{"server":"extended-bbbb","group":"extended","flavor":"Paper","dataDir":"/data","dataVolume":"an
-        emptyDir of the pod extended-bbbb","port":25565,"maxPlayers":20,"forwarding":"Velocity","onlineMode":true,"graceSeconds":60,"stopToken":"a-stop-token","layers":[{"origin":"claim
+        emptyDir of the pod extended-bbbb","mountPoints":["logs","replays"],"port":25565,"maxPlayers":20,"forwarding":"Velocity","onlineMode":true,"graceSeconds":60,"stopToken":"a-stop-token","layers":[{"origin":"claim
         maps","root":"/spawnery/layers/1","path":"/","mode":"Always"}],"itzg":{"envFile":true,"derivedHeap":"75%","sizedHeap":"1536M"},"envFrom":{"sources":["ConfigMap
         settings","Secret database"],"shadowed":["INIT_MEMORY","MAX_MEMORY","MEMORY"]}}'
     image: images.test/spawnery-operator:v1.2.3
@@ -188,7 +188,7 @@ spec:
     env:
     - name: SPAWNERY_SERVER_SPEC
       value: '{"server":"extended-bbbb","group":"extended","flavor":"Paper","dataDir":"/data","dataVolume":"an
-        emptyDir of the pod extended-bbbb","port":25565,"maxPlayers":20,"forwarding":"Velocity","onlineMode":true,"graceSeconds":60,"stopToken":"a-stop-token","layers":[{"origin":"claim
+        emptyDir of the pod extended-bbbb","mountPoints":["logs","replays"],"port":25565,"maxPlayers":20,"forwarding":"Velocity","onlineMode":true,"graceSeconds":60,"stopToken":"a-stop-token","layers":[{"origin":"claim
         maps","root":"/spawnery/layers/1","path":"/","mode":"Always"}],"itzg":{"envFile":true,"derivedHeap":"75%","sizedHeap":"1536M"},"envFrom":{"sources":["ConfigMap
         settings","Secret database"],"shadowed":["INIT_MEMORY","MAX_MEMORY","MEMORY"]}}'
     envFrom:
@@ -230,7 +230,7 @@ spec:
     env:
     - name: SPAWNERY_SERVER_SPEC
       value: '{"server":"extended-bbbb","group":"extended","flavor":"Paper","dataDir":"/data","dataVolume":"an
-        emptyDir of the pod extended-bbbb","port":25565,"maxPlayers":20,"forwarding":"Velocity","onlineMode":true,"graceSeconds":60,"stopToken":"a-stop-token","layers":[{"origin":"claim
+        emptyDir of the pod extended-bbbb","mountPoints":["logs","replays"],"port":25565,"maxPlayers":20,"forwarding":"Velocity","onlineMode":true,"graceSeconds":60,"stopToken":"a-stop-token","layers":[{"origin":"claim
         maps","root":"/spawnery/layers/1","path":"/","mode":"Always"}],"itzg":{"envFile":true,"derivedHeap":"75%","sizedHeap":"1536M"},"envFrom":{"sources":["ConfigMap
         settings","Secret database"],"shadowed":["INIT_MEMORY","MAX_MEMORY","MEMORY"]}}'
     image: images.test/spawnery-operator:v1.2.3

@@ -121,7 +121,7 @@ spec:
     env:
     - name: SPAWNERY_SERVER_SPEC
       value: '{"server":"survival-1","group":"survival","ordinal":1,"flavor":"Paper","dataDir":"/srv/world","dataVolume":"the
-        claim survival-1-data","port":25570,"maxPlayers":20,"forwarding":"Velocity","onlineMode":true,"acceptEula":true,"properties":{"difficulty":"hard","view-distance":"12"},"graceSeconds":180,"stopToken":"a-stop-token","software":{"image":"images.test/purpur:26.1"}}'
+        claim survival-1-data","mountPoints":["plugins/Greeter"],"port":25570,"maxPlayers":20,"forwarding":"Velocity","onlineMode":true,"acceptEula":true,"properties":{"difficulty":"hard","view-distance":"12"},"graceSeconds":180,"stopToken":"a-stop-token","software":{"image":"images.test/purpur:26.1"}}'
     image: images.test/spawnery-operator:v1.2.3
     name: prepare
     resources:
@@ -153,7 +153,7 @@ spec:
     env:
     - name: SPAWNERY_SERVER_SPEC
       value: '{"server":"survival-1","group":"survival","ordinal":1,"flavor":"Paper","dataDir":"/srv/world","dataVolume":"the
-        claim survival-1-data","port":25570,"maxPlayers":20,"forwarding":"Velocity","onlineMode":true,"acceptEula":true,"properties":{"difficulty":"hard","view-distance":"12"},"graceSeconds":180,"stopToken":"a-stop-token","software":{"image":"images.test/purpur:26.1"}}'
+        claim survival-1-data","mountPoints":["plugins/Greeter"],"port":25570,"maxPlayers":20,"forwarding":"Velocity","onlineMode":true,"acceptEula":true,"properties":{"difficulty":"hard","view-distance":"12"},"graceSeconds":180,"stopToken":"a-stop-token","software":{"image":"images.test/purpur:26.1"}}'
     image: images.test/spawnery-operator:v1.2.3
     name: agent
     ports:
