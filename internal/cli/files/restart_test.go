@@ -9,7 +9,10 @@ import (
 	"strings"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
@@ -63,6 +66,26 @@ func TestUpgradingWorldIsNotStoppedAndNoMessageAdvisesThat(t *testing.T) {
 	}
 	if !h.worldRuns() {
 		t.Error("the world was stopped")
+	}
+}
+
+func TestClaimIsReadWithoutPermissionForItsServer(t *testing.T) {
+	h := newHarness(t, tree{"a": "content"}, nil)
+	pod, reads := h.startWorld(), 0
+	h.client = interceptor.NewClient(h.client, interceptor.Funcs{
+		Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, object client.Object, options ...client.GetOption) error {
+			if _, isServer := object.(*v1alpha1.Server); isServer {
+				reads++
+				return apierrors.NewForbidden(schema.GroupResource{Resource: "servers"}, key.Name, errors.New("no role"))
+			}
+			return c.Get(ctx, key, object, options...)
+		},
+	})
+	h.succeeds("cat pvc/survival-0-data a", "content")
+	pod.Status.Conditions, reads = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}, 0
+	h.must(h.client.Status().Update(h.Context(), pod))
+	if h.succeeds("cat pvc/survival-0-data a", "content"); reads > 0 {
+		t.Errorf("the Server of a ready pod was read %d times", reads)
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -159,7 +160,14 @@ func (t *Target) findUsers(ctx context.Context, c *cluster.Client) error {
 		t.writer = t.mount.FindUser(slices.DeleteFunc(slices.Clone(pods), func(pod corev1.Pod) bool { return naming.IsFilesPod(&pod) }))
 		return nil
 	}
+	if podstatus.Ready(t.inputs.Server) {
+		return nil
+	}
 	server, err := observe.Get[v1alpha1.Server](ctx, c, "server", client.ObjectKeyFromObject(t.inputs.Server))
+	if apierrors.IsForbidden(err) {
+		// The upgrade only changes the advice. A stop makes its own check.
+		return nil
+	}
 	t.Upgrading = server != nil && observe.IsUpgrading(&server.Status)
 	return err
 }
