@@ -41,7 +41,7 @@ func (r Request) CheckVersion(saved string, warn func(string)) error {
 		warn(fmt.Sprintf("Warning: the world is from Minecraft %s, which cannot be compared with the server's version. %s", saved, risk))
 	case protocol.IsNewer(saved, r.Version) && !r.Force:
 		return fmt.Errorf("the world is from Minecraft %s, which a server with version %s cannot load; "+
-			"raise the group's VERSION first, or add --force", saved, r.Version)
+			"raise the group's VERSION first, or add --force and then confirm the downgrade", saved, r.Version)
 	}
 	return nil
 }

@@ -8,11 +8,12 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
-	"path/filepath"
+	"syscall"
 
 	"github.com/dustin/go-humanize"
-	"golang.org/x/sys/unix"
 
+	"github.com/spawnery/spawnery-operator/internal/agent/mountpoints"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 	"github.com/spawnery/spawnery-operator/internal/volume"
 )
@@ -50,10 +51,38 @@ func (s *server) checkWritable(folder string) error {
 	case !info.IsDir():
 		return fmt.Errorf("%s exists and is not a folder; remove it, or choose another name", folder)
 	}
-	if err := unix.Access(filepath.Join(s.dir.Root.Name(), folder), unix.W_OK); errors.Is(err, fs.ErrPermission) {
-		return &fs.PathError{Op: "writing", Path: folder, Err: err}
+	if !mountpoints.IsDenied(s.dir.Root, folder) {
+		return nil
 	}
-	return nil
+	switch blocker := mountpoints.Blocker(s.dir.Root, folder); {
+	case blocker == "" || !mountpoints.IsLeftover(s.dir.Root, blocker):
+	case s.DryRun:
+		return nil
+	case s.InUse == "" && s.ReadOnly == "":
+		s.note(blocker + " belonged to root because of a mount, and now belongs to the game's user.")
+		return mountpoints.Replace(s.dir.Root, blocker)
+	}
+	return &fs.PathError{Op: "writing", Path: folder, Err: syscall.EACCES}
+}
+
+// explainDenial returns the remedy for a path that this user may not access. The path may be empty.
+func (s *server) explainDenial(name string) string {
+	var blocker string
+	if s.dir != nil {
+		blocker = mountpoints.Blocker(s.dir.Root, name)
+	}
+	switch {
+	case blocker == "":
+		return "change the files' owner or, unless that is root, set the group's server.user to it. On a node with SELinux, " +
+			"set the Network's defaults.seLinuxLevel and start the world once"
+	case mountpoints.IsReplaced(blocker):
+		return blocker + " was left by a mount, and only root can remove it. It has no content, so it can stay"
+	case mountpoints.IsLeftover(s.dir.Root, blocker):
+		return blocker + " belongs to root, because it was created for a mount. The next start of the world repairs that, and so does files put with --restart"
+	case mountpoints.IsDenied(s.dir.Root, path.Dir(blocker)):
+		return blocker + " belongs to root, and its parent folder cannot be written either; change their owner on the volume"
+	}
+	return blocker + " belongs to root. To replace it, " + serverspec.ReplaceFolderAdvice
 }
 
 // checkReplacement finds everything that could keep the folders of a world from being moved.

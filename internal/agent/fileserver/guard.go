@@ -5,8 +5,12 @@ package fileserver
 import (
 	"errors"
 	"fmt"
+	"path"
 	"slices"
 
+	"golang.org/x/sys/unix"
+
+	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 )
 
@@ -19,20 +23,48 @@ func (s *server) newGuard() func(name string) error {
 	if s.ReadOnly != "" {
 		return func(string) error { return errors.New(s.ReadOnly) }
 	}
+	if s.InUse == "" {
+		return s.checkVolume
+	}
 	var inUse []string
-	if s.InUse != "" {
-		for _, world := range slices.Concat(datadir.WorldFolders(s.mainWorld()), s.findWorlds()) {
-			inUse = append(inUse, world, s.dir.Resolve(world))
-		}
+	for _, world := range slices.Concat(datadir.WorldFolders(s.mainWorld()), slices.DeleteFunc(s.findWorlds(), s.mayBeUpload)) {
+		inUse = append(inUse, world, s.dir.Resolve(world))
 	}
 	return func(name string) error {
-		for _, world := range inUse {
+		for _, world := range slices.Concat(inUse, s.lockedAround(name)) {
 			if datadir.Within(name, world) || datadir.Within(world, name) {
 				return fmt.Errorf("%s was not changed, because the world in %s/ is in use. %s", name, world, s.InUse)
 			}
 		}
 		return s.checkVolume(name)
 	}
+}
+
+// mayBeUpload reports whether another SFTP connection may still be sending a world.
+func (s *server) mayBeUpload(world string) bool {
+	return len(s.KnownWorlds) > 0 && !slices.Contains(s.KnownWorlds, files.Escape(world)) && !s.isLocked(world)
+}
+
+// lockedAround returns the world that the game has opened at or above a path. An SFTP connection can last for
+// hours, so it is checked at each change.
+func (s *server) lockedAround(name string) []string {
+	for ; s.Operation == files.SFTP && name != path.Dir(name); name = path.Dir(name) {
+		if s.isLocked(name) {
+			return []string{name}
+		}
+	}
+	return nil
+}
+
+// isLocked reports whether a game has a world open (vanilla, DirectoryLock). A files pod runs on the game's node.
+func (s *server) isLocked(world string) bool {
+	file, _, err := s.dir.OpenFile(path.Join(world, datadir.SessionLock))
+	if err != nil {
+		return false
+	}
+	defer func() { _ = file.Close() }()
+	lock := unix.Flock_t{Type: unix.F_WRLCK}
+	return unix.FcntlFlock(file.Fd(), unix.F_GETLK, &lock) != nil || lock.Type != unix.F_UNLCK
 }
 
 // checkVolume refuses a path at which the game sees other files than this pod.

@@ -141,6 +141,6 @@ func (s *server) adaptLayout(received *files.Dir) error {
 			return err
 		}
 	}
-	s.note("This server has no bukkit.yml, so the world is converted from the Paper or Spigot layout to the vanilla layout.")
+	s.note("The world is converted from the Paper or Spigot layout to the vanilla layout, which Paper and Spigot can also open.")
 	return nil
 }

@@ -91,6 +91,10 @@ func (s *server) getFolder() error {
 	if err != nil {
 		return err
 	}
+	worlds := datadir.Find(s.dir.FS(), s.path(), worldDepth)
+	for _, world := range worlds[:min(len(worlds), listBatch)] {
+		entry.Worlds = append(entry.Worlds, files.Escape(datadir.Below(world.Folder, s.path())))
+	}
 	if s.InUse != "" && (entry.IsWorld || datadir.Within(s.mainWorld(), s.path())) {
 		s.note("The game may save during this copy. For a consistent copy of the world, use the files export command.")
 	}

@@ -82,11 +82,10 @@ func (d *delivery) addWorld(world files.Entry) error {
 	return nil
 }
 
-// isOccupied also counts a Nether or an End that is left of a removed Bukkit world, and a world that the
+// isOccupied also counts a dimension that is left of a removed Bukkit world, and a world that the
 // running game has opened and will save when it stops.
 func (d *delivery) isOccupied(folder string) bool {
-	old := d.dir.Inspect(folder)
-	return old.Exists() || len(old.Terrain()) > 0 || d.InUse != "" && d.dir.Exists(path.Join(folder, datadir.SessionLock))
+	return d.dir.Inspect(folder).HasParts() || d.InUse != "" && d.dir.Exists(path.Join(folder, datadir.SessionLock))
 }
 
 func (d *delivery) replace(world string) error {

@@ -71,10 +71,11 @@ func (r *replacement) plan() (swap, error) {
 		err = cmp.Or(err, r.dir.Root.WriteFile(draft, []byte(strings.Join(brought, "\n")), r.dir.MinMode))
 		plan = append(plan, step{merge, draft, path.Join(r.aside, broughtFile)})
 	}
-	plan = append(plan, place(r.dir, r.from, r.world)...)
+	placing := place(r.dir, r.from, r.world)
+	plan, err = append(plan, placing...), cmp.Or(err, r.checkFree(placing))
 	for _, inside := range r.keep {
 		folder := path.Join(r.world, inside)
-		if r.dir.Exists(path.Join(r.from, inside)) {
+		if r.dir.Exists(path.Join(r.from, inside)) || slices.Contains(brought, inside) {
 			r.note("The plugin world " + folder + " is replaced too, because the import contains a plugin world with the same name.")
 			continue
 		}
@@ -86,6 +87,17 @@ func (r *replacement) plan() (swap, error) {
 		plan = append(plan, forgetSoftware)
 	}
 	return append(plan, r.cleanUp...), err
+}
+
+// checkFree refuses a dimension of a data pack whose name another folder has. That folder is not set aside.
+func (r *replacement) checkFree(placing swap) error {
+	own := foldersOf(r.dir, r.world)
+	for _, s := range placing {
+		if r.dir.Exists(s.To) && !slices.Contains(own, s.To) {
+			return fmt.Errorf("a dimension of the new world needs the folder %s, which is not part of the old world; rename or remove that folder", s.To)
+		}
+	}
+	return nil
 }
 
 // undoImport swaps a world with the one that it has replaced. It only renames.
@@ -103,7 +115,7 @@ func (s *server) undoImport(ctx context.Context, world string) error {
 	}
 	r, record := s.newReplacement(from, world), path.Join(s.Replaced, broughtFile)
 	if r.keep = s.pluginWorlds(current); s.nestsPluginWorlds(old) {
-		r.keep = current.CustomDimensions()
+		r.keep = slices.DeleteFunc(current.CustomDimensions(), func(folder string) bool { return !s.dir.Exists(path.Join(world, folder)) })
 	}
 	// The file is missing if nothing came with the world.
 	brought, _ := s.dir.Root.ReadFile(record)

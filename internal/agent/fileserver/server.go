@@ -45,7 +45,10 @@ type server struct {
 func Serve(ctx context.Context, cfg Config) {
 	s := &server{stream: files.NewStream(cfg.In, cfg.Out), clock: cfg.Clock, messages: json.NewEncoder(cfg.Err)}
 	if err := s.serve(ctx); err != nil {
-		s.tell(files.Message{Error: files.Escape(explain(err))})
+		s.tell(files.Message{Error: files.Escape(s.explain(err))})
+	}
+	if s.dir != nil {
+		s.dir.Close()
 	}
 	_, _ = io.Copy(io.Discard, cfg.In)
 }
@@ -68,7 +71,7 @@ func (s *server) serve(ctx context.Context) error {
 	}
 	operation, known := map[files.Operation]func(context.Context) error{
 		files.List: s.list, files.Get: s.get, files.Put: s.put, files.Remove: s.remove,
-		files.Import: s.importWorld, files.Export: s.exportWorld, files.SFTP: s.serveSFTP,
+		files.Import: s.importWorld, files.Export: s.exportWorld, files.SFTP: s.serveSFTP, files.Worlds: s.listWorlds,
 	}[s.Operation]
 	if !known {
 		return fmt.Errorf("the pod does not support the operation %q; use the kubectl-spawnery plugin version that matches the operator", s.Operation)
@@ -76,7 +79,6 @@ func (s *server) serve(ctx context.Context) error {
 	if err := s.open(); err != nil {
 		return err
 	}
-	defer s.dir.Close()
 	// A game starts on a settled claim, so a swap that is open beside it only adds a new world.
 	if s.ReadOnly == "" {
 		if err := Settle(ctx, s.dir.Root.Name()); err != nil {
@@ -125,7 +127,7 @@ func (s *server) path() string {
 }
 
 // explain adds the remedy to an error of the file system.
-func explain(err error) string {
+func (s *server) explain(err error) string {
 	text := err.Error()
 	failed, isPath := errors.AsType[*fs.PathError](err)
 	if isPath && failed.Error() == text {
@@ -137,8 +139,7 @@ func explain(err error) string {
 	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
 		return text + "; free some space with the files rm command, or raise storage.size"
 	case errors.Is(err, fs.ErrPermission):
-		return fmt.Sprintf("%s for user %d; set the group's server.user to the files' owner. On a node with SELinux, "+
-			"set the Network's defaults.seLinuxLevel and start the world once", text, os.Getuid())
+		return fmt.Sprintf("%s for user %d; %s", text, os.Getuid(), s.explainDenial(cmp.Or(failed, &fs.PathError{}).Path))
 	case isPath && failed.Err.Error() == "path escapes from parent":
 		// The package os does not export this error.
 		return failed.Path + " has a link that is absolute or leads out of the directory; specify the link's target instead"

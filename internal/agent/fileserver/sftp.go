@@ -49,7 +49,7 @@ func relative(name string) string { return path.Join(".", name) }
 // report also shows the cause in the owner's terminal, because a client may show only "Failure".
 func (h *sftpHandler) report(err error) error {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, fs.ErrExist) {
-		h.dir.Note(explain(err))
+		h.dir.Note(h.explain(err))
 	}
 	return err
 }

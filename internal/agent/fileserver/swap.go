@@ -13,6 +13,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"strings"
 
 	"golang.org/x/sys/unix"
 
@@ -178,9 +179,12 @@ func setAside(dir *files.Dir, world, into string) swap {
 
 // place moves the folders of a world to where it is played.
 func place(dir *files.Dir, from, world string) swap {
+	if isInsideWorld(dir, world) {
+		return swap{{merge, from, world}}
+	}
 	var plan swap
-	for i, folder := range foldersOf(dir, world) {
-		plan = append(plan, step{merge, datadir.WorldFolders(from)[i], folder})
+	for _, folder := range datadir.FoldersOf(dir.FS(), from) {
+		plan = append(plan, step{merge, folder, world + strings.TrimPrefix(folder, from)})
 	}
 	return plan
 }

@@ -3,6 +3,7 @@
 package fileserver
 
 import (
+	"context"
 	"path"
 	"slices"
 
@@ -50,6 +51,14 @@ func (s *server) findWorlds() []string {
 	return folders
 }
 
+func (s *server) listWorlds(context.Context) error {
+	var reply files.Reply
+	for _, world := range append(s.findWorlds(), s.mainWorld()) {
+		reply.Paths = append(reply.Paths, files.Escape(world))
+	}
+	return s.stream.Send(reply)
+}
+
 func isReserved(name string) bool {
 	return datadir.Within(name, replacedDir) || datadir.Within(name, datadir.ImportDir)
 }
@@ -65,11 +74,12 @@ func foldersOf(dir *files.Dir, world string) []string {
 	if isInsideWorld(dir, world) {
 		return []string{world}
 	}
-	return datadir.WorldFolders(world)
+	return datadir.FoldersOf(dir.FS(), world)
 }
 
+// isBukkit asks the spec first, because an earlier game leaves its bukkit.yml behind.
 func (s *server) isBukkit() bool {
-	return s.dir.Exists(path.Join(datadir.GameDir(s.dir.FS()), "bukkit.yml"))
+	return !s.LacksBukkit && s.dir.Exists(path.Join(datadir.GameDir(s.dir.FS()), "bukkit.yml"))
 }
 
 // nestsPluginWorlds reports whether plugins keep their worlds among a world's dimensions, as on Paper 26.
@@ -81,6 +91,7 @@ func (s *server) nestsPluginWorlds(world datadir.World) bool {
 // not converted yet, their own settings tell them from the dimensions of a data pack.
 func (s *server) pluginWorlds(world datadir.World) []string {
 	return slices.DeleteFunc(world.CustomDimensions(), func(folder string) bool {
-		return !s.nestsPluginWorlds(world) && !s.dir.Inspect(path.Join(world.Folder, folder)).IsLoneDimension()
+		folder = path.Join(world.Folder, folder)
+		return !s.dir.Exists(folder) || !s.nestsPluginWorlds(world) && !s.dir.Inspect(folder).IsLoneDimension()
 	})
 }

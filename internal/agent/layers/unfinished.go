@@ -21,7 +21,7 @@ func (j *job) markUnfinished() error {
 		if entry == nil || !entry.IsDir() || len(datadir.Inspect(j.data.FS(), name).Regions) == 0 {
 			return nil
 		}
-		main := mainFolder(strings.TrimPrefix(name, stagingDir+"/"))
+		main := strings.TrimPrefix(datadir.MainFolder(j.data.FS(), name), stagingDir+"/")
 		// A world that was not moved at all has no folder.
 		files, _ := fs.ReadDir(j.data.FS(), main)
 		var err error

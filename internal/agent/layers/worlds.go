@@ -36,8 +36,8 @@ func replaces(later, earlier datadir.World) bool {
 }
 
 // dimensionFolders returns the folders that an owner deletes to reset the dimensions of a world.
-func dimensionFolders(world datadir.World) []string {
-	folders := datadir.WorldFolders(world.Folder)[1:]
+func dimensionFolders(tree *os.Root, main string) []string {
+	world, folders := inspect(tree, main), datadir.FoldersOf(tree.FS(), main)[1:]
 	for _, name := range chunkFolders {
 		folders = append(folders, path.Join(world.Folder, name))
 	}
@@ -49,23 +49,13 @@ func dimensionFolders(world datadir.World) []string {
 	return folders
 }
 
-// mainFolder returns the main folder of the world to which a folder belongs.
-func mainFolder(name string) string {
-	for _, dimension := range datadir.BukkitDimensions {
-		if main, found := strings.CutSuffix(name, dimension.Suffix); found && path.Base(name) != dimension.Suffix {
-			return main
-		}
-	}
-	return name
-}
-
 // admitWorld returns fs.SkipDir for a directory of the layer that would be mixed with another world.
 func (c *layerCopier) admitWorld(name string) error {
 	if strings.HasPrefix(name, c.world+"/") || !inspect(c.tree, name).Exists() {
 		return nil
 	}
 	c.world = name
-	main := mainFolder(name)
+	main := datadir.MainFolder(c.tree.FS(), name)
 	if c.replacedLater(name) || c.replacedLater(main) {
 		c.log.Info("left out a world, because a later layer has another one", "path", name)
 		return fs.SkipDir
@@ -93,7 +83,7 @@ func (c *layerCopier) admitIfMissing(name, main string) error {
 	case mark.Size() > 0:
 		c.completing = append(c.completing, origin)
 	default:
-		c.copiedBefore = append(c.copiedBefore, dimensionFolders(inspect(c.tree, main))...)
+		c.copiedBefore = append(c.copiedBefore, dimensionFolders(c.tree, main)...)
 	}
 	return nil
 }
@@ -104,7 +94,7 @@ func (c *layerCopier) replacedLater(name string) bool {
 
 // existingFolder returns the first folder of a world that the data directory has, or "".
 func (c *layerCopier) existingFolder(main string) string {
-	for _, name := range datadir.WorldFolders(main) {
+	for _, name := range datadir.FoldersOf(c.data.FS(), main) {
 		if inspect(c.data.Root, name).Exists() {
 			return name
 		}

@@ -62,6 +62,7 @@ func TestWorldsAreNotMixed(t *testing.T) {
 		"a generated world gets none of three folders": {old, []layer{{ifMissing, bukkit.with(tree{"a.jar": ""})}}, old.with(tree{"a.jar": ""}), keptWorld},
 		"terrain without level.dat is a world":         {unsaved, []layer{{ifMissing, bukkit}}, unsaved, keptWorld},
 		"a Nether gets no other overworld":             {nether, []layer{{ifMissing, bukkit}}, nether, strings.Replace(keptWorld, "world", "world_nether", 1)},
+		"a world gets no dimension of another one":     {old, []layer{{ifMissing, bukkit.with(mapOf("new", "world_a_b/dimensions/a/b"))}}, old, keptWorld},
 		"a folder with only data packs gets the world": {pack, []layer{{ifMissing, bukkit}}, bukkit.with(pack), ""},
 		"a world gets data packs":                      {old, []layer{{ifMissing, pack}}, old.with(pack), ""},
 		"a world with another name is added":           {old, []layer{{ifMissing, mapOf("new", "maps/[a]")}}, old.with(mapOf("new", "maps/[a]")), ""},

@@ -3,6 +3,7 @@
 package files
 
 import (
+	"archive/tar"
 	"bufio"
 	"cmp"
 	"context"
@@ -126,11 +127,30 @@ func (in *invocation) save(entry files.Entry, content io.Reader, local string) e
 		return err
 	}
 	defer dir.Close()
-	if entry.IsWorld && dir.IsWorld(".") {
-		return fmt.Errorf("%s already contains a world, and a copy would mix the two; specify another folder", local)
-	}
 	dir.Note = in.note
-	return dir.Unpack(content)
+	return unpackUnmixed(dir, entry, content, local)
+}
+
+// unpackUnmixed refuses to write into a local world. It does so before the first file for the worlds that
+// the pod names, and otherwise when it reaches the world's folder.
+func unpackUnmixed(dir *files.Dir, entry files.Entry, content io.Reader, local string) error {
+	wouldMix := func(folder string) error {
+		return fmt.Errorf("%s already contains a world, and a copy would mix the two; specify another folder", filepath.Join(local, folder))
+	}
+	if entry.IsWorld && dir.IsWorld(".") {
+		return wouldMix(".")
+	}
+	for _, world := range entry.Worlds {
+		if world = files.Unescape(world); dir.Inspect(world).HasParts() {
+			return wouldMix(world)
+		}
+	}
+	return files.EachEntry(content, func(header *tar.Header, content io.Reader) error {
+		if header.Typeflag == tar.TypeDir && header.Name != "." && dir.IsWorld(header.Name) {
+			return wouldMix(header.Name)
+		}
+		return dir.Store(header, content)
+	})
 }
 
 func saveTar(entry files.Entry, content io.Reader, local string) error {

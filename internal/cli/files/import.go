@@ -19,7 +19,7 @@ func importCommand(in *invocation) (*cobra.Command, action) {
 	cmd := &cobra.Command{
 		Use:   "import TARGET ZIP_OR_FOLDER",
 		Short: "Replace the world with one from this machine",
-		Long: "Finds the world in a zip, a .tar.gz, a .tar or a folder, at any depth. If Bukkit's Nether and End\n" +
+		Long: "Finds the world in a zip, a .tar.gz, a .tar or a folder, at any depth. If Bukkit's dimension\n" +
 			"folders are next to it, they are imported too. The world is replaced completely or not at all.\n" +
 			"Worlds that plugins have created are not changed. The old world is moved to\n" +
 			"replaced-worlds/, so the claim needs room for the old and the new world.",

@@ -189,3 +189,55 @@ func TestImportWarnsOfAGuessedEncoding(t *testing.T) {
 	h.succeeds("import survival unicode", "Imported")
 	tree{region: "", "表.zip": ""}.Expect(t, h.claim+"/world")
 }
+
+func TestLeftoverBukkitFileDoesNotHideTheNether(t *testing.T) {
+	const converted, kept = "world/DIM-1/" + region, "world_nether/DIM-1/" + region
+	for spec, want := range map[string]string{
+		`{"env": [{"name": "TYPE", "value": "FABRIC"}]}`:                                   converted,
+		`{"env": [{"name": "MODPACK_PLATFORM", "value": "MODRINTH"}]}`:                     converted,
+		`{"server": {"flavor": "Vanilla"}}`:                                                converted,
+		`{"server": {"flavor": "Fabric"}, "env": [{"name": "TYPE", "value": "ARCLIGHT"}]}`: kept,
+		`{"server": {"flavor": "Custom"}, "env": [{"name": "TYPE", "value": "CUSTOM"}]}`:   kept,
+		`{"env": [{"name": "TYPE", "value": "PAPER"}]}`:                                    kept,
+	} {
+		h := newHarness(t, tree{"bukkit.yml": "", "world/level.dat": "old"}, tree{"in/w/level.dat": "l", "in/w_nether/DIM-1/" + region: "lava"})
+		h.changeSpec(spec)
+		h.succeeds("import survival in", "Imported")
+		h.expectInUse(tree{"bukkit.yml": "", "world/level.dat": "l", want: "lava"})
+	}
+}
+
+// Before 26.1, Paper keeps the dimension of a data pack in LEVEL_NAMESPACE_NAME.
+const mine, moon = "_pack_mine/dimensions/pack/mine/" + region, "_pack_moon/dimensions/pack/moon/" + region
+
+func TestDimensionsOfDataPacksMoveWithTheirWorld(t *testing.T) {
+	old := tree{"bukkit.yml": "", "world/level.dat": "old", "world" + mine: "old", "world" + moon: "old", "world_of_fun/level.dat": "other"}
+	source := tree{"in/w/level.dat": "new", "in/w_pack_mine/level.dat": "new", "in/w" + mine: "new"}
+	want := tree{"bukkit.yml": "", "world/level.dat": "new", "world_pack_mine/level.dat": "new", "world" + mine: "new", "world_of_fun/level.dat": "other"}
+	h := newHarness(t, old, source)
+	for _, local := range []string{"in/w", "in"} {
+		undo := h.replaces("import survival " + local)
+		h.expectInUse(want)
+		h.replaces(undo)
+		h.expectInUse(old)
+	}
+	h.succeeds("export survival out.zip", "Exported")
+	h.succeeds("put survival in/w/. world --replace-worlds", "The old worlds are kept")
+	h.expectInUse(tree{"bukkit.yml": "", "world/level.dat": "new", "world_of_fun/level.dat": "other"})
+	h.replaces("import survival out.zip")
+	h.expectInUse(old)
+}
+
+func TestDimensionOfADataPackIsConvertedForOtherGames(t *testing.T) {
+	h := newHarness(t, nil, tree{"in/w/level.dat": "new", "in/w_pack_mine/level.dat": "new", "in/w" + mine: "new"})
+	h.succeeds("import survival in", "converted")
+	h.expectInUse(tree{"world/level.dat": "new", "world/dimensions/pack/mine/" + region: "new"})
+}
+
+func TestDimensionOfADataPackIsMixedWithNoOtherWorld(t *testing.T) {
+	onClaim := tree{"bukkit.yml": "", "world_pack_mine/level.dat": "a plugin's", "world" + moon: "left"}
+	h := newHarness(t, onClaim, tree{"world/level.dat": "new", "world" + mine: "new"})
+	h.fails("import survival world", "needs the folder world_pack_mine")
+	h.fails("put survival world /", "would mix")
+	onClaim.Expect(t, h.claim)
+}

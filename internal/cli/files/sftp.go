@@ -54,7 +54,7 @@ func (in *invocation) serveSFTP(ctx context.Context, listener net.Listener) erro
 	if in.target.IsEphemeral() {
 		r.access, r.slots = remote.Read, make(chan struct{}, maxAgentConnections)
 	}
-	if _, err := r.session(ctx); err != nil {
+	if _, _, err := r.session(ctx); err != nil {
 		return err
 	}
 	defer func() { r.current.Close(ctx) }()
@@ -74,28 +74,41 @@ type relay struct {
 
 	mu      sync.Mutex
 	current *remote.Session
+	// worlds are those that the claim had when the current session began.
+	worlds []string
 }
 
-func (r *relay) session(ctx context.Context) (*remote.Session, error) {
+// session returns the current session, and its worlds.
+func (r *relay) session(ctx context.Context) (*remote.Session, []string, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.current != nil && r.current.IsCurrent(ctx) {
-		return r.current, nil
+		return r.current, r.worlds, nil
 	}
 	opened, err := r.in.connector.Open(ctx, r.in.target.Name, r.access)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	r.current = opened
+	r.current, r.worlds = opened, nil
 	switch t := opened.Target; {
 	case t.IsEphemeral():
 		r.in.note(t.Name + " is ephemeral, so its files are read-only.")
 	case t.Server() != "":
 		r.in.note("The game is running, so the world folders are read-only.")
+		r.worlds = worldsIn(ctx, opened)
 	case t.World != nil:
 		r.in.note("The game is not running. The world cannot start until you press Ctrl-C, or until a minute after the last SFTP client has disconnected.")
 	}
-	return opened, nil
+	return opened, r.worlds, nil
+}
+
+// worldsIn returns nil if the pod cannot tell. Each connection then protects all worlds that it finds.
+func worldsIn(ctx context.Context, session *remote.Session) []string {
+	var reply files.Reply
+	if session.Call(ctx, files.Request{Operation: files.Worlds}, func(stream files.Stream) error { return stream.Receive(&reply) }) != nil {
+		return nil
+	}
+	return reply.Paths
 }
 
 func (r *relay) serve(ctx context.Context, client io.ReadWriter) {
@@ -106,9 +119,9 @@ func (r *relay) serve(ctx context.Context, client io.ReadWriter) {
 		r.in.note(fmt.Sprintf("A connection was refused. Limit your client to %d connections.", cap(r.slots)))
 		return
 	}
-	session, err := r.session(ctx)
+	session, worlds, err := r.session(ctx)
 	if err == nil {
-		err = session.Call(ctx, files.Request{Operation: files.SFTP}, func(stream files.Stream) error { return join(client, stream) })
+		err = session.Call(ctx, files.Request{Operation: files.SFTP, KnownWorlds: worlds}, func(stream files.Stream) error { return join(client, stream) })
 	}
 	if err != nil && ctx.Err() == nil {
 		r.in.note("A connection has failed: " + err.Error())

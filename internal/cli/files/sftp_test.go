@@ -14,6 +14,7 @@ import (
 
 	"github.com/pkg/sftp"
 	"golang.org/x/crypto/ssh"
+	"golang.org/x/sys/unix"
 )
 
 // offer is a running "files sftp".
@@ -115,4 +116,28 @@ func TestSFTPChangesAWorldOnlyAfterItsGameHasStopped(t *testing.T) {
 	onClaim.Expect(t, h.claim)
 	h.must(h.client.Delete(t.Context(), pod), writeAt(h.connect(o), "world/level.dat", 0, "new"))
 	tree{"level.dat": "new"}.Expect(t, h.claim+"/world")
+}
+
+func TestSecondConnectionFinishesANewWorldUntilTheGameOpensIt(t *testing.T) {
+	h := newHarness(t, tree{"world/level.dat": "main", "creative/level.dat": "other"}, nil)
+	h.startWorld()
+	o := h.offer()
+	first := h.connect(o)
+	h.must(first.MkdirAll("arena/region"), writeAt(first, "arena/level.dat", 0, "l"), writeAt(first, "arena/session.lock", 0, "s"))
+	second := h.connect(o)
+	h.must(writeAt(second, "arena/region/r.0.0.mca", 0, "r"))
+	if writeAt(second, "creative/level.dat", 0, "x") == nil {
+		t.Error("a world that existed before was changed")
+	}
+
+	lock, err := os.OpenFile(h.claim+"/arena/session.lock", os.O_WRONLY, 0)
+	h.must(err)
+	defer func() { _ = lock.Close() }()
+	// This kind of lock also holds against its own process.
+	h.must(unix.FcntlFlock(lock.Fd(), unix.F_OFD_SETLK, &unix.Flock_t{Type: unix.F_WRLCK}))
+	for i, client := range []*sftp.Client{first, second, h.connect(o)} {
+		if writeAt(client, "arena/region/r.0.0.mca", 0, "x") == nil {
+			t.Errorf("connection %d has changed a world that the game has open", i+1)
+		}
+	}
 }

@@ -194,3 +194,16 @@ func (h *harness) expectZip(want tree) {
 	}
 	h.must(archive.Close())
 }
+
+func TestGetOfTheDirectoryMixesNoLocalWorld(t *testing.T) {
+	// The pod does not name the last world in advance, like that of an earlier release.
+	for local, remote := range map[string]string{"world": "world", "world_nether/DIM-1": "world", "a/b/c/d/arena": "a/b/c/d/arena"} {
+		earlier := tree{"copy/" + local + "/region/r.5.5.mca": "one"}
+		h := newHarness(t, tree{"banned-ips.json": "", remote + "/level.dat": "two", remote + "/region/r.0.0.mca": "two"}, earlier)
+		h.fails("get survival / copy", "copy/"+remote+" already contains a world")
+		earlier.Expect(t, ".")
+	}
+	h := newHarness(t, tree{"world/level.dat": "two"}, tree{"copy/other/level.dat": "one"})
+	h.succeeds("get survival / copy", "Copied")
+	tree{"other/level.dat": "one", "world/level.dat": "two"}.Expect(t, "copy")
+}

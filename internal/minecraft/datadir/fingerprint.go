@@ -19,7 +19,7 @@ const (
 // so that a named pipe is never opened.
 func Fingerprint(data fs.FS) int64 {
 	var sum int64
-	for _, folder := range WorldFolders(MainWorld(data)) {
+	for _, folder := range FoldersOf(data, MainWorld(data)) {
 		if info, err := fs.Stat(data, folder); err == nil && info.IsDir() {
 			sum += fingerprintOf(data, folder, maxFingerprintDepth)
 		}

@@ -110,10 +110,10 @@ func (w World) NestsOverworld() bool {
 }
 
 // CustomDimensions returns the folders that plugins, mods and data packs have added to dimensions/,
-// relative to Folder.
+// relative to Folder. PackDimensions have the path that they get in the Vanilla layout.
 func (w World) CustomDimensions() []string {
 	var folders []string
-	for _, d := range w.Dimensions {
+	for _, d := range slices.Concat(w.Dimensions, w.PackDimensions()) {
 		if Within(d.inside, dimensionsDir) && !slices.Contains([]string{overworld, nether, end}, d.ID) {
 			folders = append(folders, d.inside)
 		}
@@ -128,7 +128,7 @@ type Move struct{ From, To string }
 // only what the world's game has ignored. Paper converts such a world back by itself.
 func (w World) ToVanilla() []Move {
 	var moves, drops []Move
-	for _, d := range w.Dimensions {
+	for _, d := range slices.Concat(w.Dimensions, w.PackDimensions()) {
 		if to := path.Join(w.Folder, d.inside); to != d.Folder {
 			moves, drops = append(moves, Move{d.Folder, to}), append(drops, Move{From: strings.TrimSuffix(d.Folder, "/"+d.inside)})
 		}

@@ -24,7 +24,7 @@ const (
 // main world's name with the Suffix (PaperMC/docs 9bca0c06, migration.md).
 var BukkitDimensions = []struct{ Suffix, Folder, ID string }{{"_nether", "DIM-1", nether}, {"_the_end", "DIM1", end}}
 
-// WorldFolders returns the folders that a world may have, beginning with its main one.
+// WorldFolders returns the folders that any world may have, beginning with its main one. See also FoldersOf.
 func WorldFolders(world string) []string {
 	folders := []string{world}
 	for _, dimension := range BukkitDimensions {

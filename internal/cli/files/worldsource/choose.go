@@ -18,11 +18,7 @@ const maxListed = 10
 var archiveName = regexp.MustCompile(`(?i)\.(zip|tar|tar\.gz|tgz)$`)
 
 // choose returns the one world among the files. choice may be empty, or name a part of a world.
-func choose(names []string, choice string) (datadir.World, error) {
-	listing := datadir.Listing{}
-	for _, name := range names {
-		listing.Add(name)
-	}
+func choose(listing datadir.Listing, names []string, choice string) (datadir.World, error) {
 	worlds := candidates(listing)
 	listed := fmt.Sprintf("%q", worlds[:min(len(worlds), maxListed)])
 	switch {
@@ -61,16 +57,16 @@ func candidates(listing datadir.Listing) []string {
 	}
 	worlds := datadir.Find(listing, ".", -1)
 	needsLevel := slices.ContainsFunc(worlds, func(world datadir.World) bool { return world.HasLevel })
-	var folders []string
+	var folders, parts []string
 	for _, world := range worlds {
-		if world.HasLevel == needsLevel && !slices.ContainsFunc(folders, func(earlier string) bool { return isPartOf(earlier, world.Folder) }) {
-			folders = append(folders, world.Folder)
+		if world.HasLevel == needsLevel && !isPartOf(parts, world.Folder) {
+			folders, parts = append(folders, world.Folder), append(parts, datadir.FoldersOf(listing, world.Folder)...)
 		}
 	}
 	return folders
 }
 
 // isPartOf reports whether one of a world's folders has a path.
-func isPartOf(world, name string) bool {
-	return slices.ContainsFunc(datadir.WorldFolders(world), func(folder string) bool { return datadir.Within(name, folder) })
+func isPartOf(folders []string, name string) bool {
+	return slices.ContainsFunc(folders, func(folder string) bool { return datadir.Within(name, folder) })
 }

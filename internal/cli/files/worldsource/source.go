@@ -35,7 +35,9 @@ type World struct {
 	// Version is the Minecraft version that has saved it, or "".
 	Version string
 
+	// folder is the first of folders.
 	folder  string
+	folders []string
 	members []member
 	// each visits at least the members.
 	each    func(files.Visitor) error
@@ -90,7 +92,7 @@ func (w *World) Close() {
 	}
 }
 
-// readFolders also takes the Nether and the End that Bukkit keeps beside a world's own folder.
+// readFolders also takes the dimensions that Bukkit keeps beside a world's own folder.
 func (w *World) readFolders(local, choice string) error {
 	absolute, err := filepath.Abs(local)
 	if err != nil {
@@ -99,8 +101,9 @@ func (w *World) readFolders(local, choice string) error {
 	if world := datadir.Inspect(os.DirFS(local), "."); !world.Exists() || choice != "" && !world.HasLevel {
 		return w.readFolder(local, ".")
 	}
-	for _, folder := range datadir.WorldFolders(absolute) {
-		if err := w.readFolder(folder, filepath.Base(folder)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	parent := filepath.Dir(absolute)
+	for _, folder := range datadir.FoldersOf(os.DirFS(parent), filepath.Base(absolute)) {
+		if err := w.readFolder(filepath.Join(parent, folder), folder); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 	}
@@ -125,20 +128,22 @@ func isClutter(name string) bool {
 	return base == datadir.SessionLock || base == ".DS_Store" || strings.HasPrefix(base, "._") || slices.Contains(strings.Split(name, "/"), "__MACOSX")
 }
 
-func (w *World) has(name string) bool { return isPartOf(w.folder, name) && !isClutter(name) }
+func (w *World) has(name string) bool { return isPartOf(w.folders, name) && !isClutter(name) }
 
 func (w *World) keepWorld(choice string) error {
 	var names []string
+	listing := datadir.Listing{}
 	for _, m := range w.members {
 		if !m.Mode.IsDir() && !isClutter(m.Name) {
 			names = append(names, m.Name)
+			listing.Add(m.Name)
 		}
 	}
-	world, err := choose(names, choice)
+	world, err := choose(listing, names, choice)
 	if err != nil {
 		return err
 	}
-	if w.folder = world.Folder; w.folder != "." {
+	if w.folder, w.folders = world.Folder, datadir.FoldersOf(listing, world.Folder); w.folder != "." {
 		w.Total.Name = path.Base(w.folder)
 	}
 	w.Total.IsDimension, w.Total.Terrain = world.IsLoneDimension(), world.Terrain()
