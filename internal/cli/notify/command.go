@@ -29,7 +29,8 @@ While the network is healthy, it can call a heartbeat URL once a minute. It need
 
 It reads its URLs from these variables, and never prints them:
 SPAWNERY_DISCORD_URL, SPAWNERY_SLACK_URL, SPAWNERY_NTFY_URL, SPAWNERY_WEBHOOK_URL, SPAWNERY_HEARTBEAT_URL.
-In the cluster, they are the keys of the spawnery-notify Secret.`,
+SPAWNERY_CA_CERT can hold the PEM certificate of a private CA, which is then trusted too.
+In the cluster, these variables are the keys of the spawnery-notify Secret.`,
 		Example: `  # Run it in the cluster. It sends a test message when it starts.
   kubectl create secret generic spawnery-notify -n minecraft --from-literal=SPAWNERY_DISCORD_URL=URL
   kubectl spawnery notify --manifest -n minecraft | kubectl apply -f -

@@ -5,16 +5,13 @@ package notify
 import (
 	"bytes"
 	"context"
-	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"net/url"
 	"slices"
 	"strings"
-	"syscall"
 	"time"
 )
 
@@ -63,11 +60,16 @@ func variableNames() string {
 // endpoint is a service with its URL. No error quotes any part of that URL, or the service's answer.
 type endpoint struct {
 	service
-	url string
+	url    string
+	client *http.Client
 }
 
 // endpointsOf takes the entries of os.Environ.
 func endpointsOf(environment []string) ([]endpoint, error) {
+	client, err := clientOf(environment)
+	if err != nil {
+		return nil, err
+	}
 	var endpoints []endpoint
 	for _, entry := range environment {
 		name, value, _ := strings.Cut(entry, "=")
@@ -79,6 +81,7 @@ func endpointsOf(environment []string) ([]endpoint, error) {
 		if err != nil {
 			return nil, err
 		}
+		found.client = client
 		endpoints = append(endpoints, found)
 	}
 	if len(endpoints) == 0 {
@@ -101,11 +104,8 @@ func parseEndpoint(name, value string) (endpoint, error) {
 		query.Set(key, value)
 		address.RawQuery = query.Encode()
 	}
-	return endpoint{services[at], address.String()}, nil
+	return endpoint{service: services[at], url: address.String()}, nil
 }
-
-// web follows no redirect, which would turn a POST into a GET and pass the URL on as the Referer.
-var web = &http.Client{Timeout: requestTimeout, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 
 // reply is the zero value if the service did not answer.
 type reply struct {
@@ -118,9 +118,9 @@ func (e endpoint) call(ctx context.Context, m message) (reply, error) {
 	if err != nil {
 		return reply{}, fmt.Errorf("%s: the request cannot be built; check the URL", e.variable)
 	}
-	response, err := web.Do(request)
+	response, err := e.client.Do(request)
 	if err != nil {
-		return reply{}, fmt.Errorf("%s: %s; check the URL, and that no firewall or NetworkPolicy blocks the request", e.variable, describeFailure(err))
+		return reply{}, fmt.Errorf("%s: %s", e.variable, describeFailure(err))
 	}
 	defer response.Body.Close()
 	answer, remedy := reply{response.StatusCode, response.Header}, "check the URL"
@@ -153,22 +153,6 @@ func (e endpoint) request(ctx context.Context, m message) (*http.Request, error)
 		request.Header.Set("User-Agent", e.userAgent)
 	}
 	return request, nil
-}
-
-// describeFailure replaces the text of an error, which contains the URL or its host.
-func describeFailure(err error) string {
-	var errno syscall.Errno
-	switch {
-	case errors.As(err, new(*net.DNSError)):
-		return "the host name cannot be resolved"
-	case errors.As(err, new(*tls.CertificateVerificationError)):
-		return "the certificate is not trusted"
-	case errors.Is(err, context.DeadlineExceeded):
-		return "no answer within " + requestTimeout.String()
-	case errors.As(err, &errno):
-		return errno.Error()
-	}
-	return "the connection failed"
 }
 
 // wait returns the pause that the service asks for. Discord also announces one before it refuses a request.
