@@ -24,7 +24,7 @@ const (
 	ConditionFieldsIgnored = "FieldsIgnored"
 	// ConditionBackingOff indicates whether failed starts or repeated crashes delay the next start.
 	ConditionBackingOff = "BackingOff"
-	// ConditionCrashing is True while the servers of a group keep crashing or freezing after they were
+	// ConditionCrashing is True while the servers of a group keep crashing, freezing or stopping after they were
 	// Ready, and is absent otherwise.
 	ConditionCrashing = "Crashing"
 	// ConditionDegraded indicates whether the servers or proxies of a group keep failing to start.
@@ -240,6 +240,7 @@ const (
 	ReasonNoRecentFailures       = "NoRecentFailures"
 	ReasonGaveUp                 = "GaveUp"
 	ReasonRepeatedCrashes        = "RepeatedCrashes"
+	ReasonRepeatedStops          = "RepeatedStops"
 	ReasonNodeDraining           = "NodeDraining"
 	ReasonNoNodesDraining        = "NoNodesDraining"
 	ReasonStorageResized         = "StorageResized"

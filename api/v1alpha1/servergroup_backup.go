@@ -182,6 +182,14 @@ type BackupPolicyStatus struct {
 	// +optional
 	NextDrillScheduleTime *metav1.Time `json:"nextDrillScheduleTime,omitempty"`
 
+	// failureReason is the reason of the failed Backup that the BackedUp condition reports, such as
+	// WrongPassword.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=1024
+	FailureReason string `json:"failureReason,omitempty"`
+
 	// repositoryID is restic's ID of the repository, as reported by the last backup or restore. When it
 	// changes, the entries in worlds are reset.
 	//

@@ -34,6 +34,30 @@ type CrashSeries struct {
 	LastReadySeconds int32 `json:"lastReadySeconds,omitempty"`
 }
 
+// MaxShortRuns is the maximum length of status.shortRuns.
+const MaxShortRuns = 16
+
+// ShortRuns counts the runs of a game that followed each other, and stopped or crashed soon after the
+// game became Ready. A finished round is not counted, and neither is a stop that deletes the pod.
+type ShortRuns struct {
+	// ordinal is the ordinal of the world. It is unset in an Ephemeral group.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=0
+	Ordinal *int32 `json:"ordinal,omitempty"`
+
+	// count is the number of runs. It is cleared when the game stays up.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	Count int32 `json:"count,omitempty"`
+
+	// lastEndedAt is the time at which the latest of them ended.
+	//
+	// +required
+	LastEndedAt *metav1.Time `json:"lastEndedAt,omitempty"`
+}
+
 // ServerPreference names the servers of a group that new players get first.
 //
 // +kubebuilder:validation:Enum=Current;Outdated

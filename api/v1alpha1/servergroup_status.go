@@ -161,6 +161,15 @@ type ServerGroupStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Series of crashes"
 	CrashSeries CrashSeries `json:"crashSeries,omitzero"`
 
+	// shortRuns counts the consecutive runs of the game that ended soon after it became Ready. A
+	// Persistent group has an entry for each such world, and an Ephemeral group has at most one.
+	//
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=16
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Short runs"
+	ShortRuns []ShortRuns `json:"shortRuns,omitempty"`
+
 	// preferredServers says which servers receive new players first during a RollingUpdate. It is
 	// Current once a server with the new spec has been Ready for update.minReadySeconds, and Outdated
 	// while a crash has paused the rollout. Otherwise it is unset.

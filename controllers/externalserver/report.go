@@ -209,13 +209,7 @@ func reportForwarding(conditions *status.Conditions, external *v1alpha1.External
 // reportHealth sets Reconciling or Stalled. A server that is down never counts as failed, because it
 // is used again as soon as it answers.
 func reportHealth(conditions *status.Conditions) {
-	for _, kind := range []string{v1alpha1.ConditionAccepted, v1alpha1.ConditionReachable, v1alpha1.ConditionForwardingActive, v1alpha1.ConditionJoinable} {
-		if condition, _ := conditions.Get(kind); condition.Status == metav1.ConditionFalse {
-			conditions.SummarizeProblem(condition)
-			return
-		}
-	}
-	if ready, _ := conditions.Get(v1alpha1.ConditionReady); ready.Status != metav1.ConditionTrue {
+	if ready, _ := conditions.Get(v1alpha1.ConditionReady); !conditions.Summarize() && ready.Status != metav1.ConditionTrue {
 		conditions.Reconciling(ready)
 	}
 }

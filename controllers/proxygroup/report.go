@@ -30,8 +30,7 @@ import (
 const maxListedGroups = 5
 
 // report writes the group's status and records events for changed conditions. It may postpone a
-// write that changes only the player count. It returns the delay until the write should be tried
-// again.
+// write that changes only the player count. It returns the delay until it must run again, or 0.
 func (r *Reconciler) report(
 	ctx context.Context, group *v1alpha1.ProxyGroup, observed observation, decided plan, outcome result.Outcome,
 ) (time.Duration, error) {
@@ -49,10 +48,8 @@ func (r *Reconciler) report(
 	reportRoutes(conditions, group, observed)
 	reportLogins(conditions, observed)
 	scaling := reportScaling(conditions, group, decided.size)
-	reportHealth(conditions, group, observed)
 	address, err := r.address(ctx, group, observed.service, ready)
 	status := v1alpha1.ProxyGroupStatus{
-		Conditions:         conditions.List(),
 		ObservedGeneration: new(group.Generation),
 		Phase:              v1alpha1.GroupPending,
 		ReadyReplicas:      new(int32(len(ready))),
@@ -66,6 +63,7 @@ func (r *Reconciler) report(
 	case len(ready) >= int(group.MinReplicas()):
 		status.Phase = v1alpha1.GroupReady
 	}
+	due := reportHealth(conditions, group, &status, observed)
 	failed := errors.Join(outcome.Err, err)
 	changed := !equality.Semantic.DeepEqual(before, status)
 	if wait := r.pacer.Wait(group.UID, observed.now); wait > 0 && changed && onlyPlayersChanged(before, status) {
@@ -82,7 +80,7 @@ func (r *Reconciler) report(
 		r.pacer.RecordWrite(group.UID, observed.now)
 	}
 	conditions.RecordEvents(r.Events, group)
-	return 0, failed
+	return due, failed
 }
 
 func onlyPlayersChanged(before, after v1alpha1.ProxyGroupStatus) bool {

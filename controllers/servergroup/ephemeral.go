@@ -47,12 +47,12 @@ func (e *ephemeral) act(ctx context.Context, decided *plan.Plan) result.Outcome 
 
 // report counts a rollout as in progress only until one new server has stayed up, because it can wait
 // for players for hours.
-func (e *ephemeral) report(conditions *status.Conditions, _ *v1alpha1.ServerGroupStatus, decided plan.Plan, _ result.Outcome) {
+func (e *ephemeral) report(conditions *status.Conditions, built *v1alpha1.ServerGroupStatus, decided plan.Plan, _ result.Outcome) {
 	reportLimit(conditions, decided)
 	awaitsRollout := decided.Rollout.OnTrial || decided.Rollout.Progress.Old > 0 && !slices.ContainsFunc(e.observed.servers, func(s model.Server) bool {
 		return s.Spec == model.SpecCurrent && s.Phase == v1alpha1.ServerReady
 	})
-	conditions.SummarizeGroup(status.GroupProgress{SpecIsNew: specIsNew(e.group), AwaitsRollout: awaitsRollout})
+	conditions.SummarizeGroup(status.GroupProgress{SpecIsNew: specIsNew(e.group), AwaitsRollout: awaitsRollout, Outage: e.outage(conditions, *built)})
 }
 
 // reportLimit sets the ScalingLimited condition, which shows whether maxReplicas or a pin keeps the

@@ -97,5 +97,6 @@ func (p *persistent) report(conditions *status.Conditions, built *v1alpha1.Serve
 	built.Backup = p.backups.Report(conditions, decided)
 	conditions.SummarizeGroup(status.GroupProgress{
 		SpecIsNew: specIsNew(p.group), AwaitsRollout: decided.Rollout.Progress.RollingOut() && !decided.UpdateDeferred(),
+		Outage: p.outage(conditions, *built),
 	})
 }

@@ -25,11 +25,12 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/rollout"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/scaling"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
-// report writes the group's status and records events for changed conditions. If it postpones the
-// write, it returns the delay until the write should be tried again.
+// report writes the group's status and records events for changed conditions. It returns the
+// delay until it must run again, such as for a postponed write, or 0.
 func (r *Reconciler) report(
 	ctx context.Context, group *v1alpha1.ServerGroup, observed observation, decided plan.Plan, outcome result.Outcome,
 ) (time.Duration, error) {
@@ -38,10 +39,11 @@ func (r *Reconciler) report(
 	}
 	previous := group.Status
 	status, conditions := nextStatus(group, observed, decided, outcome)
+	due := outageRecheck(group, status, &observed)
 	// The decision neither causes nor hastens a write. It is written together with other changes.
 	previous.Decision = status.Decision
 	if equality.Semantic.DeepEqual(previous, status) {
-		return 0, outcome.Err
+		return due, outcome.Err
 	}
 	if wait := r.limits.delay(group.UID, previous, status, observed.now); wait > 0 {
 		return wait, outcome.Err
@@ -58,7 +60,7 @@ func (r *Reconciler) report(
 	r.limits.record(group.UID, observed.now)
 	conditions.RecordEvents(r.Events, group)
 	worlds.RecordEvents(ctx, r.Events, group, status.Worlds)
-	return 0, outcome.Err
+	return due, outcome.Err
 }
 
 func nextStatus(
@@ -101,6 +103,7 @@ func buildStatus(group *v1alpha1.ServerGroup, observed observation, decided plan
 		ObservedRetry:       cmp.Or(plan.RequestedRetry(group), previous.ObservedRetry),
 		ObservedPodHash:     cmp.Or(observed.podHash, previous.ObservedPodHash),
 		CrashSeries:         decided.CrashSeries(),
+		ShortRuns:           decided.ShortRunsStatus(),
 		PreferredServers:    decided.Rollout.Preferred,
 		IdentitySource:      observed.holds.group.Record.Identity,
 		LastStart:           observed.holds.group.Record.LastStart,
@@ -260,13 +263,25 @@ func withUnready(message string, decided plan.Plan) string {
 	return strings.Join(append([]string{message}, shorten.List(decided.Unready, maxListedServers)...), "; ")
 }
 
-// reportCrashing sets the condition Crashing during a series of crashes.
+// reportCrashing sets the condition Crashing during a series of crashes or of short runs.
 func reportCrashing(conditions *status.Conditions, group *v1alpha1.ServerGroup, decided plan.Plan) {
 	if crashes := decided.Crashes; crashes.Repeated() {
 		conditions.True(v1alpha1.ConditionCrashing, v1alpha1.ReasonRepeatedCrashes, fmt.Sprintf(
 			"servers have crashed or frozen %d times after they were Ready, the last at %s. To see the causes, run: kubectl spawnery why servergroup/%s -n %s",
 			crashes.Count, model.FormatTime(crashes.LastAt), group.Name, group.Namespace))
+		return
 	}
+	if len(decided.ShortRuns) == 0 || !decided.ShortRuns[0].Repeated() {
+		return
+	}
+	runs, game := decided.ShortRuns[0], "the game"
+	if runs.Ordinal != model.NoOrdinal {
+		game += " of " + naming.PersistentServerName(group.Name, int32(runs.Ordinal))
+	}
+	conditions.True(v1alpha1.ConditionCrashing, v1alpha1.ReasonRepeatedStops, fmt.Sprintf(
+		"%s has stopped by itself %d times in a row, each time within %.0f seconds of becoming Ready, the last at %s. "+
+			"Look in the game's log for a plugin, mod or script that stops it. This ends when the game stays up for that long",
+		game, runs.Count, runs.StaysUpAfter().Seconds(), model.FormatTime(runs.LastAt)))
 }
 
 func reportFailures(conditions *status.Conditions, decided plan.Plan) {

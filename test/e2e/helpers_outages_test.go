@@ -28,8 +28,9 @@ import (
 const (
 	// judgedFor is how long an outage continues after it must have been reported.
 	judgedFor = 30 * time.Second
-	// clearingLimit includes the two minutes that the notifier waits before it posts the end of an Error.
-	clearingLimit = 5 * time.Minute
+	// clearingLimit includes two minutes in which a game that kept stopping must stay up, and the two that the
+	// notifier waits before it posts the end of an Error.
+	clearingLimit = 7 * time.Minute
 	// The bot waits botPatience for a server, and botPause before its next attempt.
 	botPatience, botPause = 20 * time.Second, 5 * time.Second
 

@@ -210,6 +210,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.ServicePortApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("SessionServerLimits"):
 		return &apiv1alpha1.SessionServerLimitsApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("ShortRuns"):
+		return &apiv1alpha1.ShortRunsApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Sleep"):
 		return &apiv1alpha1.SleepApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Storage"):

@@ -3419,6 +3419,13 @@ spec:
                   is set.
                 minProperties: 1
                 properties:
+                  failureReason:
+                    description: |-
+                      failureReason is the reason of the failed Backup that the BackedUp condition reports, such as
+                      WrongPassword.
+                    maxLength: 1024
+                    minLength: 1
+                    type: string
                   lastDrillScheduleTime:
                     description: lastDrillScheduleTime is the last time at which scheduled
                       drills were due.
@@ -4082,6 +4089,38 @@ spec:
                     format: date-time
                     type: string
                 type: object
+              shortRuns:
+                description: |-
+                  shortRuns counts the consecutive runs of the game that ended soon after it became Ready. A
+                  Persistent group has an entry for each such world, and an Ephemeral group has at most one.
+                items:
+                  description: |-
+                    ShortRuns counts the runs of a game that followed each other, and stopped or crashed soon after the
+                    game became Ready. A finished round is not counted, and neither is a stop that deletes the pod.
+                  properties:
+                    count:
+                      description: count is the number of runs. It is cleared when
+                        the game stays up.
+                      format: int32
+                      minimum: 1
+                      type: integer
+                    lastEndedAt:
+                      description: lastEndedAt is the time at which the latest of
+                        them ended.
+                      format: date-time
+                      type: string
+                    ordinal:
+                      description: ordinal is the ordinal of the world. It is unset
+                        in an Ephemeral group.
+                      format: int32
+                      minimum: 0
+                      type: integer
+                  required:
+                  - lastEndedAt
+                  type: object
+                maxItems: 16
+                type: array
+                x-kubernetes-list-type: atomic
               sleepingReplicas:
                 description: sleepingReplicas is the number of worlds that are asleep.
                   It is unset unless spec.sleep is set.

@@ -135,6 +135,9 @@ func (s *State) Report(conditions *status.Conditions, decided plan.Plan) v1alpha
 
 		RepositoryID: s.repository.id, RepositorySeenAt: model.ToAPITime(s.repository.seenAt),
 	}
+	if s.invalidBackups == nil && s.backupRefusal == "" {
+		built.FailureReason = decided.Backups.Summary.Failure
+	}
 	for i := range decided.Backups.Records {
 		built.Worlds = append(built.Worlds, worldStatus(&decided.Backups.Records[i]))
 	}

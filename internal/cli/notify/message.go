@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
@@ -55,6 +54,8 @@ type event struct {
 	Type eventType `json:"type"`
 	Time time.Time `json:"time"`
 	subject
+	// Headline says what has happened. It is a constant from the catalogue of conditions, or from package health.
+	Headline string `json:"headline,omitempty"`
 	// Summary describes the last of Count crashes, or the test.
 	Summary string `json:"summary,omitempty"`
 	Count   int    `json:"count,omitempty"`
@@ -74,8 +75,8 @@ func (e event) line() string {
 	if e.Outage && e.Type == began {
 		text += " Players cannot join."
 	}
-	if e.Reason == v1alpha1.ReasonUpgradingWorld && e.Type == began {
-		text += " A world is being upgraded, and must not be interrupted."
+	if e.Headline != "" {
+		text += " " + e.Headline
 	}
 	if e.Count > 1 {
 		text += fmt.Sprintf(" Its group has had %d crashes since the last message.", e.Count)

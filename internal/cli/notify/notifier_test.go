@@ -160,7 +160,7 @@ func TestAnErrorIsPostedWhenItBeginsAndEnds(t *testing.T) {
 		server.Spec.GroupRef.Name, server.Status.Conditions = "hub", errorsOf("QuotaExceeded")
 		s.objects.Servers.Items = append(s.objects.Servers.Items, server)
 	}
-	s.expect(time.Hour, "open errors: 1\nError: ServerGroup hub: QuotaExceeded (9 Jan 12:10 UTC). Run `kubectl spawnery why servergroup/hub -n mc`")
+	s.expect(time.Hour, "open errors: 1\nError: ServerGroup hub: QuotaExceeded (9 Jan 12:10 UTC). The namespace has reached its resource quota. Run `kubectl spawnery why servergroup/hub -n mc`")
 	s.fail("Other")
 	s.expect(time.Hour, "open errors: 2\nError: ServerGroup hub: Other")
 	s.objects.Servers.Items = nil
@@ -258,6 +258,7 @@ func TestTheHeartbeatNeedsCurrentGoodNews(t *testing.T) {
 		"an Error":              {func(s *scene) { s.fail("Broken") }, 0},
 		"no API server":         {func(s *scene) { s.objects = nil }, 0},
 		"no Network":            {func(s *scene) { s.objects = &overview.Objects{} }, 0},
+		"no group":              {func(s *scene) { s.objects.ServerGroups.Items = nil }, 0},
 		"an outdated status":    {func(s *scene) { s.hub().Generation++ }, 0},
 		"a destination is down": {func(s *scene) { s.to["NTFY"].Close() }, 0},
 		"a backup time in the past": {func(s *scene) {
@@ -369,6 +370,7 @@ func TestTheTestReportsEachFailureAndLeavesTheHeartbeat(t *testing.T) {
 func TestBadInputIsNamedButNotQuoted(t *testing.T) {
 	for entry, want := range map[string]string{
 		"SPAWNERY_DISCORD_URL= ":                        "no URL is set",
+		"SPAWNERY_CA_CERT=/etc/" + secret + ".pem":      "SPAWNERY_CA_CERT holds no certificate",
 		"SPAWNERY_DISCROD_URL=http://127.0.0.1/":        "SPAWNERY_DISCROD_URL is unknown",
 		"SPAWNERY_NTFY_URL=127.0.0.1/" + secret:         "SPAWNERY_NTFY_URL is not a valid URL",
 		"SPAWNERY_SLACK_URL=http://127.0.0.1:" + secret: "SPAWNERY_SLACK_URL is not a valid URL",
@@ -380,9 +382,35 @@ func TestBadInputIsNamedButNotQuoted(t *testing.T) {
 	}
 }
 
-func TestOutageOfAnUpgradeAdvisesAgainstARestart(t *testing.T) {
-	line := event{Type: began, subject: subject{"ServerGroup", "survival", v1alpha1.ReasonUpgradingWorld, true}}.line()
-	if !strings.Contains(line, "UpgradingWorld") || !strings.Contains(line, "must not be interrupted") {
-		t.Errorf("the message is %q", line)
+func TestAMessageSaysWhatHappened(t *testing.T) {
+	failing := func(conditionType, reason string) []metav1.Condition {
+		return []metav1.Condition{{Type: conditionType, Status: metav1.ConditionFalse, Reason: reason, Message: secret}}
+	}
+	backup := func(reason string) func(*scene) {
+		return func(s *scene) {
+			s.hub().Spec.Backup.Schedule, s.hub().Status.Conditions = "0 4 * * *", failing(v1alpha1.ConditionBackedUp, v1alpha1.ReasonBackupFailed)
+			s.hub().Status.Backup = v1alpha1.BackupPolicyStatus{FailureReason: reason, Worlds: []v1alpha1.WorldBackupStatus{{
+				DueSince: &metav1.Time{Time: start.Add(-56 * time.Hour)}, LastFailureTime: &metav1.Time{Time: start},
+			}}}
+		}
+	}
+	for want, change := range map[string]func(*scene){
+		"BackupFailed (9 Jan 12:00 UTC). The backup password is wrong. Run `kubectl spawnery backups hub": backup(v1alpha1.ReasonWrongPassword),
+		"BackupFailed (9 Jan 12:00 UTC). Backups keep failing. Run":                                       backup(secret),
+		"DrillFailed (9 Jan 12:00 UTC). The backup repository is damaged. Run": func(s *scene) {
+			s.hub().Status.Conditions = failing(v1alpha1.ConditionRestorable, v1alpha1.ReasonDrillFailed)
+			s.hub().Status.Backup.Worlds = []v1alpha1.WorldBackupStatus{{}, {Drill: v1alpha1.WorldDrillStatus{Result: v1alpha1.DrillFailed, Reason: v1alpha1.ReasonRepositoryDamaged}}}
+		},
+		"UpgradingWorld (9 Jan 12:00 UTC). Players cannot join. A world is being upgraded, and must not be interrupted. Run": func(s *scene) {
+			server := v1alpha1.Server{ObjectMeta: metav1.ObjectMeta{Namespace: "mc", Name: "hub-0", CreationTimestamp: metav1.NewTime(start.Add(-time.Hour))}}
+			server.Spec.GroupRef.Name, server.Status.Phase = "hub", v1alpha1.ServerStarting
+			server.Status.Conditions = failing(v1alpha1.ConditionReady, v1alpha1.ReasonUpgradingWorld)
+			s.objects.Servers.Items = []v1alpha1.Server{server}
+		},
+		"FromANewerManager (9 Jan 12:00 UTC). Run": func(s *scene) { s.fail("FromANewerManager") },
+	} {
+		s := newScene(t, "NTFY")
+		change(s)
+		s.expect(2*beginAfter, "Test", want)
 	}
 }

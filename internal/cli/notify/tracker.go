@@ -47,6 +47,7 @@ func observe(objects *overview.Objects, namespace string, now time.Time) observa
 	}
 	return observation{now: now, problems: []overview.Problem{{
 		Severity: overview.Error, Kind: "Namespace", Name: namespace, Reason: reasonUnreadable, Command: hints.Command(namespace, "spawnery doctor"),
+		Headline: "The notifier cannot read the network from the Kubernetes API.",
 	}}}
 }
 
@@ -59,6 +60,10 @@ func (o observation) objection() string {
 	}
 	if len(o.objects.Networks.Items) == 0 {
 		return "the namespace has no Network"
+	}
+	// A group that names another Network has an Error.
+	if len(o.objects.ServerGroups.Items)+len(o.objects.ProxyGroups.Items) == 0 {
+		return "the Network has no group, so nobody can play"
 	}
 	return ""
 }
@@ -82,7 +87,7 @@ type tracker struct {
 // incident is an Error, with its earlier occurrences.
 type incident struct {
 	subject
-	command string
+	command, headline string
 	// backups is true for an Error that an outage must not hide, because it can cost a world.
 	backups bool
 	// since is zero between occurrences, and goneSince while the Error is listed.
@@ -122,9 +127,9 @@ func (t *tracker) record(seen observation) map[subject]bool {
 		listed[about.key()] = true
 		switch at := slices.IndexFunc(t.incidents, func(i *incident) bool { return i.key() == about.key() }); {
 		case at < 0:
-			t.incidents = append(t.incidents, &incident{subject: about, command: problem.Command, backups: problem.ConcernsBackups()})
+			t.incidents = append(t.incidents, &incident{subject: about, command: problem.Command, headline: problem.Headline, backups: problem.ConcernsBackups()})
 		case !t.incidents[at].posted:
-			t.incidents[at].subject, t.incidents[at].command = about, problem.Command
+			t.incidents[at].subject, t.incidents[at].command, t.incidents[at].headline = about, problem.Command, problem.Headline
 		}
 	}
 	return listed
@@ -154,7 +159,7 @@ func (i *incident) present(now time.Time) []event {
 		return nil
 	}
 	i.posted = true
-	return []event{{Type: began, Time: i.since, subject: i.subject, Command: i.command}}
+	return []event{{Type: began, Time: i.since, subject: i.subject, Headline: i.headline, Command: i.command}}
 }
 
 func (i *incident) absent(now time.Time) []event {

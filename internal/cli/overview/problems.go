@@ -40,6 +40,8 @@ type Problem struct {
 	Command string `json:"command"`
 	// Outage marks an Error that keeps players from joining.
 	Outage bool `json:"outage,omitempty"`
+	// Headline says what has happened, and is safe to post in a chat.
+	Headline string `json:"-"`
 
 	repeated bool
 	// condition is the type of the condition that reports the problem, if there is one.
@@ -125,7 +127,7 @@ func (b *builder) assessed(object metav1.Object) []Problem {
 	for i, found := range b.health[object] {
 		problems[i] = Problem{Severity: Warning, Reason: found.Reason, Message: found.Message, Outage: found.IsOutage(), repeated: found.Repeated, condition: found.Condition}
 		if found.IsError() {
-			problems[i].Severity = Error
+			problems[i].Severity, problems[i].Headline = Error, found.Headline
 		}
 	}
 	return problems

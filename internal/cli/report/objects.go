@@ -28,7 +28,7 @@ var (
 		networkRef.name groupRef.name forwardingSecretRef.name imagePullSecrets.name secret.name secret.secretName configMap.name
 		secretKeyRef.name secretKeyRef.key configMapKeyRef.name configMapKeyRef.key secretRef.name configMapRef.name fieldRef.fieldPath
 		spec.type spec.forwarding spec.mode spec.podHash spec.retireReason spec.networkPolicy status.podName status.podUID kept.reason kept.servers
-		recentCrashes.server recentCrashes.outcome recentCrashes.cause
+		recentCrashes.server recentCrashes.outcome recentCrashes.cause backup.failureReason
 		scaling.consolidation scaling.reason routing.allowedGroups update.strategy update.transfer joinPermission.node joinPermission.mode
 		schedules.name schedules.schedule schedules.timeZone boostSchedules.name boostSchedules.boostName
 		awake.schedule awake.timeZone deferUpdate.until privateWorlds.assignedBy worlds.state worlds.reason worlds.delay

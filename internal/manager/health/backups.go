@@ -33,7 +33,7 @@ func Backups(group *v1alpha1.ServerGroup, now time.Time) []Problem {
 	}
 	if next := group.Status.Backup.NextScheduleTime; scheduled && next != nil && now.Sub(next.Time) > scheduleGrace {
 		problem := Problem{
-			Severity: catalogue.Warning, Reason: ReasonBackupMissed,
+			Severity: catalogue.Warning, Reason: ReasonBackupMissed, Headline: "Scheduled backups are not being started.",
 			Message: "No manager has started the backups that were due at " + model.FormatTime(next.Time) + ". Check that the manager is running.",
 		}
 		if now.Sub(schedule.Next(next.Time)) > scheduleGrace {

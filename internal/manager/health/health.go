@@ -35,8 +35,13 @@ type Problem struct {
 	// Condition is the type of the condition that reports the problem, if there is one.
 	Condition       string
 	Reason, Message string
+	// Headline says what has happened in one sentence, which quotes nothing. Every Error has one.
+	Headline string
 	// Repeated marks a Server's problem that its group also reports.
 	Repeated bool
+
+	// explains is the rank of the condition's entry in the catalogue.
+	explains int
 }
 
 // Report holds the problems of each object. Its keys point into the slices of Objects.
@@ -129,7 +134,11 @@ func indexNetworks(objects Objects, now time.Time) func(metav1.Object, string) *
 }
 
 func ofCondition(condition metav1.Condition) Problem {
-	return Problem{Severity: catalogue.Lookup(condition).Severity, Condition: condition.Type, Reason: condition.Reason, Message: condition.Message}
+	entry := catalogue.Lookup(condition)
+	return Problem{
+		Severity: entry.Severity, Condition: condition.Type, Reason: condition.Reason, Message: condition.Message,
+		Headline: entry.Headline, explains: entry.Explains,
+	}
 }
 
 // ofConditions leaves out a condition that a later one quotes, and the one that Backups reports.

@@ -77,6 +77,10 @@ func (s *scene) with(change func(*scene)) *scene {
 
 func justReady(s *scene) { s.Servers[0].Status.ReadySince = ago(0) }
 
+func shortRuns(count int32) func(*scene) {
+	return func(s *scene) { s.hub.Status.ShortRuns = []v1alpha1.ShortRuns{{Count: count}} }
+}
+
 // after says how the first server lost its readiness.
 func (s *scene) after(outcome v1alpha1.RunOutcome) *scene {
 	s.Servers[0].Status.ReadySince, s.Servers[0].Status.LastRun.Outcome = ago(99), outcome
@@ -106,6 +110,9 @@ func (s *scene) errors() string {
 		for _, problem := range problems {
 			if problem.IsError() && !problem.Repeated {
 				lines = append(lines, fmt.Sprint(problem.Severity, " ", object.GetName(), " ", problem.Reason))
+			}
+			if problem.IsError() && problem.Headline == "" {
+				lines = append(lines, "no headline for "+problem.Reason)
 			}
 		}
 	}
@@ -177,6 +184,9 @@ func TestEachCauseIsReportedOnce(t *testing.T) {
 		"Outage hub Unschedulable":   world().has(2, unavailable, "StartBlocked True Unschedulable").server("Pending", 2),
 		"Outage hub Unreachable":     world().has(1, "Joinable False Unreachable").server("Ready", 1).with(justReady),
 		"Error hub Unschedulable":    lobby().has(10, "StartBlocked True Unschedulable").server("Ready", 99),
+		"Error hub RepeatedCrashes":  world().has(1, "Crashing True RepeatedCrashes").server("Ready", 0).with(shortRuns(2)),
+		"Outage hub RepeatedCrashes": lobby().has(1, "Crashing True RepeatedCrashes").server("Ready", 0).with(shortRuns(3)),
+		"Outage hub RepeatedStops":   world().has(1, unavailable, "Crashing True RepeatedStops").server("Starting", 0).after(v1alpha1.RunStop),
 		"Error hub BudgetRefused":    world().has(1, unavailable, "Accepted False BudgetRefused").server("Starting", 1),
 		"Error hub GameExited":       world().has(1, unavailable, "StartBlocked True GameExited").maintenance("", nil),
 		"Outage hub ServiceRefused":  world().has(0, "Accepted False ServiceRefused").server("Ready", 9).with(func(s *scene) { s.hub.Spec.Expose.Type = "NodePort" }),

@@ -13,6 +13,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backoff"
+	"github.com/spawnery/spawnery-operator/internal/manager/status/catalogue"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
@@ -94,6 +95,14 @@ func (g serverGroup) lockout(problems []Problem) string {
 		return cmp.Or(g.condition(v1alpha1.ConditionAvailable).Message, "no server is ready")
 	}
 	return g.failedWake()
+}
+
+// markShortRuns makes repeated crashes an outage even while the game is Ready, if it never stays up.
+func (g serverGroup) markShortRuns(problems []Problem) {
+	repeated := func(runs v1alpha1.ShortRuns) bool { return runs.Count >= backoff.RepeatedRuns }
+	if crashing := find(problems, v1alpha1.ConditionCrashing); crashing != nil && slices.ContainsFunc(g.Status.ShortRuns, repeated) {
+		crashing.Severity = catalogue.Outage
+	}
 }
 
 // isShort reports whether a server that should be ready is not. An Ephemeral group without a minimum is

@@ -3,7 +3,6 @@
 package health
 
 import (
-	"slices"
 	"time"
 
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
@@ -21,20 +20,16 @@ const ReasonUnavailable = "Unavailable"
 // It leaves time for an alert and a notification within five minutes.
 const patience = 2 * time.Minute
 
-// causeTypes are the types of the conditions that can explain an outage, starting with the most specific.
-var causeTypes = []string{
-	v1alpha1.ConditionStartBlocked, v1alpha1.ConditionDegraded, v1alpha1.ConditionAccepted, v1alpha1.ConditionCrashing,
-	v1alpha1.ConditionReachable, v1alpha1.ConditionForwardingActive,
-}
-
 // causeIn returns the Error that best explains why an object is down, or nil.
 func causeIn(problems []Problem) *Problem {
-	for _, conditionType := range causeTypes {
-		if cause := find(problems, conditionType); cause != nil && cause.IsError() {
-			return cause
+	var cause *Problem
+	best := 0
+	for i := range problems {
+		if problem := &problems[i]; problem.IsError() && problem.explains > best {
+			cause, best = problem, problem.explains
 		}
 	}
-	return nil
+	return cause
 }
 
 // withOutage raises the known cause to an outage. Without one, it adds an outage that describes the symptom.
@@ -43,7 +38,10 @@ func withOutage(problems []Problem, symptom string) []Problem {
 		cause.Severity = catalogue.Outage
 		return problems
 	}
-	return append(problems, Problem{Severity: catalogue.Outage, Reason: ReasonUnavailable, Message: "Players cannot join: " + symptom})
+	return append(problems, Problem{
+		Severity: catalogue.Outage, Reason: ReasonUnavailable, Message: "Players cannot join: " + symptom,
+		Headline: "A server or proxy is down, and the cause is not known.",
+	})
 }
 
 // withShortage warns of a False Available or Ready condition, unless an Error explains it.
@@ -105,9 +103,9 @@ func markRefusedService(problems []Problem, ready *int32, address string) {
 // softenWait makes a temporary obstacle a Warning until limit has passed. A group that scales up often
 // waits for a new node.
 func softenWait(problems []Problem, conditions []metav1.Condition, limit time.Duration, now time.Time) {
-	blocked := conditionOf(conditions, v1alpha1.ConditionStartBlocked)
-	waits := slices.Contains([]string{v1alpha1.ReasonUnschedulable, v1alpha1.ReasonClaimNotBound, v1alpha1.ReasonVolumesNotMounted}, blocked.Reason)
-	if problem := find(problems, blocked.Type); waits && problem != nil && now.Sub(blocked.LastTransitionTime.Time) < limit {
-		problem.Severity = catalogue.Warning
+	for _, condition := range conditions {
+		if problem := find(problems, condition.Type); problem != nil && catalogue.Lookup(condition).Waits && now.Sub(condition.LastTransitionTime.Time) < limit {
+			problem.Severity = catalogue.Warning
+		}
 	}
 }

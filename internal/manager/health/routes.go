@@ -16,7 +16,10 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
 )
 
-const reasonNoAddress = "NoAddress"
+const (
+	reasonNoAddress = "NoAddress"
+	noEntrance      = "The proxies have no group to send players to."
+)
 
 // needsProxy leaves out a game that authenticates players itself, because its Joinable condition
 // reports a missing route.
@@ -28,11 +31,13 @@ func needsProxy(group *v1alpha1.ServerGroup, now time.Time) bool {
 func (n *network) ofNetwork(object *v1alpha1.Network) []Problem {
 	problems := ofConditions(object.Status.Conditions)
 	if n.silent {
-		problems = append(problems, Problem{Severity: catalogue.Error, Reason: ReasonManagerSilent, Message: DescribeSilence(object)})
+		problems = append(problems, Problem{
+			Severity: catalogue.Error, Reason: ReasonManagerSilent, Message: DescribeSilence(object), Headline: "The operator has stopped working.",
+		})
 	}
 	if n.needsProxy && n.proxies == 0 {
 		problems = append(problems, Problem{
-			Severity: catalogue.Outage, Reason: v1alpha1.ReasonNoRoute,
+			Severity: catalogue.Outage, Reason: v1alpha1.ReasonNoRoute, Headline: "The network has no proxy.",
 			Message: "Players cannot join the servers that need a proxy, because the Network has no ProxyGroup. Create one.",
 		})
 	}
@@ -65,7 +70,10 @@ func (n *network) withAddress(problems []Problem, group *v1alpha1.ProxyGroup, av
 	if group.Status.Address != "" || available.Type == "" || slices.ContainsFunc(problems, Problem.IsOutage) {
 		return problems
 	}
-	problem := Problem{Severity: catalogue.Warning, Reason: reasonNoAddress, Message: "Players have no address to connect to: " + available.Message}
+	problem := Problem{
+		Severity: catalogue.Warning, Reason: reasonNoAddress, Message: "Players have no address to connect to: " + available.Message,
+		Headline: "The proxies have no address.",
+	}
 	if group.Spec.Expose.Type == v1alpha1.ExposeLoadBalancer {
 		problem.Severity = outageAfter(available.LastTransitionTime, n.now)
 	}
@@ -95,12 +103,12 @@ func (n *network) withRouting(problems []Problem, group *v1alpha1.ProxyGroup) []
 	if missing := slices.DeleteFunc(all, exists); len(missing) > 0 {
 		slices.Sort(missing)
 		return append(problems, Problem{
-			Severity: severity, Reason: v1alpha1.ReasonGroupNotFound,
+			Severity: severity, Reason: v1alpha1.ReasonGroupNotFound, Headline: noEntrance,
 			Message: "spec.routing names ServerGroups that this Network does not have: " + strings.Join(slices.Compact(missing), ", ") + ". Create them, or correct the names.",
 		})
 	}
-	if refused := find(problems, v1alpha1.ConditionRoutesAllowed); refused != nil {
-		refused.Severity = max(refused.Severity, severity)
+	if refused := find(problems, v1alpha1.ConditionRoutesAllowed); refused != nil && severity > refused.Severity {
+		refused.Severity, refused.Headline = severity, noEntrance
 	}
 	return problems
 }

@@ -36,6 +36,7 @@ func (g serverGroup) assess(report Report) []Problem {
 	problems := ofConditions(g.Status.Conditions)
 	g.softenStart(problems, report)
 	g.softenUnreachable(problems)
+	g.markShortRuns(problems)
 	if authentication.IsExposed(g.ServerGroup) {
 		markRefusedService(problems, g.Status.ReadyReplicas, g.Status.Address)
 		if pending := find(problems, v1alpha1.ConditionAddressAssigned); pending != nil && g.awaitsLoadBalancer() {
@@ -52,7 +53,7 @@ func (g serverGroup) assess(report Report) []Problem {
 			g.relate(&report[server][i], server, problems)
 		}
 	}
-	return append(problems, Backups(g.ServerGroup, g.now)...)
+	return g.nameFailedRuns(append(problems, Backups(g.ServerGroup, g.now)...))
 }
 
 // nameUpgrade gives an outage its own reason if only world upgrades cause it. "Unavailable" would invite a restart.
@@ -67,6 +68,7 @@ func (g serverGroup) nameUpgrade(problems []Problem) []Problem {
 	}
 	if last := &problems[len(problems)-1]; upgrades && last.Reason == ReasonUnavailable {
 		last.Reason = v1alpha1.ReasonUpgradingWorld
+		last.Headline = headlineOf(v1alpha1.ConditionReady, last.Reason)
 	}
 	return problems
 }

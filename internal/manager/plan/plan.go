@@ -81,6 +81,8 @@ type Plan struct {
 	Unretire   []model.Action
 	Failures   backoff.Decision
 	Crashes    backoff.Crashes
+	// ShortRuns has the worst entry first.
+	ShortRuns []backoff.ShortRuns
 	// Gate says whether failed starts or crashes block the creation of servers.
 	Gate model.Gate
 	// Limit describes how the ceiling limits an ephemeral group.
@@ -132,6 +134,7 @@ func Decide(in Input) Plan {
 		result.planPersistent(in)
 	}
 	result.nameConfigChanges(in.Servers)
+	result.planShortRuns(in)
 	result.Recheck = model.Earliest(result.Recheck, failures.Recheck, result.Crashes.EndsAt(in.Servers))
 	return result
 }

@@ -34,57 +34,74 @@ type GroupProgress struct {
 	// AwaitsRollout is true during a rollout until one pod with the current spec has stayed up. For a
 	// Persistent group, it is true until the last ordinal is updated.
 	AwaitsRollout bool
+	// Outage has the reason and message of an outage that package health finds, such as a frozen game. It
+	// is zero without one.
+	Outage metav1.Condition
 }
 
 // SummarizeGroup sets Reconciling or Stalled from the group's other conditions, so call it after
 // they are set. Once a group has been Available with its current spec, ordinary scaling and pod
 // replacement set neither condition.
 func (s *Conditions) SummarizeGroup(progress GroupProgress) {
-	accepted, _ := s.Get(v1alpha1.ConditionAccepted)
-	blocked, _ := s.Get(v1alpha1.ConditionStartBlocked)
-	degraded, _ := s.Get(v1alpha1.ConditionDegraded)
+	available, _ := s.Get(v1alpha1.ConditionAvailable)
 	progressing, _ := s.Get(v1alpha1.ConditionProgressing)
-	crashing, _ := s.Get(v1alpha1.ConditionCrashing)
-	joinable, _ := s.Get(v1alpha1.ConditionJoinable)
-	switch {
-	case accepted.Status == metav1.ConditionFalse:
-		s.SummarizeProblem(accepted)
-	case degraded.Status == metav1.ConditionTrue:
-		if blocked.Status == metav1.ConditionTrue {
-			degraded.Message += ". Cause: " + blocked.Message
-		}
-		s.Stalled(degraded)
-	case catalogue.Lookup(progressing).Severity >= catalogue.Error:
-		s.Stalled(progressing)
-	case crashing.Status == metav1.ConditionTrue && progress.AwaitsRollout:
-		s.Stalled(crashing)
-	case joinable.Status == metav1.ConditionFalse && !progress.AwaitsRollout:
-		s.SummarizeProblem(joinable)
-	default:
-		s.summarizeStart(progress, blocked, progressing)
+	short := available.Status != metav1.ConditionTrue
+	gates := []catalogue.Gate{catalogue.Always, catalogue.AfterRollout}
+	if progress.AwaitsRollout {
+		gates = []catalogue.Gate{catalogue.Always, catalogue.DuringRollout, catalogue.WhileShort}
+	} else if short {
+		gates = append(gates, catalogue.WhileShort)
 	}
-}
-
-// summarizeStart summarizes a group that is not Available yet, or awaits its rollout.
-func (s *Conditions) summarizeStart(progress GroupProgress, blocked, progressing metav1.Condition) {
-	switch available, _ := s.Get(v1alpha1.ConditionAvailable); {
-	case available.Status == metav1.ConditionTrue && !progress.AwaitsRollout:
-	case blocked.Status == metav1.ConditionTrue:
-		s.SummarizeProblem(blocked)
+	switch {
+	case s.summarizeFirst(gates...):
 	case progress.AwaitsRollout:
 		s.Reconciling(progressing)
-	case progress.SpecIsNew || slices.ContainsFunc(s.previous, isSummary):
+	case progress.Outage.Reason != "":
+		s.Reconciling(progress.Outage)
+	case short && (progress.SpecIsNew || IsSummarized(s.previous)):
 		s.Reconciling(available)
 	}
 }
 
-// SummarizeProblem sets Reconciling for a problem that often ends by itself, and Stalled for any other.
-func (s *Conditions) SummarizeProblem(problem metav1.Condition) {
-	if catalogue.Lookup(problem).Temporary {
-		s.Reconciling(problem)
-		return
+// Summarize is SummarizeGroup for an object without replicas. It reports whether a condition blocks.
+func (s *Conditions) Summarize() bool {
+	return s.summarizeFirst(catalogue.Always, catalogue.AfterRollout)
+}
+
+// summarizeFirst summarizes a condition of the first gate that has one. It sets Stalled if one of them
+// needs a user's action, and otherwise Reconciling.
+func (s *Conditions) summarizeFirst(gates ...catalogue.Gate) bool {
+	for _, gate := range gates {
+		var temporary []metav1.Condition
+		for _, condition := range s.current {
+			switch entry := catalogue.Lookup(condition); {
+			case entry.Blocks != gate:
+			case entry.Temporary:
+				temporary = append(temporary, condition)
+			default:
+				s.Stalled(s.withCause(condition))
+				return true
+			}
+		}
+		if len(temporary) > 0 {
+			s.Reconciling(temporary[0])
+			return true
+		}
 	}
-	s.Stalled(problem)
+	return false
+}
+
+// withCause completes Degraded, which only says that starts have failed.
+func (s *Conditions) withCause(condition metav1.Condition) metav1.Condition {
+	if blocked, _ := s.Get(v1alpha1.ConditionStartBlocked); condition.Type == v1alpha1.ConditionDegraded && blocked.Status == metav1.ConditionTrue {
+		condition.Message += ". Cause: " + blocked.Message
+	}
+	return condition
+}
+
+// IsSummarized reports whether the conditions include Reconciling or Stalled.
+func IsSummarized(conditions []metav1.Condition) bool {
+	return slices.ContainsFunc(conditions, isSummary)
 }
 
 // isSummary reports whether a condition is Reconciling or Stalled. These two only repeat another

@@ -12,6 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
@@ -89,6 +90,35 @@ var _ = Describe("The health that GitOps tools compute", Label("health"), func()
 		Expect(f.Client.Status().Update(f.ctx, group)).To(Succeed())
 		f.reconcile(serverGroupKind, "survival")
 		Expect(f.get.health(serverGroupKind, "survival")).To(And(HavePrefix("Failed: CrashLoopBackoff"), ContainSubstring("claim survival-0-data")))
+	})
+
+	It("is not healthy while a world is down without a known cause", func() {
+		f.startOrdinals(1)
+		f.markPodNotReady("survival-0")
+		Expect(f.reconcileUntilStable(serverGroupKind, "survival").RequeueAfter).To(BeNumerically("~", 20*time.Second, 10*time.Second))
+		Expect(f.get.health(serverGroupKind, "survival")).To(HavePrefix("Current"))
+		f.reconcileAfter(3*time.Minute, serverGroupKind, "survival")
+		Expect(f.get.health(serverGroupKind, "survival")).To(HavePrefix("InProgress: Unavailable: Players cannot join"))
+		f.startServer("survival-0", 0)
+		f.reconcileUntilStable(serverGroupKind, "survival")
+		Expect(f.get.health(serverGroupKind, "survival")).To(HavePrefix("Current"))
+	})
+
+	It("is not healthy while the proxies have no group, or refuse every host name", func() {
+		f.startProxies(1)
+		pod := f.get.proxyNames()[0]
+		f.restartManager()
+		f.proxies.connect(pod, agentv1alpha1.CapabilityKnownHosts)
+		f.proxies.report(pod, 0)
+		f.reconcileUntilStable(proxyGroupKind, "front")
+		Expect(f.get.health(proxyGroupKind, "front")).To(HavePrefix("Current"))
+		f.reconcileAfter(3*time.Minute, proxyGroupKind, "front")
+		Expect(f.get.health(proxyGroupKind, "front")).To(HavePrefix("InProgress: GroupNotFound"))
+
+		f.proxies.report(pod, 0)
+		edit("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Routing.RefuseUnknownHosts = new(true) })
+		f.reconcileAndExpect(proxyGroupKind, "front", "RoutesAllowed", "False NoRoute")
+		Expect(f.get.health(proxyGroupKind, "front")).To(HavePrefix("Failed: NoRoute"))
 	})
 
 	It("follows a ProxyGroup", func() {

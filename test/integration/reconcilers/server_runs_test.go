@@ -74,6 +74,31 @@ var _ = Describe("A world whose game exits or freezes", Label("server", "crashes
 		}
 	})
 
+	It("has an outage from its third early stop until it stays up", Label("health"), func() {
+		f.clock.SetTime(f.clock.Now().Truncate(time.Second))
+		comeBack := func() time.Duration {
+			f.clock.Step(time.Second)
+			restart()
+			f.reportAndReconcile(world, 1)
+			return f.reconcileUntilStable(serverGroupKind, "survival").RequeueAfter
+		}
+		f.reportAndReconcile(world, 1)
+		for range 2 {
+			exit(0)
+			f.reconcileUntilStable(serverGroupKind, "survival")
+			comeBack()
+			Expect(f.get.health(serverGroupKind, "survival")).To(HavePrefix("Current"))
+		}
+		exit(0)
+		f.restartManager()
+		f.reconcileAndExpect(serverGroupKind, "survival", "Crashing", "True RepeatedStops: the game of survival-0 has stopped by itself 3 times")
+		wait := comeBack()
+		Expect(wait).To(Equal(2 * time.Minute))
+		Expect(f.get.health(serverGroupKind, "survival")).To(HavePrefix("InProgress: RepeatedStops"))
+		f.reconcileAfter(wait, serverGroupKind, "survival")
+		Expect(f.get.health(serverGroupKind, "survival")).To(HavePrefix("Current"))
+	})
+
 	Describe("and that could not come back", func() {
 		hold := func(spec *v1alpha1.ServerGroupSpec) {
 			spec.Image, spec.Env = "example.com/game:next", []v1alpha1.EnvVar{{Name: "VERSION", Value: new("99.1")}}

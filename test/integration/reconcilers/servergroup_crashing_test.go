@@ -87,6 +87,21 @@ var _ = Describe("A fleet", Label("servergroup", "rollout", "backoff"), func() {
 		Expect(f.get.groupCondition("hub", "BackingOff")).To(HavePrefix("False"))
 	})
 
+	It("has an outage while every server stops before its round has ended", Label("health"), func() {
+		known := f.startHub(group, 0)
+		for range 3 {
+			f.clock.Step(20 * time.Second)
+			f.exitAndReconcile(known[len(known)-1], 0)
+			f.resyncHub()
+			f.advanceHub(30*time.Second, nil)
+			known = append(known, f.startReplacement(known...))
+		}
+		Expect(f.get.groupCondition("hub", "Available")).To(HavePrefix("True"))
+		Expect(f.get.health(serverGroupKind, "hub")).To(HavePrefix("InProgress: RepeatedCrashes"))
+		f.advanceHub(time.Minute, map[string]int32{known[3]: 0})
+		Expect(f.get.health(serverGroupKind, "hub")).To(HavePrefix("Current"))
+	})
+
 	It("sends new players to a build that has stayed up, and tells the old games", func() {
 		old := f.startHub(group, 1, 1)
 		setImage(newImage)

@@ -87,6 +87,7 @@ var _ = Describe("The schedules of a Persistent group", Label("servergroup", "pe
 		endBackup(unfinishedBackup(), v1alpha1.RunFailed)
 		Expect(f.get.terminatingServers()).To(BeEmpty())
 		Expect(f.get.groupCondition("survival", "BackedUp")).To(MatchRegexp("^False BackupFailed: .* reports Ended: by the spec$"))
+		Expect(f.get.groupStatus("survival").Backup.FailureReason).To(Equal("Ended"))
 		Expect(f.get.groupCondition("survival", "Progressing")).To(MatchRegexp("survival-0 keeps running: .* failed; .*beforeImageChange to false"))
 		f.clock.Step(time.Minute)
 		f.agents.report("survival-0", 1)

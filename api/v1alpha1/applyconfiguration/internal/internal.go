@@ -104,6 +104,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.BackupPolicyStatus
   map:
     fields:
+    - name: failureReason
+      type:
+        scalar: string
     - name: lastDrillScheduleTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
@@ -2050,6 +2053,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: scheduledRestart
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.ScheduledRestartStatus
+    - name: shortRuns
+      type:
+        list:
+          elementType:
+            namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.ShortRuns
+          elementRelationship: atomic
     - name: sleepingReplicas
       type:
         scalar: numeric
@@ -2304,6 +2313,18 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         scalar: numeric
       default: 60
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.ShortRuns
+  map:
+    fields:
+    - name: count
+      type:
+        scalar: numeric
+    - name: lastEndedAt
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: ordinal
+      type:
+        scalar: numeric
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.Sleep
   map:
     fields:

@@ -19,6 +19,8 @@ const overdueAfter = 2 * time.Hour
 type Summary struct {
 	// Reason and Message are those of the condition BackedUp.
 	Reason, Message string
+	// Failure is the reason of the failed Backup that they describe, if it is known.
+	Failure string
 	// Oldest is the last good backup of the required world that has gone longest without one. It is
 	// zero if such a world has none.
 	Oldest time.Time
@@ -34,6 +36,9 @@ func (p *planner) summarize(in *Input) {
 	}
 	overdue := p.findOverdue(in.Now, overdueAfter, func(r *Record) (time.Time, time.Time) { return r.DueSince, r.LastSuccess })
 	p.Summary.Reason, p.Summary.Message = describe(in, p.Records, p.Summary.Oldest, overdue)
+	if i := slices.IndexFunc(p.Records, func(r Record) bool { return r.Failing() }); i >= 0 {
+		p.Summary.Failure = newest(&in.Worlds[i], v1alpha1.RunFailed).Reason
+	}
 }
 
 // describe returns the reason and the message of the condition. overdue is the index of a record, or -1.

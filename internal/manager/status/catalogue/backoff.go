@@ -19,6 +19,9 @@ func startsAndCrashes(kind string) []Entry {
 		),
 		entries(kind, v1alpha1.ConditionCrashing,
 			isTrue(v1alpha1.ReasonRepeatedCrashes, Error, "Servers with the current spec have crashed or frozen at least twice after they were Ready. The condition is removed after ten minutes without a crash."),
+			// Stalled would also fail the deployment of the fix, because the game must first stay up.
+			isTrue(v1alpha1.ReasonRepeatedStops, Outage, "The game has stopped by itself three times in a row, each time soon after it became Ready. "+
+				"The condition is removed when the game stays up.").temporary(),
 		),
 		entries(kind, v1alpha1.ConditionDegraded,
 			isTrue(v1alpha1.ReasonCrashLoopBackoff, Error, "Six starts in a row failed."),

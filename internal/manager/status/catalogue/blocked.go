@@ -11,8 +11,8 @@ func startBlocked(kind string) []Entry {
 		isFalse(v1alpha1.ReasonNotBlocked, None, "The operator has not detected any problem that prevents a pod from starting. If a pod has been waiting for its volumes for less than a minute, the message names that pod."),
 		isTrue(v1alpha1.ReasonQuotaExceeded, Error, "An object would exceed a ResourceQuota. The message quotes the error."),
 		isTrue(v1alpha1.ReasonPodRefused, Error, "An admission rule, such as Pod Security, rejects an object, or a value in the spec cannot be read. The message quotes the error."),
-		isTrue(v1alpha1.ReasonUnschedulable, Error, "A pod cannot be scheduled on any node. The message quotes the scheduler.").temporary(),
-		isTrue(v1alpha1.ReasonVolumesNotMounted, Error, "A node has not set up a pod's volumes or network within a minute. The message lists the objects that the pod mounts.").temporary(),
+		isTrue(v1alpha1.ReasonUnschedulable, Error, "A pod cannot be scheduled on any node. The message quotes the scheduler.").waits(),
+		isTrue(v1alpha1.ReasonVolumesNotMounted, Error, "A node has not set up a pod's volumes or network within a minute. The message lists the objects that the pod mounts.").waits(),
 		isTrue(v1alpha1.ReasonImagePullFailed, Error, "A node cannot pull an image. The message quotes the kubelet."),
 		isTrue(v1alpha1.ReasonContainerNotStarted, Error, "A container cannot be created or started, for example because an environment variable references a missing Secret. The message quotes the kubelet."),
 		isTrue(v1alpha1.ReasonOutOfMemory, Error, "A container was killed because it ran out of memory."),
@@ -23,7 +23,7 @@ func startBlocked(kind string) []Entry {
 
 func serverStartBlocked(kind string) []Entry {
 	return append(startBlocked(kind), entries(kind, v1alpha1.ConditionStartBlocked,
-		isTrue(v1alpha1.ReasonClaimNotBound, Error, "A pod has waited one minute for a PersistentVolumeClaim. The message names the claim.").temporary(),
+		isTrue(v1alpha1.ReasonClaimNotBound, Error, "A pod has waited one minute for a PersistentVolumeClaim. The message names the claim.").waits(),
 		isTrue(v1alpha1.ReasonClaimNotUsable, Error, "A running, sleeping or stopped world cannot use the claim that it needs for its next start. The message gives the cause and the remedy."),
 		isTrue(v1alpha1.ReasonNodeNotReady, Error, "A persistent server's pod or volume is on a node that is not ready. The message repeats the Server's Ready condition.").temporary(),
 		isTrue(v1alpha1.ReasonPrepareFailed, Error, "The game's files could not be prepared. The message names the layer, the file and key, the envFrom variable, or the init container."),

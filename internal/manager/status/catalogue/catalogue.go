@@ -25,6 +25,14 @@ type Entry struct {
 	// Temporary marks a problem that often ends without a user's action, for example when a Network is
 	// applied together with its groups, an autoscaler adds a node, or storage is slow.
 	Temporary bool
+	// Waits marks an Error that is only a Warning at first, because a group that scales up often has it.
+	Waits bool
+	// Explains ranks the Errors that can explain an outage. The greatest is the most specific, and 0 explains none.
+	Explains int
+	// Blocks says when the condition fails the health check of a GitOps tool.
+	Blocks Gate
+	// Headline says in one plain sentence what has happened. The notifier posts it.
+	Headline string
 	// Description explains the entry to users.
 	Description string
 }
@@ -48,12 +56,24 @@ func Conditions() []Entry {
 func entries(kind, conditionType string, rows ...Entry) []Entry {
 	for i := range rows {
 		rows[i].Kind, rows[i].Type = kind, conditionType
+		rows[i].inherit()
 	}
 	return rows
 }
 
 func (e Entry) temporary() Entry {
 	e.Temporary = true
+	return e
+}
+
+func (e Entry) waits() Entry {
+	e.Waits = true
+	return e.temporary()
+}
+
+// says gives the entry its own headline, instead of the one for its reason.
+func (e Entry) says(headline string) Entry {
+	e.Headline = headline
 	return e
 }
 
@@ -73,12 +93,12 @@ func networkConditions() []Entry {
 	)
 	rows = append(rows, entries(kind, v1alpha1.ConditionNamespacePrepared,
 		isTrue(v1alpha1.ReasonNamespacePrepared, None, "The ServiceAccounts and the channel ConfigMap exist in the namespace."),
-		isFalse(v1alpha1.ReasonNamespaceNotPrepared, Error, "The ServiceAccounts, the channel ConfigMap or the Secret with the ticket key could not be created. The message gives the cause."),
+		isFalse(v1alpha1.ReasonNamespaceNotPrepared, Error, "The ServiceAccounts, the channel ConfigMap or the Secret with the ticket key could not be created. The message gives the cause.").temporary(),
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionForwardingSecretReady,
 		isTrue(v1alpha1.ReasonSecretPresent, None, "The forwarding secret was created or already existed."),
 		isFalse(v1alpha1.ReasonSecretMissing, Error, "The forwarding secret could not be created. This reason is also used if pods have waited too long to "+
-			"start, in which case the Secret in forwardingSecretRef may be missing."),
+			"start, in which case the Secret in forwardingSecretRef may be missing.").temporary(),
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionForwardingSecretRotating,
 		isTrue(v1alpha1.ReasonWaitingForProxies, None, "The forwarding Secret has changed, and a proxy does not have the new value yet. The message names the proxy."),
@@ -98,19 +118,19 @@ func networkConditions() []Entry {
 	rows = append(rows, entries(kind, v1alpha1.ConditionOnlineModeSettled,
 		isTrue(v1alpha1.ReasonOnlineModeInForce, None, "The online mode in the spec is in effect."),
 		isFalse(v1alpha1.ReasonConfirmationRequired, Error, "Changing the online mode would give the players of existing worlds different UUIDs. The message "+
-			"names the claims and the annotation that confirms the change."),
+			"names the claims and the annotation that confirms the change.").says("A change of the online mode waits for your confirmation."),
 	)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionJoinRulesEnforced,
 		isTrue(v1alpha1.ReasonRulesSent, None, "All JoinRules are sent to the connected proxies. The condition is absent while the Network has no rules."),
 		isTrue(v1alpha1.ReasonBypassConfirmed, None, "All JoinRules are sent to the proxies, but the rules do not apply to players who connect directly to a group with `expose.confirmBypass`. The message names the group."),
-		isFalse(v1alpha1.ReasonProxiesOutdated, Error, "Some proxies are too old to enforce JoinRules, or too old to enforce BanAddress rules. The message names the outdated proxies. Restart their ProxyGroup."),
+		isFalse(v1alpha1.ReasonProxiesOutdated, Error, "Some proxies are too old to enforce JoinRules, or too old to enforce BanAddress rules. The message names the outdated proxies. Restart their ProxyGroup.").says("Some proxies are too old to enforce your JoinRules."),
 		isFalse(v1alpha1.ReasonTooManyRules, Error, "The JoinRules exceed the size limit for a network. The message names the rules that are not enforced."),
 		isFalse(v1alpha1.ReasonInvalidRule, Error, "Some JoinRules have a field that is missing, is malformed or has no effect. The message names the rule and the field. Everything else is enforced."),
-		isFalse(v1alpha1.ReasonGroupNotFound, Error, "Some JoinRules name a ServerGroup that is not in this Network. All other rules are enforced."),
+		isFalse(v1alpha1.ReasonGroupNotFound, Error, "Some JoinRules name a ServerGroup that is not in this Network. All other rules are enforced.").says("A JoinRule names a group that does not exist."),
 		isFalse(v1alpha1.ReasonRuleBypassed, Error, "Some JoinRules cannot be enforced for a server that authenticates players itself. The message names the rules and the remedy."),
 	)...)
 	return append(rows, entries(kind, v1alpha1.ConditionChannelDegraded,
-		isTrue(v1alpha1.ReasonAgentsSilent, Error, "Most agents in ready pods have stopped reporting. Meanwhile, no servers are created, deleted or retired."),
+		isTrue(v1alpha1.ReasonAgentsSilent, Error, "Most agents in ready pods have stopped reporting. Meanwhile, no servers are created, deleted or retired.").temporary(),
 		isFalse(v1alpha1.ReasonAgentsReporting, None, "The agents are reporting."),
 	)...)
 }
@@ -180,7 +200,7 @@ func proxyLimits(kind string) []Entry {
 		isTrue(v1alpha1.ReasonRoutesAllowed, None, "The groups in routing.allowedGroups exist, and they include every fallback group and every group of a forced host. The condition is present only if the group sets routing.allowedGroups or routing.refuseUnknownHosts."),
 		isFalse(v1alpha1.ReasonProxiesOutdated, Warning, "Some proxies are too old for routing.refuseUnknownHosts, and admit every host name. The message names the proxies."),
 		isFalse(v1alpha1.ReasonBehindUpstream, Warning, "routing.refuseUnknownHosts has no effect, because the group has an upstream proxy."),
-		isFalse(v1alpha1.ReasonNoRoute, Outage, "No player can join, because routing.refuseUnknownHosts is set without a forced host."),
+		isFalse(v1alpha1.ReasonNoRoute, Outage, "No player can join, because routing.refuseUnknownHosts is set without a forced host.").says("The proxies refuse every host name."),
 		isFalse(v1alpha1.ReasonRouteNotAllowed, Warning, "A fallback group or a group of a forced host is not in routing.allowedGroups, so the proxies skip that group. The message names the group."),
 		isFalse(v1alpha1.ReasonAllowedGroupNotFound, Warning, "A group in routing.allowedGroups does not exist in the Network. The message names the group."),
 	)...)

@@ -82,7 +82,7 @@ func runFailures() []Entry {
 		isFalse(v1alpha1.ReasonStartTimeout, Error, "restic did not start in time. The message gives the last cause."),
 		isFalse(v1alpha1.ReasonDeadlineExceeded, Error, "The pod did not finish within 12 hours."),
 		isFalse(v1alpha1.ReasonInterrupted, Error, "The pod was deleted, evicted or killed, or its server or claim changed. This reason is also used if a drill is canceled so that another backup or restore can run."),
-		isFalse(v1alpha1.ReasonOutOfMemory, Error, "The pod ran out of memory."),
+		isFalse(v1alpha1.ReasonOutOfMemory, Error, "The pod ran out of memory.").says("The backup program ran out of memory."),
 		isFalse(v1alpha1.ReasonResticFailed, Error, "The pod failed for another reason. The message quotes its output."),
 	}
 }

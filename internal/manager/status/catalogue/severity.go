@@ -42,7 +42,7 @@ var index = sync.OnceValue(func() map[state]Entry {
 		count[entry.Severity]++
 		counts[anyReason] = count
 		if count[entry.Severity] >= count[found[anyReason].Severity] {
-			found[anyReason] = Entry{Severity: entry.Severity}
+			found[anyReason] = Entry{Severity: entry.Severity, Explains: entry.Explains}
 		}
 	}
 	return found

@@ -24,6 +24,9 @@ type BackupPolicyStatusApplyConfiguration struct {
 	LastDrillScheduleTime *v1.Time `json:"lastDrillScheduleTime,omitempty"`
 	// nextDrillScheduleTime is the next time at which scheduled drills are due.
 	NextDrillScheduleTime *v1.Time `json:"nextDrillScheduleTime,omitempty"`
+	// failureReason is the reason of the failed Backup that the BackedUp condition reports, such as
+	// WrongPassword.
+	FailureReason *string `json:"failureReason,omitempty"`
 	// repositoryID is restic's ID of the repository, as reported by the last backup or restore. When it
 	// changes, the entries in worlds are reset.
 	RepositoryID *string `json:"repositoryID,omitempty"`
@@ -76,6 +79,14 @@ func (b *BackupPolicyStatusApplyConfiguration) WithLastDrillScheduleTime(value v
 // If called multiple times, the NextDrillScheduleTime field is set to the value of the last call.
 func (b *BackupPolicyStatusApplyConfiguration) WithNextDrillScheduleTime(value v1.Time) *BackupPolicyStatusApplyConfiguration {
 	b.NextDrillScheduleTime = &value
+	return b
+}
+
+// WithFailureReason sets the FailureReason field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the FailureReason field is set to the value of the last call.
+func (b *BackupPolicyStatusApplyConfiguration) WithFailureReason(value string) *BackupPolicyStatusApplyConfiguration {
+	b.FailureReason = &value
 	return b
 }
 

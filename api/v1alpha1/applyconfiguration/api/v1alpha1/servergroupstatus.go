@@ -66,6 +66,9 @@ type ServerGroupStatusApplyConfiguration struct {
 	// crashSeries counts the recent crashes and freezes of servers that had the current spec and had
 	// been Ready. It is removed after ten minutes without a crash or freeze.
 	CrashSeries *CrashSeriesApplyConfiguration `json:"crashSeries,omitempty"`
+	// shortRuns counts the consecutive runs of the game that ended soon after it became Ready. A
+	// Persistent group has an entry for each such world, and an Ephemeral group has at most one.
+	ShortRuns []ShortRunsApplyConfiguration `json:"shortRuns,omitempty"`
 	// preferredServers says which servers receive new players first during a RollingUpdate. It is
 	// Current once a server with the new spec has been Ready for update.minReadySeconds, and Outdated
 	// while a crash has paused the rollout. Otherwise it is unset.
@@ -280,6 +283,19 @@ func (b *ServerGroupStatusApplyConfiguration) WithObservedPodHash(value string) 
 // If called multiple times, the CrashSeries field is set to the value of the last call.
 func (b *ServerGroupStatusApplyConfiguration) WithCrashSeries(value *CrashSeriesApplyConfiguration) *ServerGroupStatusApplyConfiguration {
 	b.CrashSeries = value
+	return b
+}
+
+// WithShortRuns adds the given value to the ShortRuns field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the ShortRuns field.
+func (b *ServerGroupStatusApplyConfiguration) WithShortRuns(values ...*ShortRunsApplyConfiguration) *ServerGroupStatusApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithShortRuns")
+		}
+		b.ShortRuns = append(b.ShortRuns, *values[i])
+	}
 	return b
 }
 
