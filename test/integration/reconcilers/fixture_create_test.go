@@ -147,6 +147,13 @@ func (f *fixture) createProxyGroup(replicas int32, expose v1alpha1.Expose) {
 	f.reconcileUntilStable(proxyGroupKind, "front")
 }
 
+// createFallbackGroup creates the group to which "front" routes. Without it, "front" is soon reconciled
+// again to report an outage.
+func (f *fixture) createFallbackGroup() {
+	GinkgoHelper()
+	f.create(newEphemeralGroup())
+}
+
 // startProxies creates the Network and the ProxyGroup "front", and runs its pods.
 func (f *fixture) startProxies(replicas int32) {
 	GinkgoHelper()

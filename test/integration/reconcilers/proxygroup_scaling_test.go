@@ -46,6 +46,7 @@ var _ = Describe("A ProxyGroup that scales", Label("proxygroup"), func() {
 	})
 
 	It("follows its players, and waits again after a restart of the manager", func() {
+		f.createFallbackGroup()
 		generation := get[v1alpha1.ProxyGroup]("front").Generation
 		Expect(f.get.proxyGroupCondition("Available")).To(Equal("True MinimumReplicasReady: 1 of 2 proxies are ready"))
 		Expect(f.get.proxyGroupCondition("Progressing")).To(HavePrefix("True ScalingUp"))

@@ -51,6 +51,7 @@ var _ = Describe("A ProxyGroup", Label("proxygroup"), func() {
 	})
 
 	It("deletes a cordoned proxy at the drain deadline", func() {
+		f.createFallbackGroup()
 		leaving := cordonSurplusProxy()
 		drain := time.Duration(podspec.ProxyDrainSeconds(get[v1alpha1.ProxyGroup]("front"))) * time.Second
 		// The group lowers its PodDisruptionBudget after a short delay. Let that delay pass, so
