@@ -62,6 +62,8 @@ type network struct {
 	// clock is the clock of the proxies and of an rpcManager's store.
 	clock        clock.WithTicker
 	drainTimeout time.Duration
+	// logger replaces the log of the proxies that start later. It is optional.
+	logger *logr.Logger
 
 	mu       sync.Mutex
 	revision uint64
@@ -266,6 +268,9 @@ func (n *network) config() Config {
 }
 
 func (n *network) log() logr.Logger {
+	if n.logger != nil {
+		return *n.logger
+	}
 	if testing.Verbose() && !n.quiet {
 		return testr.NewWithInterface(newTestLog(n.t), testr.Options{Verbosity: 1})
 	}

@@ -177,6 +177,8 @@ func (p *Proxy) report() *agentv1alpha1.ProxyMessage {
 	report.SecretDigests = p.keys.Digests()
 	report.LoginOrigins = p.front.Identifier.Origins.Report()
 	report.SessionServerFailing = p.front.Identifier.Sessions.Failing()
+	report.LoginOutcomes = p.front.Players.Outcomes.Report()
+	report.UntrustedHeaderPeers = p.front.UntrustedHeaders.Peers(view.Settings.GetProxyProtocol().GetTrustedCidrs(), p.config.Clock.Now())
 	report.DirectoryRevision = p.store.Revision()
 	report.Withdrawn = p.drainer.Cordoned()
 	report.LuckPerms = p.luckPerms.Status()

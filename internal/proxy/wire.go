@@ -36,6 +36,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement/queue"
 	"github.com/spawnery/spawnery-operator/internal/proxy/player"
+	"github.com/spawnery/spawnery-operator/internal/proxy/refusals"
 )
 
 // maxConcurrentMoves limits how many players are moved off draining servers at once, because each
@@ -75,6 +76,7 @@ func New(config Config, log logr.Logger) (*Proxy, error) {
 		Grants: p.checker, QueuePriority: p.checker.HasQueuePriority,
 		Commands: console, Plugins: pluginHandler, KeepCommandTrees: p.luckPerms != nil,
 		OnChange: p.manager.RequestReport, ReportForwarding: p.forwarding.Record, OnPanic: p.onPanic,
+		Outcomes: refusals.NewOutcomes(config.Clock, p.manager.RequestReport),
 	}
 	if p.keys.BehindUpstream() {
 		players.Handovers, players.ManagerConnected = identifier.Handovers, p.manager.Connected
@@ -83,7 +85,7 @@ func New(config Config, log logr.Logger) (*Proxy, error) {
 		Listener: config.Listener, Gate: gate, Identifier: identifier, Admission: p.wireAdmission(), Roster: p.roster,
 		Players: players, PassThrough: p.passed, OnLeave: console.Subscribers.Remove,
 		Store: p.store, ConfigMaps: configMaps, Metrics: p.metrics, Clock: config.Clock, Log: log,
-		Entries: front.EntryPorts{OnChange: p.manager.RequestReport},
+		Entries: front.EntryPorts{OnChange: p.manager.RequestReport}, Refusals: refusals.NewLog(log, config.Clock),
 	}
 	return p, nil
 }

@@ -519,6 +519,66 @@ func (JoinRuleType) EnumDescriptor() ([]byte, []int) {
 	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{7}
 }
 
+// RefusalCause is the reason why a group did not take a player.
+type RefusalCause int32
+
+const (
+	RefusalCause_REFUSAL_CAUSE_UNSPECIFIED RefusalCause = 0
+	// The player lacks the group's join permission.
+	RefusalCause_REFUSAL_CAUSE_NO_PERMISSION RefusalCause = 1
+	// The join permission could not be checked.
+	RefusalCause_REFUSAL_CAUSE_PERMISSION_UNCHECKED RefusalCause = 2
+	// The game has refused the player, or has closed the connection.
+	RefusalCause_REFUSAL_CAUSE_GAME_REFUSED RefusalCause = 3
+	// The game has accepted the connection, and did not finish the login in time.
+	RefusalCause_REFUSAL_CAUSE_GAME_SILENT RefusalCause = 4
+)
+
+// Enum value maps for RefusalCause.
+var (
+	RefusalCause_name = map[int32]string{
+		0: "REFUSAL_CAUSE_UNSPECIFIED",
+		1: "REFUSAL_CAUSE_NO_PERMISSION",
+		2: "REFUSAL_CAUSE_PERMISSION_UNCHECKED",
+		3: "REFUSAL_CAUSE_GAME_REFUSED",
+		4: "REFUSAL_CAUSE_GAME_SILENT",
+	}
+	RefusalCause_value = map[string]int32{
+		"REFUSAL_CAUSE_UNSPECIFIED":          0,
+		"REFUSAL_CAUSE_NO_PERMISSION":        1,
+		"REFUSAL_CAUSE_PERMISSION_UNCHECKED": 2,
+		"REFUSAL_CAUSE_GAME_REFUSED":         3,
+		"REFUSAL_CAUSE_GAME_SILENT":          4,
+	}
+)
+
+func (x RefusalCause) Enum() *RefusalCause {
+	p := new(RefusalCause)
+	*p = x
+	return p
+}
+
+func (x RefusalCause) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (RefusalCause) Descriptor() protoreflect.EnumDescriptor {
+	return file_api_agent_v1alpha1_channel_proto_enumTypes[8].Descriptor()
+}
+
+func (RefusalCause) Type() protoreflect.EnumType {
+	return &file_api_agent_v1alpha1_channel_proto_enumTypes[8]
+}
+
+func (x RefusalCause) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use RefusalCause.Descriptor instead.
+func (RefusalCause) EnumDescriptor() ([]byte, []int) {
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{8}
+}
+
 // ConfigPart identifies a field of a ProxyGroup's config that refers to a ConfigMap.
 type ConfigPart int32
 
@@ -556,11 +616,11 @@ func (x ConfigPart) String() string {
 }
 
 func (ConfigPart) Descriptor() protoreflect.EnumDescriptor {
-	return file_api_agent_v1alpha1_channel_proto_enumTypes[8].Descriptor()
+	return file_api_agent_v1alpha1_channel_proto_enumTypes[9].Descriptor()
 }
 
 func (ConfigPart) Type() protoreflect.EnumType {
-	return &file_api_agent_v1alpha1_channel_proto_enumTypes[8]
+	return &file_api_agent_v1alpha1_channel_proto_enumTypes[9]
 }
 
 func (x ConfigPart) Number() protoreflect.EnumNumber {
@@ -569,7 +629,7 @@ func (x ConfigPart) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use ConfigPart.Descriptor instead.
 func (ConfigPart) EnumDescriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{8}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{9}
 }
 
 // LuckPermsState is the state of a proxy's connection to the REST API of LuckPerms.
@@ -621,11 +681,11 @@ func (x LuckPermsState) String() string {
 }
 
 func (LuckPermsState) Descriptor() protoreflect.EnumDescriptor {
-	return file_api_agent_v1alpha1_channel_proto_enumTypes[9].Descriptor()
+	return file_api_agent_v1alpha1_channel_proto_enumTypes[10].Descriptor()
 }
 
 func (LuckPermsState) Type() protoreflect.EnumType {
-	return &file_api_agent_v1alpha1_channel_proto_enumTypes[9]
+	return &file_api_agent_v1alpha1_channel_proto_enumTypes[10]
 }
 
 func (x LuckPermsState) Number() protoreflect.EnumNumber {
@@ -634,7 +694,7 @@ func (x LuckPermsState) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use LuckPermsState.Descriptor instead.
 func (LuckPermsState) EnumDescriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{9}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{10}
 }
 
 // PartyStep is one step in the move of a party.
@@ -686,11 +746,11 @@ func (x PartyStep) String() string {
 }
 
 func (PartyStep) Descriptor() protoreflect.EnumDescriptor {
-	return file_api_agent_v1alpha1_channel_proto_enumTypes[10].Descriptor()
+	return file_api_agent_v1alpha1_channel_proto_enumTypes[11].Descriptor()
 }
 
 func (PartyStep) Type() protoreflect.EnumType {
-	return &file_api_agent_v1alpha1_channel_proto_enumTypes[10]
+	return &file_api_agent_v1alpha1_channel_proto_enumTypes[11]
 }
 
 func (x PartyStep) Number() protoreflect.EnumNumber {
@@ -699,7 +759,7 @@ func (x PartyStep) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use PartyStep.Descriptor instead.
 func (PartyStep) EnumDescriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{10}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{11}
 }
 
 // RoutingStrategy selects how a proxy picks a server within a group.
@@ -744,11 +804,11 @@ func (x RoutingStrategy) String() string {
 }
 
 func (RoutingStrategy) Descriptor() protoreflect.EnumDescriptor {
-	return file_api_agent_v1alpha1_channel_proto_enumTypes[11].Descriptor()
+	return file_api_agent_v1alpha1_channel_proto_enumTypes[12].Descriptor()
 }
 
 func (RoutingStrategy) Type() protoreflect.EnumType {
-	return &file_api_agent_v1alpha1_channel_proto_enumTypes[11]
+	return &file_api_agent_v1alpha1_channel_proto_enumTypes[12]
 }
 
 func (x RoutingStrategy) Number() protoreflect.EnumNumber {
@@ -757,7 +817,7 @@ func (x RoutingStrategy) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use RoutingStrategy.Descriptor instead.
 func (RoutingStrategy) EnumDescriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{11}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{12}
 }
 
 // WakeDelay is the reason why a world does not start yet.
@@ -804,11 +864,11 @@ func (x WakeDelay) String() string {
 }
 
 func (WakeDelay) Descriptor() protoreflect.EnumDescriptor {
-	return file_api_agent_v1alpha1_channel_proto_enumTypes[12].Descriptor()
+	return file_api_agent_v1alpha1_channel_proto_enumTypes[13].Descriptor()
 }
 
 func (WakeDelay) Type() protoreflect.EnumType {
-	return &file_api_agent_v1alpha1_channel_proto_enumTypes[12]
+	return &file_api_agent_v1alpha1_channel_proto_enumTypes[13]
 }
 
 func (x WakeDelay) Number() protoreflect.EnumNumber {
@@ -817,7 +877,7 @@ func (x WakeDelay) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use WakeDelay.Descriptor instead.
 func (WakeDelay) EnumDescriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{12}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{13}
 }
 
 // JoinMode selects whether players may join if the permission is neither granted nor denied to
@@ -857,11 +917,11 @@ func (x JoinMode) String() string {
 }
 
 func (JoinMode) Descriptor() protoreflect.EnumDescriptor {
-	return file_api_agent_v1alpha1_channel_proto_enumTypes[13].Descriptor()
+	return file_api_agent_v1alpha1_channel_proto_enumTypes[14].Descriptor()
 }
 
 func (JoinMode) Type() protoreflect.EnumType {
-	return &file_api_agent_v1alpha1_channel_proto_enumTypes[13]
+	return &file_api_agent_v1alpha1_channel_proto_enumTypes[14]
 }
 
 func (x JoinMode) Number() protoreflect.EnumNumber {
@@ -870,7 +930,7 @@ func (x JoinMode) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinMode.Descriptor instead.
 func (JoinMode) EnumDescriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{13}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{14}
 }
 
 // DoorState selects which players a proxy may send to a server.
@@ -917,11 +977,11 @@ func (x DoorState) String() string {
 }
 
 func (DoorState) Descriptor() protoreflect.EnumDescriptor {
-	return file_api_agent_v1alpha1_channel_proto_enumTypes[14].Descriptor()
+	return file_api_agent_v1alpha1_channel_proto_enumTypes[15].Descriptor()
 }
 
 func (DoorState) Type() protoreflect.EnumType {
-	return &file_api_agent_v1alpha1_channel_proto_enumTypes[14]
+	return &file_api_agent_v1alpha1_channel_proto_enumTypes[15]
 }
 
 func (x DoorState) Number() protoreflect.EnumNumber {
@@ -930,7 +990,7 @@ func (x DoorState) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use DoorState.Descriptor instead.
 func (DoorState) EnumDescriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{14}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{15}
 }
 
 // TickState says whether the tick rate is known.
@@ -988,11 +1048,11 @@ func (x TickState) String() string {
 }
 
 func (TickState) Descriptor() protoreflect.EnumDescriptor {
-	return file_api_agent_v1alpha1_channel_proto_enumTypes[15].Descriptor()
+	return file_api_agent_v1alpha1_channel_proto_enumTypes[16].Descriptor()
 }
 
 func (TickState) Type() protoreflect.EnumType {
-	return &file_api_agent_v1alpha1_channel_proto_enumTypes[15]
+	return &file_api_agent_v1alpha1_channel_proto_enumTypes[16]
 }
 
 func (x TickState) Number() protoreflect.EnumNumber {
@@ -1001,7 +1061,7 @@ func (x TickState) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use TickState.Descriptor instead.
 func (TickState) EnumDescriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{15}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{16}
 }
 
 // Hello opens a session and announces the sender's capabilities.
@@ -5938,6 +5998,11 @@ type ProxyReport struct {
 	Passed []*PassedConnections `protobuf:"bytes,170,rep,name=passed,proto3" json:"passed,omitempty"`
 	// True while logins keep failing because the session server gives no usable answer.
 	SessionServerFailing bool `protobuf:"varint,21,opt,name=session_server_failing,json=sessionServerFailing,proto3" json:"session_server_failing,omitempty"`
+	// What has happened to the players who logged in. A proxy before 0.7.0 does not send it.
+	LoginOutcomes *LoginOutcomes `protobuf:"bytes,180,opt,name=login_outcomes,json=loginOutcomes,proto3" json:"login_outcomes,omitempty"`
+	// The IP addresses outside ProxySettings.proxy_protocol that have sent a PROXY header in the last
+	// ten minutes, sorted. The list has at most 4 entries.
+	UntrustedHeaderPeers []string `protobuf:"bytes,181,rep,name=untrusted_header_peers,json=untrustedHeaderPeers,proto3" json:"untrusted_header_peers,omitempty"`
 	unknownFields        protoimpl.UnknownFields
 	sizeCache            protoimpl.SizeCache
 }
@@ -6098,6 +6163,147 @@ func (x *ProxyReport) GetSessionServerFailing() bool {
 	return false
 }
 
+func (x *ProxyReport) GetLoginOutcomes() *LoginOutcomes {
+	if x != nil {
+		return x.LoginOutcomes
+	}
+	return nil
+}
+
+func (x *ProxyReport) GetUntrustedHeaderPeers() []string {
+	if x != nil {
+		return x.UntrustedHeaderPeers
+	}
+	return nil
+}
+
+// LoginOutcomes lets the manager decide whether players are locked out. Its times are by the pod's clock.
+type LoginOutcomes struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The last time at which a player of this proxy was in a world. It is unset if there has been none.
+	PlayedAt *timestamppb.Timestamp `protobuf:"bytes,1,opt,name=played_at,json=playedAt,proto3" json:"played_at,omitempty"`
+	// The last refusal of each of the last 8 players who got no server since played_at, oldest first. It
+	// leaves out the refusals that the owner intends, such as those of a ban or a full server.
+	Refused       []*RefusedLogin `protobuf:"bytes,2,rep,name=refused,proto3" json:"refused,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LoginOutcomes) Reset() {
+	*x = LoginOutcomes{}
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LoginOutcomes) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LoginOutcomes) ProtoMessage() {}
+
+func (x *LoginOutcomes) ProtoReflect() protoreflect.Message {
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LoginOutcomes.ProtoReflect.Descriptor instead.
+func (*LoginOutcomes) Descriptor() ([]byte, []int) {
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{61}
+}
+
+func (x *LoginOutcomes) GetPlayedAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.PlayedAt
+	}
+	return nil
+}
+
+func (x *LoginOutcomes) GetRefused() []*RefusedLogin {
+	if x != nil {
+		return x.Refused
+	}
+	return nil
+}
+
+// RefusedLogin describes a player who has logged in, and got no server.
+type RefusedLogin struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The player's name, in lower case.
+	Player    string                 `protobuf:"bytes,1,opt,name=player,proto3" json:"player,omitempty"`
+	RefusedAt *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=refused_at,json=refusedAt,proto3" json:"refused_at,omitempty"`
+	// A group that the player has tried, and why it did not take the player.
+	Group         string       `protobuf:"bytes,3,opt,name=group,proto3" json:"group,omitempty"`
+	Cause         RefusalCause `protobuf:"varint,4,opt,name=cause,proto3,enum=spawnery.agent.v1alpha1.RefusalCause" json:"cause,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RefusedLogin) Reset() {
+	*x = RefusedLogin{}
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RefusedLogin) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RefusedLogin) ProtoMessage() {}
+
+func (x *RefusedLogin) ProtoReflect() protoreflect.Message {
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RefusedLogin.ProtoReflect.Descriptor instead.
+func (*RefusedLogin) Descriptor() ([]byte, []int) {
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{62}
+}
+
+func (x *RefusedLogin) GetPlayer() string {
+	if x != nil {
+		return x.Player
+	}
+	return ""
+}
+
+func (x *RefusedLogin) GetRefusedAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.RefusedAt
+	}
+	return nil
+}
+
+func (x *RefusedLogin) GetGroup() string {
+	if x != nil {
+		return x.Group
+	}
+	return ""
+}
+
+func (x *RefusedLogin) GetCause() RefusalCause {
+	if x != nil {
+		return x.Cause
+	}
+	return RefusalCause_REFUSAL_CAUSE_UNSPECIFIED
+}
+
 // PassedConnections counts the connections that a proxy passes through to one server.
 type PassedConnections struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -6109,7 +6315,7 @@ type PassedConnections struct {
 
 func (x *PassedConnections) Reset() {
 	*x = PassedConnections{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6121,7 +6327,7 @@ func (x *PassedConnections) String() string {
 func (*PassedConnections) ProtoMessage() {}
 
 func (x *PassedConnections) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6134,7 +6340,7 @@ func (x *PassedConnections) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PassedConnections.ProtoReflect.Descriptor instead.
 func (*PassedConnections) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{61}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *PassedConnections) GetServer() string {
@@ -6163,7 +6369,7 @@ type UnreachableServer struct {
 
 func (x *UnreachableServer) Reset() {
 	*x = UnreachableServer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6175,7 +6381,7 @@ func (x *UnreachableServer) String() string {
 func (*UnreachableServer) ProtoMessage() {}
 
 func (x *UnreachableServer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6188,7 +6394,7 @@ func (x *UnreachableServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnreachableServer.ProtoReflect.Descriptor instead.
 func (*UnreachableServer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{62}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *UnreachableServer) GetServer() string {
@@ -6224,7 +6430,7 @@ type RosterDelta struct {
 
 func (x *RosterDelta) Reset() {
 	*x = RosterDelta{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[63]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6236,7 +6442,7 @@ func (x *RosterDelta) String() string {
 func (*RosterDelta) ProtoMessage() {}
 
 func (x *RosterDelta) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[63]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6249,7 +6455,7 @@ func (x *RosterDelta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RosterDelta.ProtoReflect.Descriptor instead.
 func (*RosterDelta) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{63}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *RosterDelta) GetSequence() uint64 {
@@ -6289,7 +6495,7 @@ type ResendRoster struct {
 
 func (x *ResendRoster) Reset() {
 	*x = ResendRoster{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[64]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6301,7 +6507,7 @@ func (x *ResendRoster) String() string {
 func (*ResendRoster) ProtoMessage() {}
 
 func (x *ResendRoster) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[64]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6314,7 +6520,7 @@ func (x *ResendRoster) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResendRoster.ProtoReflect.Descriptor instead.
 func (*ResendRoster) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{64}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{66}
 }
 
 // LoginOrigins counts logins by their source address.
@@ -6332,7 +6538,7 @@ type LoginOrigins struct {
 
 func (x *LoginOrigins) Reset() {
 	*x = LoginOrigins{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[65]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6344,7 +6550,7 @@ func (x *LoginOrigins) String() string {
 func (*LoginOrigins) ProtoMessage() {}
 
 func (x *LoginOrigins) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[65]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6357,7 +6563,7 @@ func (x *LoginOrigins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LoginOrigins.ProtoReflect.Descriptor instead.
 func (*LoginOrigins) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{65}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *LoginOrigins) GetLogins() int32 {
@@ -6393,7 +6599,7 @@ type LuckPermsStatus struct {
 
 func (x *LuckPermsStatus) Reset() {
 	*x = LuckPermsStatus{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[66]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6405,7 +6611,7 @@ func (x *LuckPermsStatus) String() string {
 func (*LuckPermsStatus) ProtoMessage() {}
 
 func (x *LuckPermsStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[66]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6418,7 +6624,7 @@ func (x *LuckPermsStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LuckPermsStatus.ProtoReflect.Descriptor instead.
 func (*LuckPermsStatus) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{66}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *LuckPermsStatus) GetState() LuckPermsState {
@@ -6450,7 +6656,7 @@ type ConfigProblem struct {
 
 func (x *ConfigProblem) Reset() {
 	*x = ConfigProblem{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[67]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6462,7 +6668,7 @@ func (x *ConfigProblem) String() string {
 func (*ConfigProblem) ProtoMessage() {}
 
 func (x *ConfigProblem) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[67]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6475,7 +6681,7 @@ func (x *ConfigProblem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigProblem.ProtoReflect.Descriptor instead.
 func (*ConfigProblem) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{67}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *ConfigProblem) GetPart() ConfigPart {
@@ -6518,7 +6724,7 @@ type RosterEntry struct {
 
 func (x *RosterEntry) Reset() {
 	*x = RosterEntry{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[68]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6530,7 +6736,7 @@ func (x *RosterEntry) String() string {
 func (*RosterEntry) ProtoMessage() {}
 
 func (x *RosterEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[68]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6543,7 +6749,7 @@ func (x *RosterEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RosterEntry.ProtoReflect.Descriptor instead.
 func (*RosterEntry) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{68}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *RosterEntry) GetPlayer() *Player {
@@ -6604,7 +6810,7 @@ type QueueEntry struct {
 
 func (x *QueueEntry) Reset() {
 	*x = QueueEntry{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[69]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6616,7 +6822,7 @@ func (x *QueueEntry) String() string {
 func (*QueueEntry) ProtoMessage() {}
 
 func (x *QueueEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[69]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6629,7 +6835,7 @@ func (x *QueueEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueEntry.ProtoReflect.Descriptor instead.
 func (*QueueEntry) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{69}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *QueueEntry) GetId() uint64 {
@@ -6686,7 +6892,7 @@ type Queues struct {
 
 func (x *Queues) Reset() {
 	*x = Queues{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[70]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6698,7 +6904,7 @@ func (x *Queues) String() string {
 func (*Queues) ProtoMessage() {}
 
 func (x *Queues) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[70]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6711,7 +6917,7 @@ func (x *Queues) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Queues.ProtoReflect.Descriptor instead.
 func (*Queues) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{70}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *Queues) GetQueues() []*QueueState {
@@ -6738,7 +6944,7 @@ type QueueState struct {
 
 func (x *QueueState) Reset() {
 	*x = QueueState{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[71]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6750,7 +6956,7 @@ func (x *QueueState) String() string {
 func (*QueueState) ProtoMessage() {}
 
 func (x *QueueState) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[71]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6763,7 +6969,7 @@ func (x *QueueState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueState.ProtoReflect.Descriptor instead.
 func (*QueueState) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{71}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *QueueState) GetGroup() string {
@@ -6804,7 +7010,7 @@ type QueuePlace struct {
 
 func (x *QueuePlace) Reset() {
 	*x = QueuePlace{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[72]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6816,7 +7022,7 @@ func (x *QueuePlace) String() string {
 func (*QueuePlace) ProtoMessage() {}
 
 func (x *QueuePlace) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[72]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6829,7 +7035,7 @@ func (x *QueuePlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueuePlace.ProtoReflect.Descriptor instead.
 func (*QueuePlace) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{72}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *QueuePlace) GetId() uint64 {
@@ -6879,7 +7085,7 @@ type WaitingPlayers struct {
 
 func (x *WaitingPlayers) Reset() {
 	*x = WaitingPlayers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[73]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6891,7 +7097,7 @@ func (x *WaitingPlayers) String() string {
 func (*WaitingPlayers) ProtoMessage() {}
 
 func (x *WaitingPlayers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[73]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6904,7 +7110,7 @@ func (x *WaitingPlayers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WaitingPlayers.ProtoReflect.Descriptor instead.
 func (*WaitingPlayers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{73}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *WaitingPlayers) GetGroup() string {
@@ -6949,7 +7155,7 @@ type MoveProgress struct {
 
 func (x *MoveProgress) Reset() {
 	*x = MoveProgress{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[74]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6961,7 +7167,7 @@ func (x *MoveProgress) String() string {
 func (*MoveProgress) ProtoMessage() {}
 
 func (x *MoveProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[74]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6974,7 +7180,7 @@ func (x *MoveProgress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MoveProgress.ProtoReflect.Descriptor instead.
 func (*MoveProgress) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{74}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *MoveProgress) GetServer() string {
@@ -7011,7 +7217,7 @@ type ForwardingProblem struct {
 
 func (x *ForwardingProblem) Reset() {
 	*x = ForwardingProblem{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[75]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7023,7 +7229,7 @@ func (x *ForwardingProblem) String() string {
 func (*ForwardingProblem) ProtoMessage() {}
 
 func (x *ForwardingProblem) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[75]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7036,7 +7242,7 @@ func (x *ForwardingProblem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForwardingProblem.ProtoReflect.Descriptor instead.
 func (*ForwardingProblem) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{75}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *ForwardingProblem) GetServer() string {
@@ -7080,7 +7286,7 @@ type ProxyOrder struct {
 
 func (x *ProxyOrder) Reset() {
 	*x = ProxyOrder{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[76]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7092,7 +7298,7 @@ func (x *ProxyOrder) String() string {
 func (*ProxyOrder) ProtoMessage() {}
 
 func (x *ProxyOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[76]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7105,7 +7311,7 @@ func (x *ProxyOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxyOrder.ProtoReflect.Descriptor instead.
 func (*ProxyOrder) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{76}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *ProxyOrder) GetOrder() isProxyOrder_Order {
@@ -7379,7 +7585,7 @@ type ConnectOrder struct {
 
 func (x *ConnectOrder) Reset() {
 	*x = ConnectOrder{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[77]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7391,7 +7597,7 @@ func (x *ConnectOrder) String() string {
 func (*ConnectOrder) ProtoMessage() {}
 
 func (x *ConnectOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[77]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7404,7 +7610,7 @@ func (x *ConnectOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConnectOrder.ProtoReflect.Descriptor instead.
 func (*ConnectOrder) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{77}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *ConnectOrder) GetId() string {
@@ -7475,7 +7681,7 @@ type PartyOrder struct {
 
 func (x *PartyOrder) Reset() {
 	*x = PartyOrder{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[78]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7487,7 +7693,7 @@ func (x *PartyOrder) String() string {
 func (*PartyOrder) ProtoMessage() {}
 
 func (x *PartyOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[78]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7500,7 +7706,7 @@ func (x *PartyOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartyOrder.ProtoReflect.Descriptor instead.
 func (*PartyOrder) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{78}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *PartyOrder) GetStep() PartyStep {
@@ -7611,7 +7817,7 @@ type ProxySettings struct {
 
 func (x *ProxySettings) Reset() {
 	*x = ProxySettings{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[79]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7623,7 +7829,7 @@ func (x *ProxySettings) String() string {
 func (*ProxySettings) ProtoMessage() {}
 
 func (x *ProxySettings) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[79]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7636,7 +7842,7 @@ func (x *ProxySettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxySettings.ProtoReflect.Descriptor instead.
 func (*ProxySettings) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{79}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *ProxySettings) GetNetwork() string {
@@ -7827,7 +8033,7 @@ type Upstream struct {
 
 func (x *Upstream) Reset() {
 	*x = Upstream{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[80]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7839,7 +8045,7 @@ func (x *Upstream) String() string {
 func (*Upstream) ProtoMessage() {}
 
 func (x *Upstream) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[80]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7852,7 +8058,7 @@ func (x *Upstream) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Upstream.ProtoReflect.Descriptor instead.
 func (*Upstream) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{80}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Upstream) GetTrustedCidrs() []string {
@@ -7882,7 +8088,7 @@ type UpstreamEntry struct {
 
 func (x *UpstreamEntry) Reset() {
 	*x = UpstreamEntry{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[81]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7894,7 +8100,7 @@ func (x *UpstreamEntry) String() string {
 func (*UpstreamEntry) ProtoMessage() {}
 
 func (x *UpstreamEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[81]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7907,7 +8113,7 @@ func (x *UpstreamEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpstreamEntry.ProtoReflect.Descriptor instead.
 func (*UpstreamEntry) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{81}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *UpstreamEntry) GetName() string {
@@ -7944,7 +8150,7 @@ type SessionServerLimits struct {
 
 func (x *SessionServerLimits) Reset() {
 	*x = SessionServerLimits{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[82]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7956,7 +8162,7 @@ func (x *SessionServerLimits) String() string {
 func (*SessionServerLimits) ProtoMessage() {}
 
 func (x *SessionServerLimits) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[82]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7969,7 +8175,7 @@ func (x *SessionServerLimits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionServerLimits.ProtoReflect.Descriptor instead.
 func (*SessionServerLimits) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{82}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *SessionServerLimits) GetRequestsPerMinute() int32 {
@@ -8008,7 +8214,7 @@ type Transfer struct {
 
 func (x *Transfer) Reset() {
 	*x = Transfer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[83]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8020,7 +8226,7 @@ func (x *Transfer) String() string {
 func (*Transfer) ProtoMessage() {}
 
 func (x *Transfer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[83]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8033,7 +8239,7 @@ func (x *Transfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Transfer.ProtoReflect.Descriptor instead.
 func (*Transfer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{83}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *Transfer) GetAddress() string {
@@ -8082,7 +8288,7 @@ type RateLimits struct {
 
 func (x *RateLimits) Reset() {
 	*x = RateLimits{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[84]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8094,7 +8300,7 @@ func (x *RateLimits) String() string {
 func (*RateLimits) ProtoMessage() {}
 
 func (x *RateLimits) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[84]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8107,7 +8313,7 @@ func (x *RateLimits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RateLimits.ProtoReflect.Descriptor instead.
 func (*RateLimits) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{84}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *RateLimits) GetLoginsPerSecond() int32 {
@@ -8155,7 +8361,7 @@ type Commands struct {
 
 func (x *Commands) Reset() {
 	*x = Commands{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[85]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8167,7 +8373,7 @@ func (x *Commands) String() string {
 func (*Commands) ProtoMessage() {}
 
 func (x *Commands) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[85]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8180,7 +8386,7 @@ func (x *Commands) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Commands.ProtoReflect.Descriptor instead.
 func (*Commands) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{85}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *Commands) GetNames() []string {
@@ -8201,7 +8407,7 @@ type ProxyProtocol struct {
 
 func (x *ProxyProtocol) Reset() {
 	*x = ProxyProtocol{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[86]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8213,7 +8419,7 @@ func (x *ProxyProtocol) String() string {
 func (*ProxyProtocol) ProtoMessage() {}
 
 func (x *ProxyProtocol) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[86]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8226,7 +8432,7 @@ func (x *ProxyProtocol) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxyProtocol.ProtoReflect.Descriptor instead.
 func (*ProxyProtocol) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{86}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *ProxyProtocol) GetTrustedCidrs() []string {
@@ -8249,7 +8455,7 @@ type ForcedHost struct {
 
 func (x *ForcedHost) Reset() {
 	*x = ForcedHost{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[87]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8261,7 +8467,7 @@ func (x *ForcedHost) String() string {
 func (*ForcedHost) ProtoMessage() {}
 
 func (x *ForcedHost) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[87]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8274,7 +8480,7 @@ func (x *ForcedHost) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForcedHost.ProtoReflect.Descriptor instead.
 func (*ForcedHost) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{87}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *ForcedHost) GetHost() string {
@@ -8310,7 +8516,7 @@ type PermissionGroup struct {
 
 func (x *PermissionGroup) Reset() {
 	*x = PermissionGroup{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[88]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8322,7 +8528,7 @@ func (x *PermissionGroup) String() string {
 func (*PermissionGroup) ProtoMessage() {}
 
 func (x *PermissionGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[88]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8335,7 +8541,7 @@ func (x *PermissionGroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PermissionGroup.ProtoReflect.Descriptor instead.
 func (*PermissionGroup) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{88}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *PermissionGroup) GetName() string {
@@ -8397,7 +8603,7 @@ type Directory struct {
 
 func (x *Directory) Reset() {
 	*x = Directory{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[89]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8409,7 +8615,7 @@ func (x *Directory) String() string {
 func (*Directory) ProtoMessage() {}
 
 func (x *Directory) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[89]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8422,7 +8628,7 @@ func (x *Directory) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Directory.ProtoReflect.Descriptor instead.
 func (*Directory) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{89}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Directory) GetRevision() uint64 {
@@ -8488,7 +8694,7 @@ type DirectoryProxies struct {
 
 func (x *DirectoryProxies) Reset() {
 	*x = DirectoryProxies{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[90]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8500,7 +8706,7 @@ func (x *DirectoryProxies) String() string {
 func (*DirectoryProxies) ProtoMessage() {}
 
 func (x *DirectoryProxies) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[90]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8513,7 +8719,7 @@ func (x *DirectoryProxies) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectoryProxies.ProtoReflect.Descriptor instead.
 func (*DirectoryProxies) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{90}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *DirectoryProxies) GetGroup() string {
@@ -8607,7 +8813,7 @@ type DirectoryGroup struct {
 
 func (x *DirectoryGroup) Reset() {
 	*x = DirectoryGroup{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[91]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8619,7 +8825,7 @@ func (x *DirectoryGroup) String() string {
 func (*DirectoryGroup) ProtoMessage() {}
 
 func (x *DirectoryGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[91]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8632,7 +8838,7 @@ func (x *DirectoryGroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectoryGroup.ProtoReflect.Descriptor instead.
 func (*DirectoryGroup) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{91}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *DirectoryGroup) GetName() string {
@@ -8828,7 +9034,7 @@ type DelayedWorld struct {
 
 func (x *DelayedWorld) Reset() {
 	*x = DelayedWorld{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[92]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8840,7 +9046,7 @@ func (x *DelayedWorld) String() string {
 func (*DelayedWorld) ProtoMessage() {}
 
 func (x *DelayedWorld) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[92]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8853,7 +9059,7 @@ func (x *DelayedWorld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelayedWorld.ProtoReflect.Descriptor instead.
 func (*DelayedWorld) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{92}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *DelayedWorld) GetOrdinal() int32 {
@@ -8883,7 +9089,7 @@ type JoinPermission struct {
 
 func (x *JoinPermission) Reset() {
 	*x = JoinPermission{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[93]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8895,7 +9101,7 @@ func (x *JoinPermission) String() string {
 func (*JoinPermission) ProtoMessage() {}
 
 func (x *JoinPermission) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[93]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8908,7 +9114,7 @@ func (x *JoinPermission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinPermission.ProtoReflect.Descriptor instead.
 func (*JoinPermission) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{93}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *JoinPermission) GetNode() string {
@@ -8961,7 +9167,7 @@ type DirectoryServer struct {
 
 func (x *DirectoryServer) Reset() {
 	*x = DirectoryServer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[94]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8973,7 +9179,7 @@ func (x *DirectoryServer) String() string {
 func (*DirectoryServer) ProtoMessage() {}
 
 func (x *DirectoryServer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[94]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8986,7 +9192,7 @@ func (x *DirectoryServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectoryServer.ProtoReflect.Descriptor instead.
 func (*DirectoryServer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{94}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *DirectoryServer) GetName() string {
@@ -9101,7 +9307,7 @@ type GameErrors struct {
 
 func (x *GameErrors) Reset() {
 	*x = GameErrors{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[95]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9113,7 +9319,7 @@ func (x *GameErrors) String() string {
 func (*GameErrors) ProtoMessage() {}
 
 func (x *GameErrors) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[95]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9126,7 +9332,7 @@ func (x *GameErrors) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GameErrors.ProtoReflect.Descriptor instead.
 func (*GameErrors) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{95}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *GameErrors) GetCrashReport() *GameError {
@@ -9161,7 +9367,7 @@ type GameError struct {
 
 func (x *GameError) Reset() {
 	*x = GameError{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[96]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9173,7 +9379,7 @@ func (x *GameError) String() string {
 func (*GameError) ProtoMessage() {}
 
 func (x *GameError) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[96]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9186,7 +9392,7 @@ func (x *GameError) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GameError.ProtoReflect.Descriptor instead.
 func (*GameError) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{96}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *GameError) GetWrittenAt() *timestamppb.Timestamp {
@@ -9234,7 +9440,7 @@ type GameActivity struct {
 
 func (x *GameActivity) Reset() {
 	*x = GameActivity{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[97]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9246,7 +9452,7 @@ func (x *GameActivity) String() string {
 func (*GameActivity) ProtoMessage() {}
 
 func (x *GameActivity) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[97]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9259,7 +9465,7 @@ func (x *GameActivity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GameActivity.ProtoReflect.Descriptor instead.
 func (*GameActivity) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{97}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *GameActivity) GetSaving() bool {
@@ -9309,7 +9515,7 @@ type WorldUpgrade struct {
 
 func (x *WorldUpgrade) Reset() {
 	*x = WorldUpgrade{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[98]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9321,7 +9527,7 @@ func (x *WorldUpgrade) String() string {
 func (*WorldUpgrade) ProtoMessage() {}
 
 func (x *WorldUpgrade) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[98]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9334,7 +9540,7 @@ func (x *WorldUpgrade) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WorldUpgrade.ProtoReflect.Descriptor instead.
 func (*WorldUpgrade) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{98}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *WorldUpgrade) GetProgressAt() *timestamppb.Timestamp {
@@ -9358,7 +9564,7 @@ type TickRate struct {
 
 func (x *TickRate) Reset() {
 	*x = TickRate{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[99]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9370,7 +9576,7 @@ func (x *TickRate) String() string {
 func (*TickRate) ProtoMessage() {}
 
 func (x *TickRate) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[99]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9383,7 +9589,7 @@ func (x *TickRate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TickRate.ProtoReflect.Descriptor instead.
 func (*TickRate) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{99}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *TickRate) GetState() TickState {
@@ -9768,7 +9974,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x06server\x18\x01 \x01(\tR\x06server\x12\x14\n" +
 	"\x05seats\x18\x02 \x03(\tR\x05seats\x12!\n" +
 	"\fwait_seconds\x18\x03 \x01(\x05R\vwaitSeconds\x12\x1b\n" +
-	"\ttimed_out\x18\x04 \x01(\bR\btimedOut\"\xbe\b\n" +
+	"\ttimed_out\x18\x04 \x01(\bR\btimedOut\"\xc5\t\n" +
 	"\vProxyReport\x129\n" +
 	"\n" +
 	"sampled_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\tsampledAt\x12<\n" +
@@ -9789,7 +9995,18 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\breleases\x18\x13 \x03(\tR\breleases\x12L\n" +
 	"\vunreachable\x18\x14 \x03(\v2*.spawnery.agent.v1alpha1.UnreachableServerR\vunreachable\x12C\n" +
 	"\x06passed\x18\xaa\x01 \x03(\v2*.spawnery.agent.v1alpha1.PassedConnectionsR\x06passed\x124\n" +
-	"\x16session_server_failing\x18\x15 \x01(\bR\x14sessionServerFailing\"M\n" +
+	"\x16session_server_failing\x18\x15 \x01(\bR\x14sessionServerFailing\x12N\n" +
+	"\x0elogin_outcomes\x18\xb4\x01 \x01(\v2&.spawnery.agent.v1alpha1.LoginOutcomesR\rloginOutcomes\x125\n" +
+	"\x16untrusted_header_peers\x18\xb5\x01 \x03(\tR\x14untrustedHeaderPeers\"\x89\x01\n" +
+	"\rLoginOutcomes\x127\n" +
+	"\tplayed_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\bplayedAt\x12?\n" +
+	"\arefused\x18\x02 \x03(\v2%.spawnery.agent.v1alpha1.RefusedLoginR\arefused\"\xb4\x01\n" +
+	"\fRefusedLogin\x12\x16\n" +
+	"\x06player\x18\x01 \x01(\tR\x06player\x129\n" +
+	"\n" +
+	"refused_at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\trefusedAt\x12\x14\n" +
+	"\x05group\x18\x03 \x01(\tR\x05group\x12;\n" +
+	"\x05cause\x18\x04 \x01(\x0e2%.spawnery.agent.v1alpha1.RefusalCauseR\x05cause\"M\n" +
 	"\x11PassedConnections\x12\x16\n" +
 	"\x06server\x18\x01 \x01(\tR\x06server\x12 \n" +
 	"\vconnections\x18\x02 \x01(\x05R\vconnections\"?\n" +
@@ -10107,7 +10324,13 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x1dJOIN_RULE_TYPE_ALLOWLIST_ONLY\x10\x03\x12\x1e\n" +
 	"\x1aJOIN_RULE_TYPE_MAINTENANCE\x10\x04\x12\x18\n" +
 	"\x14JOIN_RULE_TYPE_QUEUE\x10\x05\x12\x1e\n" +
-	"\x1aJOIN_RULE_TYPE_BAN_ADDRESS\x10\x06*w\n" +
+	"\x1aJOIN_RULE_TYPE_BAN_ADDRESS\x10\x06*\xb5\x01\n" +
+	"\fRefusalCause\x12\x1d\n" +
+	"\x19REFUSAL_CAUSE_UNSPECIFIED\x10\x00\x12\x1f\n" +
+	"\x1bREFUSAL_CAUSE_NO_PERMISSION\x10\x01\x12&\n" +
+	"\"REFUSAL_CAUSE_PERMISSION_UNCHECKED\x10\x02\x12\x1e\n" +
+	"\x1aREFUSAL_CAUSE_GAME_REFUSED\x10\x03\x12\x1d\n" +
+	"\x19REFUSAL_CAUSE_GAME_SILENT\x10\x04*w\n" +
 	"\n" +
 	"ConfigPart\x12\x1b\n" +
 	"\x17CONFIG_PART_UNSPECIFIED\x10\x00\x12\x17\n" +
@@ -10174,8 +10397,8 @@ func file_api_agent_v1alpha1_channel_proto_rawDescGZIP() []byte {
 	return file_api_agent_v1alpha1_channel_proto_rawDescData
 }
 
-var file_api_agent_v1alpha1_channel_proto_enumTypes = make([]protoimpl.EnumInfo, 16)
-var file_api_agent_v1alpha1_channel_proto_msgTypes = make([]protoimpl.MessageInfo, 104)
+var file_api_agent_v1alpha1_channel_proto_enumTypes = make([]protoimpl.EnumInfo, 17)
+var file_api_agent_v1alpha1_channel_proto_msgTypes = make([]protoimpl.MessageInfo, 106)
 var file_api_agent_v1alpha1_channel_proto_goTypes = []any{
 	(Verdict)(0),                  // 0: spawnery.agent.v1alpha1.Verdict
 	(GameState)(0),                // 1: spawnery.agent.v1alpha1.GameState
@@ -10185,315 +10408,323 @@ var file_api_agent_v1alpha1_channel_proto_goTypes = []any{
 	(Way)(0),                      // 5: spawnery.agent.v1alpha1.Way
 	(TicketState)(0),              // 6: spawnery.agent.v1alpha1.TicketState
 	(JoinRuleType)(0),             // 7: spawnery.agent.v1alpha1.JoinRuleType
-	(ConfigPart)(0),               // 8: spawnery.agent.v1alpha1.ConfigPart
-	(LuckPermsState)(0),           // 9: spawnery.agent.v1alpha1.LuckPermsState
-	(PartyStep)(0),                // 10: spawnery.agent.v1alpha1.PartyStep
-	(RoutingStrategy)(0),          // 11: spawnery.agent.v1alpha1.RoutingStrategy
-	(WakeDelay)(0),                // 12: spawnery.agent.v1alpha1.WakeDelay
-	(JoinMode)(0),                 // 13: spawnery.agent.v1alpha1.JoinMode
-	(DoorState)(0),                // 14: spawnery.agent.v1alpha1.DoorState
-	(TickState)(0),                // 15: spawnery.agent.v1alpha1.TickState
-	(*Hello)(nil),                 // 16: spawnery.agent.v1alpha1.Hello
-	(*Welcome)(nil),               // 17: spawnery.agent.v1alpha1.Welcome
-	(*Player)(nil),                // 18: spawnery.agent.v1alpha1.Player
-	(*ServerMessage)(nil),         // 19: spawnery.agent.v1alpha1.ServerMessage
-	(*Ask)(nil),                   // 20: spawnery.agent.v1alpha1.Ask
-	(*AddBoost)(nil),              // 21: spawnery.agent.v1alpha1.AddBoost
-	(*ListBoosts)(nil),            // 22: spawnery.agent.v1alpha1.ListBoosts
-	(*EndBoost)(nil),              // 23: spawnery.agent.v1alpha1.EndBoost
-	(*Retire)(nil),                // 24: spawnery.agent.v1alpha1.Retire
-	(*Connect)(nil),               // 25: spawnery.agent.v1alpha1.Connect
-	(*Party)(nil),                 // 26: spawnery.agent.v1alpha1.Party
-	(*PartyResult)(nil),           // 27: spawnery.agent.v1alpha1.PartyResult
-	(*PartyMember)(nil),           // 28: spawnery.agent.v1alpha1.PartyMember
-	(*AssignWorld)(nil),           // 29: spawnery.agent.v1alpha1.AssignWorld
-	(*PrivateWorld)(nil),          // 30: spawnery.agent.v1alpha1.PrivateWorld
-	(*Answer)(nil),                // 31: spawnery.agent.v1alpha1.Answer
-	(*OwnBoost)(nil),              // 32: spawnery.agent.v1alpha1.OwnBoost
-	(*ServerReport)(nil),          // 33: spawnery.agent.v1alpha1.ServerReport
-	(*DiskUsage)(nil),             // 34: spawnery.agent.v1alpha1.DiskUsage
-	(*GameVersion)(nil),           // 35: spawnery.agent.v1alpha1.GameVersion
-	(*SaveResult)(nil),            // 36: spawnery.agent.v1alpha1.SaveResult
-	(*ServerOrder)(nil),           // 37: spawnery.agent.v1alpha1.ServerOrder
-	(*ServerSettings)(nil),        // 38: spawnery.agent.v1alpha1.ServerSettings
-	(*Watchers)(nil),              // 39: spawnery.agent.v1alpha1.Watchers
-	(*SaveOrder)(nil),             // 40: spawnery.agent.v1alpha1.SaveOrder
-	(*ProxyMessage)(nil),          // 41: spawnery.agent.v1alpha1.ProxyMessage
-	(*Newcomer)(nil),              // 42: spawnery.agent.v1alpha1.Newcomer
-	(*UpstreamSwitch)(nil),        // 43: spawnery.agent.v1alpha1.UpstreamSwitch
-	(*NewcomerAnswer)(nil),        // 44: spawnery.agent.v1alpha1.NewcomerAnswer
-	(*MakeWay)(nil),               // 45: spawnery.agent.v1alpha1.MakeWay
-	(*MakeWayResult)(nil),         // 46: spawnery.agent.v1alpha1.MakeWayResult
-	(*TicketUse)(nil),             // 47: spawnery.agent.v1alpha1.TicketUse
-	(*TicketAnswer)(nil),          // 48: spawnery.agent.v1alpha1.TicketAnswer
-	(*Handover)(nil),              // 49: spawnery.agent.v1alpha1.Handover
-	(*PutHandover)(nil),           // 50: spawnery.agent.v1alpha1.PutHandover
-	(*TakeHandover)(nil),          // 51: spawnery.agent.v1alpha1.TakeHandover
-	(*HandoverAnswer)(nil),        // 52: spawnery.agent.v1alpha1.HandoverAnswer
-	(*Errand)(nil),                // 53: spawnery.agent.v1alpha1.Errand
-	(*ListPlayers)(nil),           // 54: spawnery.agent.v1alpha1.ListPlayers
-	(*FindPlayer)(nil),            // 55: spawnery.agent.v1alpha1.FindPlayer
-	(*SendPlayer)(nil),            // 56: spawnery.agent.v1alpha1.SendPlayer
-	(*TellPlayers)(nil),           // 57: spawnery.agent.v1alpha1.TellPlayers
-	(*DisconnectPlayer)(nil),      // 58: spawnery.agent.v1alpha1.DisconnectPlayer
-	(*PluginPayload)(nil),         // 59: spawnery.agent.v1alpha1.PluginPayload
-	(*ErrandResult)(nil),          // 60: spawnery.agent.v1alpha1.ErrandResult
-	(*CloudAsk)(nil),              // 61: spawnery.agent.v1alpha1.CloudAsk
-	(*RuleChange)(nil),            // 62: spawnery.agent.v1alpha1.RuleChange
-	(*JoinRules)(nil),             // 63: spawnery.agent.v1alpha1.JoinRules
-	(*JoinRulesDelta)(nil),        // 64: spawnery.agent.v1alpha1.JoinRulesDelta
-	(*ListEdit)(nil),              // 65: spawnery.agent.v1alpha1.ListEdit
-	(*JoinRule)(nil),              // 66: spawnery.agent.v1alpha1.JoinRule
-	(*ScaleGroup)(nil),            // 67: spawnery.agent.v1alpha1.ScaleGroup
-	(*GroupName)(nil),             // 68: spawnery.agent.v1alpha1.GroupName
-	(*ServerName)(nil),            // 69: spawnery.agent.v1alpha1.ServerName
-	(*MovePlayers)(nil),           // 70: spawnery.agent.v1alpha1.MovePlayers
-	(*Everybody)(nil),             // 71: spawnery.agent.v1alpha1.Everybody
-	(*NamePlayers)(nil),           // 72: spawnery.agent.v1alpha1.NamePlayers
-	(*CloudAnswer)(nil),           // 73: spawnery.agent.v1alpha1.CloudAnswer
-	(*ConnectResult)(nil),         // 74: spawnery.agent.v1alpha1.ConnectResult
-	(*PartySeats)(nil),            // 75: spawnery.agent.v1alpha1.PartySeats
-	(*ProxyReport)(nil),           // 76: spawnery.agent.v1alpha1.ProxyReport
-	(*PassedConnections)(nil),     // 77: spawnery.agent.v1alpha1.PassedConnections
-	(*UnreachableServer)(nil),     // 78: spawnery.agent.v1alpha1.UnreachableServer
-	(*RosterDelta)(nil),           // 79: spawnery.agent.v1alpha1.RosterDelta
-	(*ResendRoster)(nil),          // 80: spawnery.agent.v1alpha1.ResendRoster
-	(*LoginOrigins)(nil),          // 81: spawnery.agent.v1alpha1.LoginOrigins
-	(*LuckPermsStatus)(nil),       // 82: spawnery.agent.v1alpha1.LuckPermsStatus
-	(*ConfigProblem)(nil),         // 83: spawnery.agent.v1alpha1.ConfigProblem
-	(*RosterEntry)(nil),           // 84: spawnery.agent.v1alpha1.RosterEntry
-	(*QueueEntry)(nil),            // 85: spawnery.agent.v1alpha1.QueueEntry
-	(*Queues)(nil),                // 86: spawnery.agent.v1alpha1.Queues
-	(*QueueState)(nil),            // 87: spawnery.agent.v1alpha1.QueueState
-	(*QueuePlace)(nil),            // 88: spawnery.agent.v1alpha1.QueuePlace
-	(*WaitingPlayers)(nil),        // 89: spawnery.agent.v1alpha1.WaitingPlayers
-	(*MoveProgress)(nil),          // 90: spawnery.agent.v1alpha1.MoveProgress
-	(*ForwardingProblem)(nil),     // 91: spawnery.agent.v1alpha1.ForwardingProblem
-	(*ProxyOrder)(nil),            // 92: spawnery.agent.v1alpha1.ProxyOrder
-	(*ConnectOrder)(nil),          // 93: spawnery.agent.v1alpha1.ConnectOrder
-	(*PartyOrder)(nil),            // 94: spawnery.agent.v1alpha1.PartyOrder
-	(*ProxySettings)(nil),         // 95: spawnery.agent.v1alpha1.ProxySettings
-	(*Upstream)(nil),              // 96: spawnery.agent.v1alpha1.Upstream
-	(*UpstreamEntry)(nil),         // 97: spawnery.agent.v1alpha1.UpstreamEntry
-	(*SessionServerLimits)(nil),   // 98: spawnery.agent.v1alpha1.SessionServerLimits
-	(*Transfer)(nil),              // 99: spawnery.agent.v1alpha1.Transfer
-	(*RateLimits)(nil),            // 100: spawnery.agent.v1alpha1.RateLimits
-	(*Commands)(nil),              // 101: spawnery.agent.v1alpha1.Commands
-	(*ProxyProtocol)(nil),         // 102: spawnery.agent.v1alpha1.ProxyProtocol
-	(*ForcedHost)(nil),            // 103: spawnery.agent.v1alpha1.ForcedHost
-	(*PermissionGroup)(nil),       // 104: spawnery.agent.v1alpha1.PermissionGroup
-	(*Directory)(nil),             // 105: spawnery.agent.v1alpha1.Directory
-	(*DirectoryProxies)(nil),      // 106: spawnery.agent.v1alpha1.DirectoryProxies
-	(*DirectoryGroup)(nil),        // 107: spawnery.agent.v1alpha1.DirectoryGroup
-	(*DelayedWorld)(nil),          // 108: spawnery.agent.v1alpha1.DelayedWorld
-	(*JoinPermission)(nil),        // 109: spawnery.agent.v1alpha1.JoinPermission
-	(*DirectoryServer)(nil),       // 110: spawnery.agent.v1alpha1.DirectoryServer
-	(*GameErrors)(nil),            // 111: spawnery.agent.v1alpha1.GameErrors
-	(*GameError)(nil),             // 112: spawnery.agent.v1alpha1.GameError
-	(*GameActivity)(nil),          // 113: spawnery.agent.v1alpha1.GameActivity
-	(*WorldUpgrade)(nil),          // 114: spawnery.agent.v1alpha1.WorldUpgrade
-	(*TickRate)(nil),              // 115: spawnery.agent.v1alpha1.TickRate
-	nil,                           // 116: spawnery.agent.v1alpha1.Connect.LabelsEntry
-	nil,                           // 117: spawnery.agent.v1alpha1.ServerReport.LabelsEntry
-	nil,                           // 118: spawnery.agent.v1alpha1.ConnectOrder.LabelsEntry
-	nil,                           // 119: spawnery.agent.v1alpha1.DirectoryServer.LabelsEntry
-	(*timestamppb.Timestamp)(nil), // 120: google.protobuf.Timestamp
+	(RefusalCause)(0),             // 8: spawnery.agent.v1alpha1.RefusalCause
+	(ConfigPart)(0),               // 9: spawnery.agent.v1alpha1.ConfigPart
+	(LuckPermsState)(0),           // 10: spawnery.agent.v1alpha1.LuckPermsState
+	(PartyStep)(0),                // 11: spawnery.agent.v1alpha1.PartyStep
+	(RoutingStrategy)(0),          // 12: spawnery.agent.v1alpha1.RoutingStrategy
+	(WakeDelay)(0),                // 13: spawnery.agent.v1alpha1.WakeDelay
+	(JoinMode)(0),                 // 14: spawnery.agent.v1alpha1.JoinMode
+	(DoorState)(0),                // 15: spawnery.agent.v1alpha1.DoorState
+	(TickState)(0),                // 16: spawnery.agent.v1alpha1.TickState
+	(*Hello)(nil),                 // 17: spawnery.agent.v1alpha1.Hello
+	(*Welcome)(nil),               // 18: spawnery.agent.v1alpha1.Welcome
+	(*Player)(nil),                // 19: spawnery.agent.v1alpha1.Player
+	(*ServerMessage)(nil),         // 20: spawnery.agent.v1alpha1.ServerMessage
+	(*Ask)(nil),                   // 21: spawnery.agent.v1alpha1.Ask
+	(*AddBoost)(nil),              // 22: spawnery.agent.v1alpha1.AddBoost
+	(*ListBoosts)(nil),            // 23: spawnery.agent.v1alpha1.ListBoosts
+	(*EndBoost)(nil),              // 24: spawnery.agent.v1alpha1.EndBoost
+	(*Retire)(nil),                // 25: spawnery.agent.v1alpha1.Retire
+	(*Connect)(nil),               // 26: spawnery.agent.v1alpha1.Connect
+	(*Party)(nil),                 // 27: spawnery.agent.v1alpha1.Party
+	(*PartyResult)(nil),           // 28: spawnery.agent.v1alpha1.PartyResult
+	(*PartyMember)(nil),           // 29: spawnery.agent.v1alpha1.PartyMember
+	(*AssignWorld)(nil),           // 30: spawnery.agent.v1alpha1.AssignWorld
+	(*PrivateWorld)(nil),          // 31: spawnery.agent.v1alpha1.PrivateWorld
+	(*Answer)(nil),                // 32: spawnery.agent.v1alpha1.Answer
+	(*OwnBoost)(nil),              // 33: spawnery.agent.v1alpha1.OwnBoost
+	(*ServerReport)(nil),          // 34: spawnery.agent.v1alpha1.ServerReport
+	(*DiskUsage)(nil),             // 35: spawnery.agent.v1alpha1.DiskUsage
+	(*GameVersion)(nil),           // 36: spawnery.agent.v1alpha1.GameVersion
+	(*SaveResult)(nil),            // 37: spawnery.agent.v1alpha1.SaveResult
+	(*ServerOrder)(nil),           // 38: spawnery.agent.v1alpha1.ServerOrder
+	(*ServerSettings)(nil),        // 39: spawnery.agent.v1alpha1.ServerSettings
+	(*Watchers)(nil),              // 40: spawnery.agent.v1alpha1.Watchers
+	(*SaveOrder)(nil),             // 41: spawnery.agent.v1alpha1.SaveOrder
+	(*ProxyMessage)(nil),          // 42: spawnery.agent.v1alpha1.ProxyMessage
+	(*Newcomer)(nil),              // 43: spawnery.agent.v1alpha1.Newcomer
+	(*UpstreamSwitch)(nil),        // 44: spawnery.agent.v1alpha1.UpstreamSwitch
+	(*NewcomerAnswer)(nil),        // 45: spawnery.agent.v1alpha1.NewcomerAnswer
+	(*MakeWay)(nil),               // 46: spawnery.agent.v1alpha1.MakeWay
+	(*MakeWayResult)(nil),         // 47: spawnery.agent.v1alpha1.MakeWayResult
+	(*TicketUse)(nil),             // 48: spawnery.agent.v1alpha1.TicketUse
+	(*TicketAnswer)(nil),          // 49: spawnery.agent.v1alpha1.TicketAnswer
+	(*Handover)(nil),              // 50: spawnery.agent.v1alpha1.Handover
+	(*PutHandover)(nil),           // 51: spawnery.agent.v1alpha1.PutHandover
+	(*TakeHandover)(nil),          // 52: spawnery.agent.v1alpha1.TakeHandover
+	(*HandoverAnswer)(nil),        // 53: spawnery.agent.v1alpha1.HandoverAnswer
+	(*Errand)(nil),                // 54: spawnery.agent.v1alpha1.Errand
+	(*ListPlayers)(nil),           // 55: spawnery.agent.v1alpha1.ListPlayers
+	(*FindPlayer)(nil),            // 56: spawnery.agent.v1alpha1.FindPlayer
+	(*SendPlayer)(nil),            // 57: spawnery.agent.v1alpha1.SendPlayer
+	(*TellPlayers)(nil),           // 58: spawnery.agent.v1alpha1.TellPlayers
+	(*DisconnectPlayer)(nil),      // 59: spawnery.agent.v1alpha1.DisconnectPlayer
+	(*PluginPayload)(nil),         // 60: spawnery.agent.v1alpha1.PluginPayload
+	(*ErrandResult)(nil),          // 61: spawnery.agent.v1alpha1.ErrandResult
+	(*CloudAsk)(nil),              // 62: spawnery.agent.v1alpha1.CloudAsk
+	(*RuleChange)(nil),            // 63: spawnery.agent.v1alpha1.RuleChange
+	(*JoinRules)(nil),             // 64: spawnery.agent.v1alpha1.JoinRules
+	(*JoinRulesDelta)(nil),        // 65: spawnery.agent.v1alpha1.JoinRulesDelta
+	(*ListEdit)(nil),              // 66: spawnery.agent.v1alpha1.ListEdit
+	(*JoinRule)(nil),              // 67: spawnery.agent.v1alpha1.JoinRule
+	(*ScaleGroup)(nil),            // 68: spawnery.agent.v1alpha1.ScaleGroup
+	(*GroupName)(nil),             // 69: spawnery.agent.v1alpha1.GroupName
+	(*ServerName)(nil),            // 70: spawnery.agent.v1alpha1.ServerName
+	(*MovePlayers)(nil),           // 71: spawnery.agent.v1alpha1.MovePlayers
+	(*Everybody)(nil),             // 72: spawnery.agent.v1alpha1.Everybody
+	(*NamePlayers)(nil),           // 73: spawnery.agent.v1alpha1.NamePlayers
+	(*CloudAnswer)(nil),           // 74: spawnery.agent.v1alpha1.CloudAnswer
+	(*ConnectResult)(nil),         // 75: spawnery.agent.v1alpha1.ConnectResult
+	(*PartySeats)(nil),            // 76: spawnery.agent.v1alpha1.PartySeats
+	(*ProxyReport)(nil),           // 77: spawnery.agent.v1alpha1.ProxyReport
+	(*LoginOutcomes)(nil),         // 78: spawnery.agent.v1alpha1.LoginOutcomes
+	(*RefusedLogin)(nil),          // 79: spawnery.agent.v1alpha1.RefusedLogin
+	(*PassedConnections)(nil),     // 80: spawnery.agent.v1alpha1.PassedConnections
+	(*UnreachableServer)(nil),     // 81: spawnery.agent.v1alpha1.UnreachableServer
+	(*RosterDelta)(nil),           // 82: spawnery.agent.v1alpha1.RosterDelta
+	(*ResendRoster)(nil),          // 83: spawnery.agent.v1alpha1.ResendRoster
+	(*LoginOrigins)(nil),          // 84: spawnery.agent.v1alpha1.LoginOrigins
+	(*LuckPermsStatus)(nil),       // 85: spawnery.agent.v1alpha1.LuckPermsStatus
+	(*ConfigProblem)(nil),         // 86: spawnery.agent.v1alpha1.ConfigProblem
+	(*RosterEntry)(nil),           // 87: spawnery.agent.v1alpha1.RosterEntry
+	(*QueueEntry)(nil),            // 88: spawnery.agent.v1alpha1.QueueEntry
+	(*Queues)(nil),                // 89: spawnery.agent.v1alpha1.Queues
+	(*QueueState)(nil),            // 90: spawnery.agent.v1alpha1.QueueState
+	(*QueuePlace)(nil),            // 91: spawnery.agent.v1alpha1.QueuePlace
+	(*WaitingPlayers)(nil),        // 92: spawnery.agent.v1alpha1.WaitingPlayers
+	(*MoveProgress)(nil),          // 93: spawnery.agent.v1alpha1.MoveProgress
+	(*ForwardingProblem)(nil),     // 94: spawnery.agent.v1alpha1.ForwardingProblem
+	(*ProxyOrder)(nil),            // 95: spawnery.agent.v1alpha1.ProxyOrder
+	(*ConnectOrder)(nil),          // 96: spawnery.agent.v1alpha1.ConnectOrder
+	(*PartyOrder)(nil),            // 97: spawnery.agent.v1alpha1.PartyOrder
+	(*ProxySettings)(nil),         // 98: spawnery.agent.v1alpha1.ProxySettings
+	(*Upstream)(nil),              // 99: spawnery.agent.v1alpha1.Upstream
+	(*UpstreamEntry)(nil),         // 100: spawnery.agent.v1alpha1.UpstreamEntry
+	(*SessionServerLimits)(nil),   // 101: spawnery.agent.v1alpha1.SessionServerLimits
+	(*Transfer)(nil),              // 102: spawnery.agent.v1alpha1.Transfer
+	(*RateLimits)(nil),            // 103: spawnery.agent.v1alpha1.RateLimits
+	(*Commands)(nil),              // 104: spawnery.agent.v1alpha1.Commands
+	(*ProxyProtocol)(nil),         // 105: spawnery.agent.v1alpha1.ProxyProtocol
+	(*ForcedHost)(nil),            // 106: spawnery.agent.v1alpha1.ForcedHost
+	(*PermissionGroup)(nil),       // 107: spawnery.agent.v1alpha1.PermissionGroup
+	(*Directory)(nil),             // 108: spawnery.agent.v1alpha1.Directory
+	(*DirectoryProxies)(nil),      // 109: spawnery.agent.v1alpha1.DirectoryProxies
+	(*DirectoryGroup)(nil),        // 110: spawnery.agent.v1alpha1.DirectoryGroup
+	(*DelayedWorld)(nil),          // 111: spawnery.agent.v1alpha1.DelayedWorld
+	(*JoinPermission)(nil),        // 112: spawnery.agent.v1alpha1.JoinPermission
+	(*DirectoryServer)(nil),       // 113: spawnery.agent.v1alpha1.DirectoryServer
+	(*GameErrors)(nil),            // 114: spawnery.agent.v1alpha1.GameErrors
+	(*GameError)(nil),             // 115: spawnery.agent.v1alpha1.GameError
+	(*GameActivity)(nil),          // 116: spawnery.agent.v1alpha1.GameActivity
+	(*WorldUpgrade)(nil),          // 117: spawnery.agent.v1alpha1.WorldUpgrade
+	(*TickRate)(nil),              // 118: spawnery.agent.v1alpha1.TickRate
+	nil,                           // 119: spawnery.agent.v1alpha1.Connect.LabelsEntry
+	nil,                           // 120: spawnery.agent.v1alpha1.ServerReport.LabelsEntry
+	nil,                           // 121: spawnery.agent.v1alpha1.ConnectOrder.LabelsEntry
+	nil,                           // 122: spawnery.agent.v1alpha1.DirectoryServer.LabelsEntry
+	(*timestamppb.Timestamp)(nil), // 123: google.protobuf.Timestamp
 }
 var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
-	16,  // 0: spawnery.agent.v1alpha1.ServerMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
-	33,  // 1: spawnery.agent.v1alpha1.ServerMessage.report:type_name -> spawnery.agent.v1alpha1.ServerReport
-	36,  // 2: spawnery.agent.v1alpha1.ServerMessage.save_result:type_name -> spawnery.agent.v1alpha1.SaveResult
-	20,  // 3: spawnery.agent.v1alpha1.ServerMessage.ask:type_name -> spawnery.agent.v1alpha1.Ask
-	21,  // 4: spawnery.agent.v1alpha1.Ask.add_boost:type_name -> spawnery.agent.v1alpha1.AddBoost
-	22,  // 5: spawnery.agent.v1alpha1.Ask.list_boosts:type_name -> spawnery.agent.v1alpha1.ListBoosts
-	23,  // 6: spawnery.agent.v1alpha1.Ask.end_boost:type_name -> spawnery.agent.v1alpha1.EndBoost
-	29,  // 7: spawnery.agent.v1alpha1.Ask.assign_world:type_name -> spawnery.agent.v1alpha1.AssignWorld
-	24,  // 8: spawnery.agent.v1alpha1.Ask.retire:type_name -> spawnery.agent.v1alpha1.Retire
-	25,  // 9: spawnery.agent.v1alpha1.Ask.connect:type_name -> spawnery.agent.v1alpha1.Connect
-	18,  // 10: spawnery.agent.v1alpha1.Connect.player:type_name -> spawnery.agent.v1alpha1.Player
-	26,  // 11: spawnery.agent.v1alpha1.Connect.party:type_name -> spawnery.agent.v1alpha1.Party
-	116, // 12: spawnery.agent.v1alpha1.Connect.labels:type_name -> spawnery.agent.v1alpha1.Connect.LabelsEntry
-	18,  // 13: spawnery.agent.v1alpha1.Party.players:type_name -> spawnery.agent.v1alpha1.Player
-	28,  // 14: spawnery.agent.v1alpha1.PartyResult.members:type_name -> spawnery.agent.v1alpha1.PartyMember
-	18,  // 15: spawnery.agent.v1alpha1.PartyMember.player:type_name -> spawnery.agent.v1alpha1.Player
+	17,  // 0: spawnery.agent.v1alpha1.ServerMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
+	34,  // 1: spawnery.agent.v1alpha1.ServerMessage.report:type_name -> spawnery.agent.v1alpha1.ServerReport
+	37,  // 2: spawnery.agent.v1alpha1.ServerMessage.save_result:type_name -> spawnery.agent.v1alpha1.SaveResult
+	21,  // 3: spawnery.agent.v1alpha1.ServerMessage.ask:type_name -> spawnery.agent.v1alpha1.Ask
+	22,  // 4: spawnery.agent.v1alpha1.Ask.add_boost:type_name -> spawnery.agent.v1alpha1.AddBoost
+	23,  // 5: spawnery.agent.v1alpha1.Ask.list_boosts:type_name -> spawnery.agent.v1alpha1.ListBoosts
+	24,  // 6: spawnery.agent.v1alpha1.Ask.end_boost:type_name -> spawnery.agent.v1alpha1.EndBoost
+	30,  // 7: spawnery.agent.v1alpha1.Ask.assign_world:type_name -> spawnery.agent.v1alpha1.AssignWorld
+	25,  // 8: spawnery.agent.v1alpha1.Ask.retire:type_name -> spawnery.agent.v1alpha1.Retire
+	26,  // 9: spawnery.agent.v1alpha1.Ask.connect:type_name -> spawnery.agent.v1alpha1.Connect
+	19,  // 10: spawnery.agent.v1alpha1.Connect.player:type_name -> spawnery.agent.v1alpha1.Player
+	27,  // 11: spawnery.agent.v1alpha1.Connect.party:type_name -> spawnery.agent.v1alpha1.Party
+	119, // 12: spawnery.agent.v1alpha1.Connect.labels:type_name -> spawnery.agent.v1alpha1.Connect.LabelsEntry
+	19,  // 13: spawnery.agent.v1alpha1.Party.players:type_name -> spawnery.agent.v1alpha1.Player
+	29,  // 14: spawnery.agent.v1alpha1.PartyResult.members:type_name -> spawnery.agent.v1alpha1.PartyMember
+	19,  // 15: spawnery.agent.v1alpha1.PartyMember.player:type_name -> spawnery.agent.v1alpha1.Player
 	0,   // 16: spawnery.agent.v1alpha1.PartyMember.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
 	0,   // 17: spawnery.agent.v1alpha1.Answer.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	32,  // 18: spawnery.agent.v1alpha1.Answer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
-	27,  // 19: spawnery.agent.v1alpha1.Answer.party:type_name -> spawnery.agent.v1alpha1.PartyResult
-	30,  // 20: spawnery.agent.v1alpha1.Answer.world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
-	120, // 21: spawnery.agent.v1alpha1.OwnBoost.expires_at:type_name -> google.protobuf.Timestamp
-	120, // 22: spawnery.agent.v1alpha1.ServerReport.sampled_at:type_name -> google.protobuf.Timestamp
+	33,  // 18: spawnery.agent.v1alpha1.Answer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
+	28,  // 19: spawnery.agent.v1alpha1.Answer.party:type_name -> spawnery.agent.v1alpha1.PartyResult
+	31,  // 20: spawnery.agent.v1alpha1.Answer.world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
+	123, // 21: spawnery.agent.v1alpha1.OwnBoost.expires_at:type_name -> google.protobuf.Timestamp
+	123, // 22: spawnery.agent.v1alpha1.ServerReport.sampled_at:type_name -> google.protobuf.Timestamp
 	1,   // 23: spawnery.agent.v1alpha1.ServerReport.game_state:type_name -> spawnery.agent.v1alpha1.GameState
 	2,   // 24: spawnery.agent.v1alpha1.ServerReport.forwarding:type_name -> spawnery.agent.v1alpha1.ForwardingState
-	18,  // 25: spawnery.agent.v1alpha1.ServerReport.players:type_name -> spawnery.agent.v1alpha1.Player
-	120, // 26: spawnery.agent.v1alpha1.ServerReport.sent_at:type_name -> google.protobuf.Timestamp
-	18,  // 27: spawnery.agent.v1alpha1.ServerReport.admitted:type_name -> spawnery.agent.v1alpha1.Player
-	117, // 28: spawnery.agent.v1alpha1.ServerReport.labels:type_name -> spawnery.agent.v1alpha1.ServerReport.LabelsEntry
-	120, // 29: spawnery.agent.v1alpha1.ServerReport.awake_until:type_name -> google.protobuf.Timestamp
+	19,  // 25: spawnery.agent.v1alpha1.ServerReport.players:type_name -> spawnery.agent.v1alpha1.Player
+	123, // 26: spawnery.agent.v1alpha1.ServerReport.sent_at:type_name -> google.protobuf.Timestamp
+	19,  // 27: spawnery.agent.v1alpha1.ServerReport.admitted:type_name -> spawnery.agent.v1alpha1.Player
+	120, // 28: spawnery.agent.v1alpha1.ServerReport.labels:type_name -> spawnery.agent.v1alpha1.ServerReport.LabelsEntry
+	123, // 29: spawnery.agent.v1alpha1.ServerReport.awake_until:type_name -> google.protobuf.Timestamp
 	3,   // 30: spawnery.agent.v1alpha1.ServerReport.reachability:type_name -> spawnery.agent.v1alpha1.Reachability
-	35,  // 31: spawnery.agent.v1alpha1.ServerReport.game:type_name -> spawnery.agent.v1alpha1.GameVersion
-	34,  // 32: spawnery.agent.v1alpha1.ServerReport.disk:type_name -> spawnery.agent.v1alpha1.DiskUsage
-	111, // 33: spawnery.agent.v1alpha1.ServerReport.game_errors:type_name -> spawnery.agent.v1alpha1.GameErrors
-	113, // 34: spawnery.agent.v1alpha1.ServerReport.activity:type_name -> spawnery.agent.v1alpha1.GameActivity
-	115, // 35: spawnery.agent.v1alpha1.ServerReport.tick_rate:type_name -> spawnery.agent.v1alpha1.TickRate
-	17,  // 36: spawnery.agent.v1alpha1.ServerOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
-	38,  // 37: spawnery.agent.v1alpha1.ServerOrder.settings:type_name -> spawnery.agent.v1alpha1.ServerSettings
-	40,  // 38: spawnery.agent.v1alpha1.ServerOrder.save:type_name -> spawnery.agent.v1alpha1.SaveOrder
-	39,  // 39: spawnery.agent.v1alpha1.ServerOrder.watchers:type_name -> spawnery.agent.v1alpha1.Watchers
-	105, // 40: spawnery.agent.v1alpha1.ServerOrder.network:type_name -> spawnery.agent.v1alpha1.Directory
-	31,  // 41: spawnery.agent.v1alpha1.ServerOrder.answer:type_name -> spawnery.agent.v1alpha1.Answer
-	30,  // 42: spawnery.agent.v1alpha1.ServerSettings.private_world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
-	120, // 43: spawnery.agent.v1alpha1.ServerSettings.drain_deadline:type_name -> google.protobuf.Timestamp
-	120, // 44: spawnery.agent.v1alpha1.ServerSettings.restart_time:type_name -> google.protobuf.Timestamp
-	18,  // 45: spawnery.agent.v1alpha1.Watchers.players:type_name -> spawnery.agent.v1alpha1.Player
-	16,  // 46: spawnery.agent.v1alpha1.ProxyMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
-	76,  // 47: spawnery.agent.v1alpha1.ProxyMessage.report:type_name -> spawnery.agent.v1alpha1.ProxyReport
-	74,  // 48: spawnery.agent.v1alpha1.ProxyMessage.connect_result:type_name -> spawnery.agent.v1alpha1.ConnectResult
-	61,  // 49: spawnery.agent.v1alpha1.ProxyMessage.cloud_ask:type_name -> spawnery.agent.v1alpha1.CloudAsk
-	42,  // 50: spawnery.agent.v1alpha1.ProxyMessage.newcomer:type_name -> spawnery.agent.v1alpha1.Newcomer
-	46,  // 51: spawnery.agent.v1alpha1.ProxyMessage.make_way_result:type_name -> spawnery.agent.v1alpha1.MakeWayResult
-	53,  // 52: spawnery.agent.v1alpha1.ProxyMessage.errand:type_name -> spawnery.agent.v1alpha1.Errand
-	60,  // 53: spawnery.agent.v1alpha1.ProxyMessage.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
-	47,  // 54: spawnery.agent.v1alpha1.ProxyMessage.ticket_use:type_name -> spawnery.agent.v1alpha1.TicketUse
-	50,  // 55: spawnery.agent.v1alpha1.ProxyMessage.put_handover:type_name -> spawnery.agent.v1alpha1.PutHandover
-	51,  // 56: spawnery.agent.v1alpha1.ProxyMessage.take_handover:type_name -> spawnery.agent.v1alpha1.TakeHandover
-	18,  // 57: spawnery.agent.v1alpha1.Newcomer.player:type_name -> spawnery.agent.v1alpha1.Player
+	36,  // 31: spawnery.agent.v1alpha1.ServerReport.game:type_name -> spawnery.agent.v1alpha1.GameVersion
+	35,  // 32: spawnery.agent.v1alpha1.ServerReport.disk:type_name -> spawnery.agent.v1alpha1.DiskUsage
+	114, // 33: spawnery.agent.v1alpha1.ServerReport.game_errors:type_name -> spawnery.agent.v1alpha1.GameErrors
+	116, // 34: spawnery.agent.v1alpha1.ServerReport.activity:type_name -> spawnery.agent.v1alpha1.GameActivity
+	118, // 35: spawnery.agent.v1alpha1.ServerReport.tick_rate:type_name -> spawnery.agent.v1alpha1.TickRate
+	18,  // 36: spawnery.agent.v1alpha1.ServerOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
+	39,  // 37: spawnery.agent.v1alpha1.ServerOrder.settings:type_name -> spawnery.agent.v1alpha1.ServerSettings
+	41,  // 38: spawnery.agent.v1alpha1.ServerOrder.save:type_name -> spawnery.agent.v1alpha1.SaveOrder
+	40,  // 39: spawnery.agent.v1alpha1.ServerOrder.watchers:type_name -> spawnery.agent.v1alpha1.Watchers
+	108, // 40: spawnery.agent.v1alpha1.ServerOrder.network:type_name -> spawnery.agent.v1alpha1.Directory
+	32,  // 41: spawnery.agent.v1alpha1.ServerOrder.answer:type_name -> spawnery.agent.v1alpha1.Answer
+	31,  // 42: spawnery.agent.v1alpha1.ServerSettings.private_world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
+	123, // 43: spawnery.agent.v1alpha1.ServerSettings.drain_deadline:type_name -> google.protobuf.Timestamp
+	123, // 44: spawnery.agent.v1alpha1.ServerSettings.restart_time:type_name -> google.protobuf.Timestamp
+	19,  // 45: spawnery.agent.v1alpha1.Watchers.players:type_name -> spawnery.agent.v1alpha1.Player
+	17,  // 46: spawnery.agent.v1alpha1.ProxyMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
+	77,  // 47: spawnery.agent.v1alpha1.ProxyMessage.report:type_name -> spawnery.agent.v1alpha1.ProxyReport
+	75,  // 48: spawnery.agent.v1alpha1.ProxyMessage.connect_result:type_name -> spawnery.agent.v1alpha1.ConnectResult
+	62,  // 49: spawnery.agent.v1alpha1.ProxyMessage.cloud_ask:type_name -> spawnery.agent.v1alpha1.CloudAsk
+	43,  // 50: spawnery.agent.v1alpha1.ProxyMessage.newcomer:type_name -> spawnery.agent.v1alpha1.Newcomer
+	47,  // 51: spawnery.agent.v1alpha1.ProxyMessage.make_way_result:type_name -> spawnery.agent.v1alpha1.MakeWayResult
+	54,  // 52: spawnery.agent.v1alpha1.ProxyMessage.errand:type_name -> spawnery.agent.v1alpha1.Errand
+	61,  // 53: spawnery.agent.v1alpha1.ProxyMessage.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
+	48,  // 54: spawnery.agent.v1alpha1.ProxyMessage.ticket_use:type_name -> spawnery.agent.v1alpha1.TicketUse
+	51,  // 55: spawnery.agent.v1alpha1.ProxyMessage.put_handover:type_name -> spawnery.agent.v1alpha1.PutHandover
+	52,  // 56: spawnery.agent.v1alpha1.ProxyMessage.take_handover:type_name -> spawnery.agent.v1alpha1.TakeHandover
+	19,  // 57: spawnery.agent.v1alpha1.Newcomer.player:type_name -> spawnery.agent.v1alpha1.Player
 	4,   // 58: spawnery.agent.v1alpha1.Newcomer.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
-	43,  // 59: spawnery.agent.v1alpha1.Newcomer.upstream_switch:type_name -> spawnery.agent.v1alpha1.UpstreamSwitch
+	44,  // 59: spawnery.agent.v1alpha1.Newcomer.upstream_switch:type_name -> spawnery.agent.v1alpha1.UpstreamSwitch
 	5,   // 60: spawnery.agent.v1alpha1.NewcomerAnswer.way:type_name -> spawnery.agent.v1alpha1.Way
-	49,  // 61: spawnery.agent.v1alpha1.NewcomerAnswer.handover:type_name -> spawnery.agent.v1alpha1.Handover
-	18,  // 62: spawnery.agent.v1alpha1.MakeWay.player:type_name -> spawnery.agent.v1alpha1.Player
+	50,  // 61: spawnery.agent.v1alpha1.NewcomerAnswer.handover:type_name -> spawnery.agent.v1alpha1.Handover
+	19,  // 62: spawnery.agent.v1alpha1.MakeWay.player:type_name -> spawnery.agent.v1alpha1.Player
 	4,   // 63: spawnery.agent.v1alpha1.MakeWay.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
-	43,  // 64: spawnery.agent.v1alpha1.MakeWay.upstream_switch:type_name -> spawnery.agent.v1alpha1.UpstreamSwitch
+	44,  // 64: spawnery.agent.v1alpha1.MakeWay.upstream_switch:type_name -> spawnery.agent.v1alpha1.UpstreamSwitch
 	5,   // 65: spawnery.agent.v1alpha1.MakeWayResult.way:type_name -> spawnery.agent.v1alpha1.Way
-	49,  // 66: spawnery.agent.v1alpha1.MakeWayResult.handover:type_name -> spawnery.agent.v1alpha1.Handover
+	50,  // 66: spawnery.agent.v1alpha1.MakeWayResult.handover:type_name -> spawnery.agent.v1alpha1.Handover
 	6,   // 67: spawnery.agent.v1alpha1.TicketAnswer.state:type_name -> spawnery.agent.v1alpha1.TicketState
-	49,  // 68: spawnery.agent.v1alpha1.PutHandover.handover:type_name -> spawnery.agent.v1alpha1.Handover
-	49,  // 69: spawnery.agent.v1alpha1.HandoverAnswer.handover:type_name -> spawnery.agent.v1alpha1.Handover
-	54,  // 70: spawnery.agent.v1alpha1.Errand.list_players:type_name -> spawnery.agent.v1alpha1.ListPlayers
-	55,  // 71: spawnery.agent.v1alpha1.Errand.find_player:type_name -> spawnery.agent.v1alpha1.FindPlayer
-	56,  // 72: spawnery.agent.v1alpha1.Errand.send_player:type_name -> spawnery.agent.v1alpha1.SendPlayer
-	57,  // 73: spawnery.agent.v1alpha1.Errand.tell_players:type_name -> spawnery.agent.v1alpha1.TellPlayers
-	58,  // 74: spawnery.agent.v1alpha1.Errand.disconnect_player:type_name -> spawnery.agent.v1alpha1.DisconnectPlayer
-	59,  // 75: spawnery.agent.v1alpha1.Errand.plugin_payload:type_name -> spawnery.agent.v1alpha1.PluginPayload
-	18,  // 76: spawnery.agent.v1alpha1.FindPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
-	18,  // 77: spawnery.agent.v1alpha1.SendPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
-	18,  // 78: spawnery.agent.v1alpha1.TellPlayers.player:type_name -> spawnery.agent.v1alpha1.Player
-	18,  // 79: spawnery.agent.v1alpha1.DisconnectPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
-	18,  // 80: spawnery.agent.v1alpha1.PluginPayload.player:type_name -> spawnery.agent.v1alpha1.Player
+	50,  // 68: spawnery.agent.v1alpha1.PutHandover.handover:type_name -> spawnery.agent.v1alpha1.Handover
+	50,  // 69: spawnery.agent.v1alpha1.HandoverAnswer.handover:type_name -> spawnery.agent.v1alpha1.Handover
+	55,  // 70: spawnery.agent.v1alpha1.Errand.list_players:type_name -> spawnery.agent.v1alpha1.ListPlayers
+	56,  // 71: spawnery.agent.v1alpha1.Errand.find_player:type_name -> spawnery.agent.v1alpha1.FindPlayer
+	57,  // 72: spawnery.agent.v1alpha1.Errand.send_player:type_name -> spawnery.agent.v1alpha1.SendPlayer
+	58,  // 73: spawnery.agent.v1alpha1.Errand.tell_players:type_name -> spawnery.agent.v1alpha1.TellPlayers
+	59,  // 74: spawnery.agent.v1alpha1.Errand.disconnect_player:type_name -> spawnery.agent.v1alpha1.DisconnectPlayer
+	60,  // 75: spawnery.agent.v1alpha1.Errand.plugin_payload:type_name -> spawnery.agent.v1alpha1.PluginPayload
+	19,  // 76: spawnery.agent.v1alpha1.FindPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
+	19,  // 77: spawnery.agent.v1alpha1.SendPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
+	19,  // 78: spawnery.agent.v1alpha1.TellPlayers.player:type_name -> spawnery.agent.v1alpha1.Player
+	19,  // 79: spawnery.agent.v1alpha1.DisconnectPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
+	19,  // 80: spawnery.agent.v1alpha1.PluginPayload.player:type_name -> spawnery.agent.v1alpha1.Player
 	0,   // 81: spawnery.agent.v1alpha1.ErrandResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	84,  // 82: spawnery.agent.v1alpha1.ErrandResult.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	18,  // 83: spawnery.agent.v1alpha1.CloudAsk.by:type_name -> spawnery.agent.v1alpha1.Player
-	67,  // 84: spawnery.agent.v1alpha1.CloudAsk.scale_group:type_name -> spawnery.agent.v1alpha1.ScaleGroup
-	67,  // 85: spawnery.agent.v1alpha1.CloudAsk.start_servers:type_name -> spawnery.agent.v1alpha1.ScaleGroup
-	68,  // 86: spawnery.agent.v1alpha1.CloudAsk.reset_group:type_name -> spawnery.agent.v1alpha1.GroupName
-	68,  // 87: spawnery.agent.v1alpha1.CloudAsk.stop_boosts:type_name -> spawnery.agent.v1alpha1.GroupName
-	69,  // 88: spawnery.agent.v1alpha1.CloudAsk.retire_server:type_name -> spawnery.agent.v1alpha1.ServerName
-	69,  // 89: spawnery.agent.v1alpha1.CloudAsk.unretire_server:type_name -> spawnery.agent.v1alpha1.ServerName
-	70,  // 90: spawnery.agent.v1alpha1.CloudAsk.move_players:type_name -> spawnery.agent.v1alpha1.MovePlayers
-	72,  // 91: spawnery.agent.v1alpha1.CloudAsk.name_players:type_name -> spawnery.agent.v1alpha1.NamePlayers
-	29,  // 92: spawnery.agent.v1alpha1.CloudAsk.assign_world:type_name -> spawnery.agent.v1alpha1.AssignWorld
-	62,  // 93: spawnery.agent.v1alpha1.CloudAsk.add_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
-	62,  // 94: spawnery.agent.v1alpha1.CloudAsk.remove_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
+	87,  // 82: spawnery.agent.v1alpha1.ErrandResult.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	19,  // 83: spawnery.agent.v1alpha1.CloudAsk.by:type_name -> spawnery.agent.v1alpha1.Player
+	68,  // 84: spawnery.agent.v1alpha1.CloudAsk.scale_group:type_name -> spawnery.agent.v1alpha1.ScaleGroup
+	68,  // 85: spawnery.agent.v1alpha1.CloudAsk.start_servers:type_name -> spawnery.agent.v1alpha1.ScaleGroup
+	69,  // 86: spawnery.agent.v1alpha1.CloudAsk.reset_group:type_name -> spawnery.agent.v1alpha1.GroupName
+	69,  // 87: spawnery.agent.v1alpha1.CloudAsk.stop_boosts:type_name -> spawnery.agent.v1alpha1.GroupName
+	70,  // 88: spawnery.agent.v1alpha1.CloudAsk.retire_server:type_name -> spawnery.agent.v1alpha1.ServerName
+	70,  // 89: spawnery.agent.v1alpha1.CloudAsk.unretire_server:type_name -> spawnery.agent.v1alpha1.ServerName
+	71,  // 90: spawnery.agent.v1alpha1.CloudAsk.move_players:type_name -> spawnery.agent.v1alpha1.MovePlayers
+	73,  // 91: spawnery.agent.v1alpha1.CloudAsk.name_players:type_name -> spawnery.agent.v1alpha1.NamePlayers
+	30,  // 92: spawnery.agent.v1alpha1.CloudAsk.assign_world:type_name -> spawnery.agent.v1alpha1.AssignWorld
+	63,  // 93: spawnery.agent.v1alpha1.CloudAsk.add_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
+	63,  // 94: spawnery.agent.v1alpha1.CloudAsk.remove_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
 	7,   // 95: spawnery.agent.v1alpha1.RuleChange.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
-	66,  // 96: spawnery.agent.v1alpha1.JoinRules.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
-	30,  // 97: spawnery.agent.v1alpha1.JoinRules.private_worlds:type_name -> spawnery.agent.v1alpha1.PrivateWorld
-	65,  // 98: spawnery.agent.v1alpha1.JoinRulesDelta.rules_edit:type_name -> spawnery.agent.v1alpha1.ListEdit
-	66,  // 99: spawnery.agent.v1alpha1.JoinRulesDelta.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
-	65,  // 100: spawnery.agent.v1alpha1.JoinRulesDelta.private_worlds_edit:type_name -> spawnery.agent.v1alpha1.ListEdit
-	30,  // 101: spawnery.agent.v1alpha1.JoinRulesDelta.private_worlds:type_name -> spawnery.agent.v1alpha1.PrivateWorld
+	67,  // 96: spawnery.agent.v1alpha1.JoinRules.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
+	31,  // 97: spawnery.agent.v1alpha1.JoinRules.private_worlds:type_name -> spawnery.agent.v1alpha1.PrivateWorld
+	66,  // 98: spawnery.agent.v1alpha1.JoinRulesDelta.rules_edit:type_name -> spawnery.agent.v1alpha1.ListEdit
+	67,  // 99: spawnery.agent.v1alpha1.JoinRulesDelta.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
+	66,  // 100: spawnery.agent.v1alpha1.JoinRulesDelta.private_worlds_edit:type_name -> spawnery.agent.v1alpha1.ListEdit
+	31,  // 101: spawnery.agent.v1alpha1.JoinRulesDelta.private_worlds:type_name -> spawnery.agent.v1alpha1.PrivateWorld
 	7,   // 102: spawnery.agent.v1alpha1.JoinRule.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
-	120, // 103: spawnery.agent.v1alpha1.JoinRule.expires_at:type_name -> google.protobuf.Timestamp
-	18,  // 104: spawnery.agent.v1alpha1.MovePlayers.player:type_name -> spawnery.agent.v1alpha1.Player
-	71,  // 105: spawnery.agent.v1alpha1.MovePlayers.everybody:type_name -> spawnery.agent.v1alpha1.Everybody
-	26,  // 106: spawnery.agent.v1alpha1.MovePlayers.party:type_name -> spawnery.agent.v1alpha1.Party
+	123, // 103: spawnery.agent.v1alpha1.JoinRule.expires_at:type_name -> google.protobuf.Timestamp
+	19,  // 104: spawnery.agent.v1alpha1.MovePlayers.player:type_name -> spawnery.agent.v1alpha1.Player
+	72,  // 105: spawnery.agent.v1alpha1.MovePlayers.everybody:type_name -> spawnery.agent.v1alpha1.Everybody
+	27,  // 106: spawnery.agent.v1alpha1.MovePlayers.party:type_name -> spawnery.agent.v1alpha1.Party
 	0,   // 107: spawnery.agent.v1alpha1.CloudAnswer.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	32,  // 108: spawnery.agent.v1alpha1.CloudAnswer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
-	84,  // 109: spawnery.agent.v1alpha1.CloudAnswer.players:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	30,  // 110: spawnery.agent.v1alpha1.CloudAnswer.world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
-	66,  // 111: spawnery.agent.v1alpha1.CloudAnswer.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
-	27,  // 112: spawnery.agent.v1alpha1.CloudAnswer.party:type_name -> spawnery.agent.v1alpha1.PartyResult
+	33,  // 108: spawnery.agent.v1alpha1.CloudAnswer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
+	87,  // 109: spawnery.agent.v1alpha1.CloudAnswer.players:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	31,  // 110: spawnery.agent.v1alpha1.CloudAnswer.world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
+	67,  // 111: spawnery.agent.v1alpha1.CloudAnswer.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
+	28,  // 112: spawnery.agent.v1alpha1.CloudAnswer.party:type_name -> spawnery.agent.v1alpha1.PartyResult
 	0,   // 113: spawnery.agent.v1alpha1.ConnectResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	75,  // 114: spawnery.agent.v1alpha1.ConnectResult.party:type_name -> spawnery.agent.v1alpha1.PartySeats
-	120, // 115: spawnery.agent.v1alpha1.ProxyReport.sampled_at:type_name -> google.protobuf.Timestamp
-	84,  // 116: spawnery.agent.v1alpha1.ProxyReport.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	89,  // 117: spawnery.agent.v1alpha1.ProxyReport.waiting:type_name -> spawnery.agent.v1alpha1.WaitingPlayers
-	90,  // 118: spawnery.agent.v1alpha1.ProxyReport.moves:type_name -> spawnery.agent.v1alpha1.MoveProgress
-	91,  // 119: spawnery.agent.v1alpha1.ProxyReport.forwarding_problems:type_name -> spawnery.agent.v1alpha1.ForwardingProblem
-	120, // 120: spawnery.agent.v1alpha1.ProxyReport.sent_at:type_name -> google.protobuf.Timestamp
-	83,  // 121: spawnery.agent.v1alpha1.ProxyReport.config_problems:type_name -> spawnery.agent.v1alpha1.ConfigProblem
-	82,  // 122: spawnery.agent.v1alpha1.ProxyReport.luck_perms:type_name -> spawnery.agent.v1alpha1.LuckPermsStatus
-	81,  // 123: spawnery.agent.v1alpha1.ProxyReport.login_origins:type_name -> spawnery.agent.v1alpha1.LoginOrigins
-	79,  // 124: spawnery.agent.v1alpha1.ProxyReport.roster_delta:type_name -> spawnery.agent.v1alpha1.RosterDelta
-	78,  // 125: spawnery.agent.v1alpha1.ProxyReport.unreachable:type_name -> spawnery.agent.v1alpha1.UnreachableServer
-	77,  // 126: spawnery.agent.v1alpha1.ProxyReport.passed:type_name -> spawnery.agent.v1alpha1.PassedConnections
-	84,  // 127: spawnery.agent.v1alpha1.RosterDelta.changed:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	9,   // 128: spawnery.agent.v1alpha1.LuckPermsStatus.state:type_name -> spawnery.agent.v1alpha1.LuckPermsState
-	8,   // 129: spawnery.agent.v1alpha1.ConfigProblem.part:type_name -> spawnery.agent.v1alpha1.ConfigPart
-	18,  // 130: spawnery.agent.v1alpha1.RosterEntry.player:type_name -> spawnery.agent.v1alpha1.Player
-	85,  // 131: spawnery.agent.v1alpha1.RosterEntry.queue:type_name -> spawnery.agent.v1alpha1.QueueEntry
-	87,  // 132: spawnery.agent.v1alpha1.Queues.queues:type_name -> spawnery.agent.v1alpha1.QueueState
-	88,  // 133: spawnery.agent.v1alpha1.QueueState.places:type_name -> spawnery.agent.v1alpha1.QueuePlace
-	2,   // 134: spawnery.agent.v1alpha1.ForwardingProblem.state:type_name -> spawnery.agent.v1alpha1.ForwardingState
-	17,  // 135: spawnery.agent.v1alpha1.ProxyOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
-	95,  // 136: spawnery.agent.v1alpha1.ProxyOrder.settings:type_name -> spawnery.agent.v1alpha1.ProxySettings
-	105, // 137: spawnery.agent.v1alpha1.ProxyOrder.directory:type_name -> spawnery.agent.v1alpha1.Directory
-	93,  // 138: spawnery.agent.v1alpha1.ProxyOrder.connect:type_name -> spawnery.agent.v1alpha1.ConnectOrder
-	73,  // 139: spawnery.agent.v1alpha1.ProxyOrder.cloud_answer:type_name -> spawnery.agent.v1alpha1.CloudAnswer
-	44,  // 140: spawnery.agent.v1alpha1.ProxyOrder.newcomer_answer:type_name -> spawnery.agent.v1alpha1.NewcomerAnswer
-	45,  // 141: spawnery.agent.v1alpha1.ProxyOrder.make_way:type_name -> spawnery.agent.v1alpha1.MakeWay
-	53,  // 142: spawnery.agent.v1alpha1.ProxyOrder.errand:type_name -> spawnery.agent.v1alpha1.Errand
-	60,  // 143: spawnery.agent.v1alpha1.ProxyOrder.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
-	48,  // 144: spawnery.agent.v1alpha1.ProxyOrder.ticket_answer:type_name -> spawnery.agent.v1alpha1.TicketAnswer
-	63,  // 145: spawnery.agent.v1alpha1.ProxyOrder.join_rules:type_name -> spawnery.agent.v1alpha1.JoinRules
-	64,  // 146: spawnery.agent.v1alpha1.ProxyOrder.join_rules_delta:type_name -> spawnery.agent.v1alpha1.JoinRulesDelta
-	52,  // 147: spawnery.agent.v1alpha1.ProxyOrder.handover_answer:type_name -> spawnery.agent.v1alpha1.HandoverAnswer
-	80,  // 148: spawnery.agent.v1alpha1.ProxyOrder.resend_roster:type_name -> spawnery.agent.v1alpha1.ResendRoster
-	86,  // 149: spawnery.agent.v1alpha1.ProxyOrder.queues:type_name -> spawnery.agent.v1alpha1.Queues
-	18,  // 150: spawnery.agent.v1alpha1.ConnectOrder.player:type_name -> spawnery.agent.v1alpha1.Player
-	118, // 151: spawnery.agent.v1alpha1.ConnectOrder.labels:type_name -> spawnery.agent.v1alpha1.ConnectOrder.LabelsEntry
-	94,  // 152: spawnery.agent.v1alpha1.ConnectOrder.party:type_name -> spawnery.agent.v1alpha1.PartyOrder
-	10,  // 153: spawnery.agent.v1alpha1.PartyOrder.step:type_name -> spawnery.agent.v1alpha1.PartyStep
-	84,  // 154: spawnery.agent.v1alpha1.PartyOrder.members:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	11,  // 155: spawnery.agent.v1alpha1.ProxySettings.strategy:type_name -> spawnery.agent.v1alpha1.RoutingStrategy
-	104, // 156: spawnery.agent.v1alpha1.ProxySettings.permissions:type_name -> spawnery.agent.v1alpha1.PermissionGroup
-	103, // 157: spawnery.agent.v1alpha1.ProxySettings.forced_hosts:type_name -> spawnery.agent.v1alpha1.ForcedHost
-	102, // 158: spawnery.agent.v1alpha1.ProxySettings.proxy_protocol:type_name -> spawnery.agent.v1alpha1.ProxyProtocol
-	100, // 159: spawnery.agent.v1alpha1.ProxySettings.rate_limits:type_name -> spawnery.agent.v1alpha1.RateLimits
-	101, // 160: spawnery.agent.v1alpha1.ProxySettings.commands:type_name -> spawnery.agent.v1alpha1.Commands
-	99,  // 161: spawnery.agent.v1alpha1.ProxySettings.transfer:type_name -> spawnery.agent.v1alpha1.Transfer
-	98,  // 162: spawnery.agent.v1alpha1.ProxySettings.session_server_limits:type_name -> spawnery.agent.v1alpha1.SessionServerLimits
-	96,  // 163: spawnery.agent.v1alpha1.ProxySettings.upstream:type_name -> spawnery.agent.v1alpha1.Upstream
-	97,  // 164: spawnery.agent.v1alpha1.Upstream.entries:type_name -> spawnery.agent.v1alpha1.UpstreamEntry
-	110, // 165: spawnery.agent.v1alpha1.Directory.servers:type_name -> spawnery.agent.v1alpha1.DirectoryServer
-	107, // 166: spawnery.agent.v1alpha1.Directory.groups:type_name -> spawnery.agent.v1alpha1.DirectoryGroup
-	106, // 167: spawnery.agent.v1alpha1.Directory.proxies:type_name -> spawnery.agent.v1alpha1.DirectoryProxies
-	109, // 168: spawnery.agent.v1alpha1.DirectoryGroup.join_permission:type_name -> spawnery.agent.v1alpha1.JoinPermission
-	120, // 169: spawnery.agent.v1alpha1.DirectoryGroup.pinned_until:type_name -> google.protobuf.Timestamp
-	120, // 170: spawnery.agent.v1alpha1.DirectoryGroup.restart_time:type_name -> google.protobuf.Timestamp
-	108, // 171: spawnery.agent.v1alpha1.DirectoryGroup.delayed_worlds:type_name -> spawnery.agent.v1alpha1.DelayedWorld
-	35,  // 172: spawnery.agent.v1alpha1.DirectoryGroup.game:type_name -> spawnery.agent.v1alpha1.GameVersion
-	12,  // 173: spawnery.agent.v1alpha1.DelayedWorld.delay:type_name -> spawnery.agent.v1alpha1.WakeDelay
-	13,  // 174: spawnery.agent.v1alpha1.JoinPermission.mode:type_name -> spawnery.agent.v1alpha1.JoinMode
-	14,  // 175: spawnery.agent.v1alpha1.DirectoryServer.door:type_name -> spawnery.agent.v1alpha1.DoorState
-	119, // 176: spawnery.agent.v1alpha1.DirectoryServer.labels:type_name -> spawnery.agent.v1alpha1.DirectoryServer.LabelsEntry
-	120, // 177: spawnery.agent.v1alpha1.DirectoryServer.drain_deadline:type_name -> google.protobuf.Timestamp
-	112, // 178: spawnery.agent.v1alpha1.GameErrors.crash_report:type_name -> spawnery.agent.v1alpha1.GameError
-	112, // 179: spawnery.agent.v1alpha1.GameErrors.log:type_name -> spawnery.agent.v1alpha1.GameError
-	120, // 180: spawnery.agent.v1alpha1.GameError.written_at:type_name -> google.protobuf.Timestamp
-	120, // 181: spawnery.agent.v1alpha1.GameError.restarted_at:type_name -> google.protobuf.Timestamp
-	114, // 182: spawnery.agent.v1alpha1.GameActivity.upgrade:type_name -> spawnery.agent.v1alpha1.WorldUpgrade
-	120, // 183: spawnery.agent.v1alpha1.WorldUpgrade.progress_at:type_name -> google.protobuf.Timestamp
-	15,  // 184: spawnery.agent.v1alpha1.TickRate.state:type_name -> spawnery.agent.v1alpha1.TickState
-	19,  // 185: spawnery.agent.v1alpha1.Channel.ServerSession:input_type -> spawnery.agent.v1alpha1.ServerMessage
-	41,  // 186: spawnery.agent.v1alpha1.Channel.ProxySession:input_type -> spawnery.agent.v1alpha1.ProxyMessage
-	37,  // 187: spawnery.agent.v1alpha1.Channel.ServerSession:output_type -> spawnery.agent.v1alpha1.ServerOrder
-	92,  // 188: spawnery.agent.v1alpha1.Channel.ProxySession:output_type -> spawnery.agent.v1alpha1.ProxyOrder
-	187, // [187:189] is the sub-list for method output_type
-	185, // [185:187] is the sub-list for method input_type
-	185, // [185:185] is the sub-list for extension type_name
-	185, // [185:185] is the sub-list for extension extendee
-	0,   // [0:185] is the sub-list for field type_name
+	76,  // 114: spawnery.agent.v1alpha1.ConnectResult.party:type_name -> spawnery.agent.v1alpha1.PartySeats
+	123, // 115: spawnery.agent.v1alpha1.ProxyReport.sampled_at:type_name -> google.protobuf.Timestamp
+	87,  // 116: spawnery.agent.v1alpha1.ProxyReport.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	92,  // 117: spawnery.agent.v1alpha1.ProxyReport.waiting:type_name -> spawnery.agent.v1alpha1.WaitingPlayers
+	93,  // 118: spawnery.agent.v1alpha1.ProxyReport.moves:type_name -> spawnery.agent.v1alpha1.MoveProgress
+	94,  // 119: spawnery.agent.v1alpha1.ProxyReport.forwarding_problems:type_name -> spawnery.agent.v1alpha1.ForwardingProblem
+	123, // 120: spawnery.agent.v1alpha1.ProxyReport.sent_at:type_name -> google.protobuf.Timestamp
+	86,  // 121: spawnery.agent.v1alpha1.ProxyReport.config_problems:type_name -> spawnery.agent.v1alpha1.ConfigProblem
+	85,  // 122: spawnery.agent.v1alpha1.ProxyReport.luck_perms:type_name -> spawnery.agent.v1alpha1.LuckPermsStatus
+	84,  // 123: spawnery.agent.v1alpha1.ProxyReport.login_origins:type_name -> spawnery.agent.v1alpha1.LoginOrigins
+	82,  // 124: spawnery.agent.v1alpha1.ProxyReport.roster_delta:type_name -> spawnery.agent.v1alpha1.RosterDelta
+	81,  // 125: spawnery.agent.v1alpha1.ProxyReport.unreachable:type_name -> spawnery.agent.v1alpha1.UnreachableServer
+	80,  // 126: spawnery.agent.v1alpha1.ProxyReport.passed:type_name -> spawnery.agent.v1alpha1.PassedConnections
+	78,  // 127: spawnery.agent.v1alpha1.ProxyReport.login_outcomes:type_name -> spawnery.agent.v1alpha1.LoginOutcomes
+	123, // 128: spawnery.agent.v1alpha1.LoginOutcomes.played_at:type_name -> google.protobuf.Timestamp
+	79,  // 129: spawnery.agent.v1alpha1.LoginOutcomes.refused:type_name -> spawnery.agent.v1alpha1.RefusedLogin
+	123, // 130: spawnery.agent.v1alpha1.RefusedLogin.refused_at:type_name -> google.protobuf.Timestamp
+	8,   // 131: spawnery.agent.v1alpha1.RefusedLogin.cause:type_name -> spawnery.agent.v1alpha1.RefusalCause
+	87,  // 132: spawnery.agent.v1alpha1.RosterDelta.changed:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	10,  // 133: spawnery.agent.v1alpha1.LuckPermsStatus.state:type_name -> spawnery.agent.v1alpha1.LuckPermsState
+	9,   // 134: spawnery.agent.v1alpha1.ConfigProblem.part:type_name -> spawnery.agent.v1alpha1.ConfigPart
+	19,  // 135: spawnery.agent.v1alpha1.RosterEntry.player:type_name -> spawnery.agent.v1alpha1.Player
+	88,  // 136: spawnery.agent.v1alpha1.RosterEntry.queue:type_name -> spawnery.agent.v1alpha1.QueueEntry
+	90,  // 137: spawnery.agent.v1alpha1.Queues.queues:type_name -> spawnery.agent.v1alpha1.QueueState
+	91,  // 138: spawnery.agent.v1alpha1.QueueState.places:type_name -> spawnery.agent.v1alpha1.QueuePlace
+	2,   // 139: spawnery.agent.v1alpha1.ForwardingProblem.state:type_name -> spawnery.agent.v1alpha1.ForwardingState
+	18,  // 140: spawnery.agent.v1alpha1.ProxyOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
+	98,  // 141: spawnery.agent.v1alpha1.ProxyOrder.settings:type_name -> spawnery.agent.v1alpha1.ProxySettings
+	108, // 142: spawnery.agent.v1alpha1.ProxyOrder.directory:type_name -> spawnery.agent.v1alpha1.Directory
+	96,  // 143: spawnery.agent.v1alpha1.ProxyOrder.connect:type_name -> spawnery.agent.v1alpha1.ConnectOrder
+	74,  // 144: spawnery.agent.v1alpha1.ProxyOrder.cloud_answer:type_name -> spawnery.agent.v1alpha1.CloudAnswer
+	45,  // 145: spawnery.agent.v1alpha1.ProxyOrder.newcomer_answer:type_name -> spawnery.agent.v1alpha1.NewcomerAnswer
+	46,  // 146: spawnery.agent.v1alpha1.ProxyOrder.make_way:type_name -> spawnery.agent.v1alpha1.MakeWay
+	54,  // 147: spawnery.agent.v1alpha1.ProxyOrder.errand:type_name -> spawnery.agent.v1alpha1.Errand
+	61,  // 148: spawnery.agent.v1alpha1.ProxyOrder.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
+	49,  // 149: spawnery.agent.v1alpha1.ProxyOrder.ticket_answer:type_name -> spawnery.agent.v1alpha1.TicketAnswer
+	64,  // 150: spawnery.agent.v1alpha1.ProxyOrder.join_rules:type_name -> spawnery.agent.v1alpha1.JoinRules
+	65,  // 151: spawnery.agent.v1alpha1.ProxyOrder.join_rules_delta:type_name -> spawnery.agent.v1alpha1.JoinRulesDelta
+	53,  // 152: spawnery.agent.v1alpha1.ProxyOrder.handover_answer:type_name -> spawnery.agent.v1alpha1.HandoverAnswer
+	83,  // 153: spawnery.agent.v1alpha1.ProxyOrder.resend_roster:type_name -> spawnery.agent.v1alpha1.ResendRoster
+	89,  // 154: spawnery.agent.v1alpha1.ProxyOrder.queues:type_name -> spawnery.agent.v1alpha1.Queues
+	19,  // 155: spawnery.agent.v1alpha1.ConnectOrder.player:type_name -> spawnery.agent.v1alpha1.Player
+	121, // 156: spawnery.agent.v1alpha1.ConnectOrder.labels:type_name -> spawnery.agent.v1alpha1.ConnectOrder.LabelsEntry
+	97,  // 157: spawnery.agent.v1alpha1.ConnectOrder.party:type_name -> spawnery.agent.v1alpha1.PartyOrder
+	11,  // 158: spawnery.agent.v1alpha1.PartyOrder.step:type_name -> spawnery.agent.v1alpha1.PartyStep
+	87,  // 159: spawnery.agent.v1alpha1.PartyOrder.members:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	12,  // 160: spawnery.agent.v1alpha1.ProxySettings.strategy:type_name -> spawnery.agent.v1alpha1.RoutingStrategy
+	107, // 161: spawnery.agent.v1alpha1.ProxySettings.permissions:type_name -> spawnery.agent.v1alpha1.PermissionGroup
+	106, // 162: spawnery.agent.v1alpha1.ProxySettings.forced_hosts:type_name -> spawnery.agent.v1alpha1.ForcedHost
+	105, // 163: spawnery.agent.v1alpha1.ProxySettings.proxy_protocol:type_name -> spawnery.agent.v1alpha1.ProxyProtocol
+	103, // 164: spawnery.agent.v1alpha1.ProxySettings.rate_limits:type_name -> spawnery.agent.v1alpha1.RateLimits
+	104, // 165: spawnery.agent.v1alpha1.ProxySettings.commands:type_name -> spawnery.agent.v1alpha1.Commands
+	102, // 166: spawnery.agent.v1alpha1.ProxySettings.transfer:type_name -> spawnery.agent.v1alpha1.Transfer
+	101, // 167: spawnery.agent.v1alpha1.ProxySettings.session_server_limits:type_name -> spawnery.agent.v1alpha1.SessionServerLimits
+	99,  // 168: spawnery.agent.v1alpha1.ProxySettings.upstream:type_name -> spawnery.agent.v1alpha1.Upstream
+	100, // 169: spawnery.agent.v1alpha1.Upstream.entries:type_name -> spawnery.agent.v1alpha1.UpstreamEntry
+	113, // 170: spawnery.agent.v1alpha1.Directory.servers:type_name -> spawnery.agent.v1alpha1.DirectoryServer
+	110, // 171: spawnery.agent.v1alpha1.Directory.groups:type_name -> spawnery.agent.v1alpha1.DirectoryGroup
+	109, // 172: spawnery.agent.v1alpha1.Directory.proxies:type_name -> spawnery.agent.v1alpha1.DirectoryProxies
+	112, // 173: spawnery.agent.v1alpha1.DirectoryGroup.join_permission:type_name -> spawnery.agent.v1alpha1.JoinPermission
+	123, // 174: spawnery.agent.v1alpha1.DirectoryGroup.pinned_until:type_name -> google.protobuf.Timestamp
+	123, // 175: spawnery.agent.v1alpha1.DirectoryGroup.restart_time:type_name -> google.protobuf.Timestamp
+	111, // 176: spawnery.agent.v1alpha1.DirectoryGroup.delayed_worlds:type_name -> spawnery.agent.v1alpha1.DelayedWorld
+	36,  // 177: spawnery.agent.v1alpha1.DirectoryGroup.game:type_name -> spawnery.agent.v1alpha1.GameVersion
+	13,  // 178: spawnery.agent.v1alpha1.DelayedWorld.delay:type_name -> spawnery.agent.v1alpha1.WakeDelay
+	14,  // 179: spawnery.agent.v1alpha1.JoinPermission.mode:type_name -> spawnery.agent.v1alpha1.JoinMode
+	15,  // 180: spawnery.agent.v1alpha1.DirectoryServer.door:type_name -> spawnery.agent.v1alpha1.DoorState
+	122, // 181: spawnery.agent.v1alpha1.DirectoryServer.labels:type_name -> spawnery.agent.v1alpha1.DirectoryServer.LabelsEntry
+	123, // 182: spawnery.agent.v1alpha1.DirectoryServer.drain_deadline:type_name -> google.protobuf.Timestamp
+	115, // 183: spawnery.agent.v1alpha1.GameErrors.crash_report:type_name -> spawnery.agent.v1alpha1.GameError
+	115, // 184: spawnery.agent.v1alpha1.GameErrors.log:type_name -> spawnery.agent.v1alpha1.GameError
+	123, // 185: spawnery.agent.v1alpha1.GameError.written_at:type_name -> google.protobuf.Timestamp
+	123, // 186: spawnery.agent.v1alpha1.GameError.restarted_at:type_name -> google.protobuf.Timestamp
+	117, // 187: spawnery.agent.v1alpha1.GameActivity.upgrade:type_name -> spawnery.agent.v1alpha1.WorldUpgrade
+	123, // 188: spawnery.agent.v1alpha1.WorldUpgrade.progress_at:type_name -> google.protobuf.Timestamp
+	16,  // 189: spawnery.agent.v1alpha1.TickRate.state:type_name -> spawnery.agent.v1alpha1.TickState
+	20,  // 190: spawnery.agent.v1alpha1.Channel.ServerSession:input_type -> spawnery.agent.v1alpha1.ServerMessage
+	42,  // 191: spawnery.agent.v1alpha1.Channel.ProxySession:input_type -> spawnery.agent.v1alpha1.ProxyMessage
+	38,  // 192: spawnery.agent.v1alpha1.Channel.ServerSession:output_type -> spawnery.agent.v1alpha1.ServerOrder
+	95,  // 193: spawnery.agent.v1alpha1.Channel.ProxySession:output_type -> spawnery.agent.v1alpha1.ProxyOrder
+	192, // [192:194] is the sub-list for method output_type
+	190, // [190:192] is the sub-list for method input_type
+	190, // [190:190] is the sub-list for extension type_name
+	190, // [190:190] is the sub-list for extension extendee
+	0,   // [0:190] is the sub-list for field type_name
 }
 
 func init() { file_api_agent_v1alpha1_channel_proto_init() }
@@ -10565,7 +10796,7 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*MovePlayers_Everybody)(nil),
 		(*MovePlayers_Party)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[76].OneofWrappers = []any{
+	file_api_agent_v1alpha1_channel_proto_msgTypes[78].OneofWrappers = []any{
 		(*ProxyOrder_Welcome)(nil),
 		(*ProxyOrder_Settings)(nil),
 		(*ProxyOrder_Directory)(nil),
@@ -10582,16 +10813,16 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*ProxyOrder_ResendRoster)(nil),
 		(*ProxyOrder_Queues)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[79].OneofWrappers = []any{}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[91].OneofWrappers = []any{}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[94].OneofWrappers = []any{}
+	file_api_agent_v1alpha1_channel_proto_msgTypes[81].OneofWrappers = []any{}
+	file_api_agent_v1alpha1_channel_proto_msgTypes[93].OneofWrappers = []any{}
+	file_api_agent_v1alpha1_channel_proto_msgTypes[96].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_agent_v1alpha1_channel_proto_rawDesc), len(file_api_agent_v1alpha1_channel_proto_rawDesc)),
-			NumEnums:      16,
-			NumMessages:   104,
+			NumEnums:      17,
+			NumMessages:   106,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

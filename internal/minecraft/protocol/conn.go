@@ -110,6 +110,9 @@ func (c *Conn) Buffered() int { return c.in.Buffered() }
 // AwaitInput blocks until a byte has been received, and leaves it unread.
 func (c *Conn) AwaitInput() error { return c.in.fill() }
 
+// Peek returns the bytes that were received but not yet read. They are valid until the next read.
+func (c *Conn) Peek() []byte { return c.in.unread }
+
 // TakeBuffered returns a copy of the bytes that were received but not yet read, and discards them.
 func (c *Conn) TakeBuffered() []byte {
 	rest := slices.Clone(c.in.unread)

@@ -167,7 +167,10 @@ func ceiling(group *agentv1alpha1.DirectoryGroup) int32 {
 // typeExternal is the type of the group that stands for an ExternalServer.
 const typeExternal = "External"
 
+// IsExternal reports whether a group stands for an ExternalServer.
+func (v *View) IsExternal(group string) bool { return v.Group(group).GetType() == typeExternal }
+
 // IsOnlyServer reports whether a group consists of that server: it is an ExternalServer, or has one world.
 func (v *View) IsOnlyServer(server, group string) bool {
-	return v.Server(server).GetGroup() == group && (v.Group(group).GetType() == typeExternal || worldCount(v.Group(group)) == 1)
+	return v.Server(server).GetGroup() == group && (v.IsExternal(group) || worldCount(v.Group(group)) == 1)
 }

@@ -153,12 +153,7 @@ func (c *Checker) JoinDecision(player Player, group string) Decision {
 	if c.Network.UnderMaintenance(group, c.Clock.Now()) && !BypassesMaintenance(c, player, group) {
 		return Denied
 	}
-	var permission *agentv1alpha1.JoinPermission
-	for _, known := range c.Network.Groups() {
-		if known.GetName() == group {
-			permission = known.GetJoinPermission()
-		}
-	}
+	permission := c.joinPermission(group)
 	query := Query{Player: player, Node: permission.GetNode(), Group: group}
 	switch permission.GetMode() {
 	case agentv1alpha1.JoinMode_JOIN_MODE_UNSPECIFIED:
@@ -175,6 +170,23 @@ func (c *Checker) JoinDecision(player Player, group string) Decision {
 			"player", player.Name, "group", group, "permission", permission.GetNode())
 	})
 	return Denied
+}
+
+// NobodyMayJoin reports whether a group requires a permission that no player has. It is false if an
+// external source could grant the permission.
+func (c *Checker) NobodyMayJoin(group string, authentication Authentication) bool {
+	permission := c.joinPermission(group)
+	return permission.GetMode() == agentv1alpha1.JoinMode_JOIN_MODE_REQUIRED && !c.Sources.enabled() &&
+		!c.currentRules().grantsAnyone(authentication, permission.GetNode())
+}
+
+func (c *Checker) joinPermission(group string) *agentv1alpha1.JoinPermission {
+	for _, known := range c.Network.Groups() {
+		if known.GetName() == group {
+			return known.GetJoinPermission()
+		}
+	}
+	return nil
 }
 
 // PrefetchPrivileges starts the external lookups that later calls of Privilege need.

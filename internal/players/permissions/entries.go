@@ -111,6 +111,16 @@ func (r *Rules) Check(p Player, permission string) Decision {
 	return best.decision
 }
 
+// grantsAnyone reports whether any player with this authentication has a permission.
+func (r *Rules) grantsAnyone(authentication Authentication, permission string) bool {
+	for member := range r.members {
+		if r.Check(Player{Name: member, Authentication: authentication}, permission) == Granted {
+			return true
+		}
+	}
+	return false
+}
+
 func (r *Rules) entriesOf(p Player) []int {
 	byName, byUUID := r.members[identity(p.Name)], r.members[identity(p.UUID)]
 	if len(byUUID) == 0 {

@@ -112,12 +112,14 @@ func (i *Identifier) identifyDirect(ctx context.Context, in *incoming, mode logi
 	}
 	limits := settings.GetSessionServerLimits()
 	i.Sessions.SetRateLimit(int(limits.GetBurst()), int(limits.GetRequestsPerMinute()))
-	return client, i.Login.Identify(ctx, client, login.Rules{
+	err = i.Login.Identify(ctx, client, login.Rules{
 		Mode: mode, Network: settings.GetNetwork(), From: in.from, OnMissingTicket: checkNewLogin,
 		AcceptForwardingTickets: settings.GetAcceptForwardingTickets(),
 		Cluster:                 guard.ParseRanges(settings.GetClusterCidrs()),
 		Authenticate:            func(attempt func() guard.Outcome) error { return i.authenticate(ctx, in, attempt) },
 	})
+	in.claimedName = client.ClaimedName
+	return client, err
 }
 
 // identifyForwarded takes the player from the upstream proxy, and sets in.from to the player's own
@@ -132,7 +134,7 @@ func (i *Identifier) identifyForwarded(ctx context.Context, in *incoming) (*logi
 		return nil, err
 	}
 	from, err := i.Login.IdentifyForwarded(client, i.Keys.Upstream())
-	if err != nil {
+	if in.claimedName = client.ClaimedName; err != nil {
 		return nil, err
 	}
 	in.from = from

@@ -16,6 +16,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/proxy/login"
 	"github.com/spawnery/spawnery-operator/internal/proxy/passthrough"
 	"github.com/spawnery/spawnery-operator/internal/proxy/player"
+	"github.com/spawnery/spawnery-operator/internal/proxy/refusals"
 )
 
 // passedGroup returns the group that a client tries first, if its game logs its players in. A transferred
@@ -36,7 +37,10 @@ func (s *Server) passedClient(in *incoming) passthrough.Client {
 	return passthrough.Client{
 		Conn: in.conn, Packets: in.packets, Handshake: in.handshake, Group: in.passedTo,
 		From: in.from, SharedAddress: isShared(in.from, s.Store.Settings()),
-		OnConfirmed:            func(name string) { s.recordLogin(in, name) },
+		OnConfirmed: func(name string) { s.recordLogin(in, name) },
+		OnDenied: func(fault refusals.Fault) {
+			s.recordFault(in.describe(), player.ForcedGroups(s.Store.Settings(), in.handshake.Hosts()...), fault)
+		},
 		OnAuthenticationFailed: func() { s.Identifier.Rates.countFailure(in.from, s.Store.Settings()) },
 	}
 }
@@ -51,6 +55,7 @@ func (s *Server) passThrough(ctx context.Context, in *incoming) (func(), error) 
 	if err != nil {
 		return nil, err
 	}
+	in.claimedName = login.NameIn(in.handshake, start)
 	connection, err := s.PassThrough.Connect(ctx, s.passedClient(in), start)
 	if refusal, refused := errors.AsType[*passthrough.Refusal](err); refused {
 		return nil, s.Identifier.reject(in, refusal.Reason, cmp.Or(refusal.Cause, admission.Cause(refusal.Reason)))

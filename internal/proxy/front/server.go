@@ -8,7 +8,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"net/netip"
 	"sync"
@@ -31,6 +30,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/proxy/metrics"
 	"github.com/spawnery/spawnery-operator/internal/proxy/passthrough"
 	"github.com/spawnery/spawnery-operator/internal/proxy/player"
+	"github.com/spawnery/spawnery-operator/internal/proxy/refusals"
 )
 
 const (
@@ -68,6 +68,9 @@ type Server struct {
 	Log        logr.Logger
 	// Entries holds the further ports of an upstream proxy.
 	Entries EntryPorts
+	// Refusals logs the clients that do not get in.
+	Refusals         *refusals.Log
+	UntrustedHeaders refusals.UntrustedHeaders
 }
 
 // Serve accepts connections until ctx ends, and returns when all of them are closed.
@@ -128,7 +131,7 @@ func (s *Server) handle(ctx context.Context, nc net.Conn, entryPort int32) func(
 	}
 	conn := guard.NewConn(nc)
 	conn.CountTraffic(&s.Metrics.ClientTraffic)
-	in := &incoming{conn: conn, packets: protocol.NewClientConn(conn), from: from, permit: pass, entryPort: entryPort}
+	in := &incoming{conn: conn, packets: protocol.NewClientConn(conn), from: from, peer: addressOf(nc), permit: pass, entryPort: entryPort}
 	defer s.Players.OnPanic.Then(func() {
 		s.abandon(in.player)
 		cleanup()
@@ -141,15 +144,8 @@ func (s *Server) handle(ctx context.Context, nc net.Conn, entryPort int32) func(
 			run()
 		}
 	}
-	if _, rejected := errors.AsType[*login.RejectedError](err); rejected {
-		// Read all remaining input. Closing a socket with unread input resets the connection, and
-		// the client might then never see why it was rejected.
-		conn.SetFinalTimeout(disconnectGrace)
-		_ = conn.CloseWrite()
-		_, _ = io.Copy(io.Discard, conn)
-	}
 	if err != nil {
-		s.Log.V(1).Info("connection closed", "from", from.String(), "cause", err.Error())
+		s.turnAway(in, err)
 	}
 	cleanup()
 	return nil
@@ -169,6 +165,7 @@ func (s *Server) abandon(p *player.Player) {
 func (s *Server) enterGate(nc net.Conn, from netip.Addr) *guard.Permit {
 	refuse := func() {
 		s.Metrics.CountRefusal(metrics.LimitConnections)
+		s.Refusals.Write(refusals.Client{Attempt: refusals.Connection, Peer: addressOf(nc), From: from}, "too many connections are open")
 		nc.Close()
 	}
 	acquire := s.Gate.Acquire
@@ -183,8 +180,8 @@ func (s *Server) enterGate(nc net.Conn, from netip.Addr) *guard.Permit {
 }
 
 // resolveClient returns the connection and the client's address. For a trusted load balancer, the
-// address comes from the PROXY header. A header from any other peer is rejected later as an invalid
-// handshake. resolveClient closes a connection that it refuses, and then returns nil.
+// address comes from the PROXY header. readHandshake refuses a header from any other peer.
+// resolveClient closes a connection that it refuses, and then returns nil.
 func (s *Server) resolveClient(nc net.Conn) (net.Conn, netip.Addr) {
 	peer := addressOf(nc)
 	trusted := guard.ParseRanges(s.Store.Settings().GetProxyProtocol().GetTrustedCidrs())
@@ -204,7 +201,8 @@ func (s *Server) resolveClient(nc net.Conn) (net.Conn, netip.Addr) {
 	}
 	if err != nil {
 		s.Metrics.CountRefusal(metrics.LimitProxyProtocol)
-		s.Log.V(1).Info("connection closed", "from", peer.String(), "cause", err.Error())
+		s.logRefusal(refusals.Client{Attempt: refusals.Connection, Peer: peer, From: peer},
+			fmt.Errorf("the peer is in config.proxyProtocol.trustedCIDRs, and must send a PROXY header: %w", err))
 		nc.Close()
 		return nil, peer
 	}
@@ -222,14 +220,17 @@ func addressOf(nc net.Conn) netip.Addr {
 type incoming struct {
 	conn    *guard.Conn
 	packets *protocol.Conn
-	from    netip.Addr
-	permit  *guard.Permit
+	// peer is the other end of the connection, and from is the client.
+	peer, from netip.Addr
+	permit     *guard.Permit
 	// entryPort is 0 for the main port.
 	entryPort int32
 	// handshake is set once it is read.
 	handshake protocol.Handshake
 	// passedTo is the group whose game logs the client in. It is empty if the proxy does.
 	passedTo string
+	// claimedName is set once the Login Start is read.
+	claimedName string
 	// player is set once the client is identified.
 	player *player.Player
 }
@@ -265,7 +266,10 @@ func readHandshake(in *incoming) (protocol.Handshake, error) {
 		return protocol.Handshake{}, err
 	}
 	if err := in.packets.AwaitInput(); err != nil {
-		return protocol.Handshake{}, fmt.Errorf("waiting for the handshake: %w", err)
+		return protocol.Handshake{}, fmt.Errorf("%w: %w", guard.ErrNoInput, err)
+	}
+	if guard.StartsHeader(in.packets.Peek()) {
+		return protocol.Handshake{}, errUntrustedHeader
 	}
 	if err := in.conn.SetReadTimeout(statusTimeout); err != nil {
 		return protocol.Handshake{}, err
@@ -300,7 +304,12 @@ func (s *Server) beginSession(ctx context.Context, in *incoming) (func(), error)
 	s.recordLogin(in, profile.Name)
 	s.Log.Info("player connected", "player", profile.Name, "uuid", profile.ID.String(), "from", p.Address().String(),
 		"host", in.handshake.CleanHost(), "protocol", in.handshake.Protocol)
-	return func() { s.runSession(ctx, p) }, nil
+	described := in.describe()
+	return func() {
+		s.runSession(ctx, p)
+		// This may wait for a source of permissions, so the player has left the roster by now.
+		s.recordOutcome(p, described)
+	}, nil
 }
 
 // recordLogin is called for a login that the proxy or a game has accepted.

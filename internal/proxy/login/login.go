@@ -117,6 +117,8 @@ type Client struct {
 	Handshake protocol.Handshake
 	Protocol  *protocol.Version
 	Profile   protocol.Profile
+	// ClaimedName is the unverified name in the client's Login Start, for the log.
+	ClaimedName string
 	// Ticket is the client's verified transfer ticket, or nil.
 	Ticket *ticket.Ticket
 	// EntryPort is the port of the upstream proxy's entry that the client came through, or 0.
@@ -168,6 +170,12 @@ func ReadStart(conn *protocol.Conn) ([]byte, error) {
 	return payload, nil
 }
 
+// NameIn returns the name in the Login Start of any version, or "" if it has no valid one.
+func NameIn(handshake protocol.Handshake, start []byte) string {
+	claim, _ := protocol.ParseClaim(handshake.Protocol, start)
+	return claim.Name
+}
+
 // Identify reads the login and authenticates the player. If the error is a *RejectedError, the
 // client was sent the reason.
 func (h *Handler) Identify(ctx context.Context, client *Client, rules Rules) error {
@@ -180,6 +188,7 @@ func (h *Handler) Identify(ctx context.Context, client *Client, rules Rules) err
 	if err != nil {
 		return h.Reject(conn, handshake.Protocol, messages.Text(messages.LimitProtocol), err)
 	}
+	client.ClaimedName = claimed.Name
 	if handshake.Intent == protocol.IntentTransfer {
 		if client.Ticket, err = h.transferTicket(ctx, conn, claimed.Name, rules); err != nil {
 			return err

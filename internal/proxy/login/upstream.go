@@ -20,10 +20,12 @@ var ErrNotForwarded = errors.New("the login was not forwarded by the upstream pr
 // returns the player's own address too. The response must be signed with one of the secrets.
 func (h *Handler) IdentifyForwarded(client *Client, secrets [][]byte) (netip.Addr, error) {
 	conn, handshake := client.Conn, client.Handshake
-	// The content of this packet is ignored, because it is not signed.
-	if _, err := readPacket(conn, protocol.LoginStart); err != nil {
-		return netip.Addr{}, fmt.Errorf("reading the login: %w", err)
+	start, err := ReadStart(conn)
+	if err != nil {
+		return netip.Addr{}, err
 	}
+	// This packet is only logged, because it is not signed.
+	client.ClaimedName = NameIn(handshake, start)
 	data, err := requestForwarded(conn)
 	if err != nil {
 		return netip.Addr{}, fmt.Errorf("requesting the player's identity: %w", err)

@@ -21,6 +21,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/players/routing"
 	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement"
+	"github.com/spawnery/spawnery-operator/internal/proxy/refusals"
 )
 
 const (
@@ -52,6 +53,8 @@ type Client struct {
 	SharedAddress bool
 	// OnConfirmed is called when the game has accepted the login.
 	OnConfirmed func(name string)
+	// OnDenied is called when the client may not enter the group.
+	OnDenied func(refusals.Fault)
 	// OnAuthenticationFailed is called when a connection has ended with its authentication.
 	OnAuthenticationFailed func()
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/players/joinrules"
 	"github.com/spawnery/spawnery-operator/internal/players/messages"
 	"github.com/spawnery/spawnery-operator/internal/players/permissions"
+	"github.com/spawnery/spawnery-operator/internal/proxy/refusals"
 )
 
 // identity returns what may grant something to the client. In online mode that is the name, because the game
@@ -53,6 +54,9 @@ func (c *Connection) refusal(view *directory.View) *protocol.Text {
 		return reason
 	}
 	if access := c.access(view); !access.Granted() {
+		if !view.Closed(group) {
+			c.client.OnDenied(refusals.OfObstacle(access.Obstacle, group, r.Grants, c.identity(view).Authentication))
+		}
 		return &access.Reason
 	}
 	if reason := r.NetworkFull(r.Count()); reason != nil && !r.Grants.Has(c.identity(view), permissions.JoinLimit) {

@@ -109,6 +109,7 @@ func (c *coordinator) logIn(ctx context.Context, place *placement.Place) (*proto
 	if err != nil {
 		place.Close()
 		c.location.update(func(loc *Location) { loc.Destination = "" })
+		c.noteFailure(place.Server, err)
 		c.log.Info("login to server failed", "server", name, "cause", err.Error())
 		if forwardingErr, ok := errors.AsType[*backend.ForwardingError](err); ok {
 			c.deps.ReportForwarding(name, forwardingErr.State)

@@ -17,6 +17,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/proxy/login"
 	"github.com/spawnery/spawnery-operator/internal/proxy/player/relay"
 	"github.com/spawnery/spawnery-operator/internal/proxy/player/wait"
+	"github.com/spawnery/spawnery-operator/internal/proxy/refusals"
 )
 
 // configurationTimeout limits the time from a server login until the player is in the world. During
@@ -48,6 +49,8 @@ type coordinator struct {
 	waits      *wait.Machine
 	stops      worldStops
 	entries    upstreamEntries
+	// faults holds the last failure at each server, until the player is in their first world.
+	faults map[string]refusals.Fault
 }
 
 func newCoordinator(p *Player) *coordinator {
@@ -195,6 +198,10 @@ func (c *coordinator) onArrived() {
 	if start := c.search.switchStartedAt; !start.IsZero() {
 		c.deps.Metrics.Switched(c.deps.Clock.Since(start), nil)
 	}
+	if !c.hasPlayed() {
+		c.faults = nil
+		c.deps.Outcomes.Joined(c.login.Profile.Name, c.player.address)
+	}
 	c.search.arrivedAt = c.deps.Clock.Now()
 	c.lastSearch, c.search = c.search, nil
 }
@@ -211,6 +218,7 @@ func (c *coordinator) onServerLost(ctx context.Context, server *relay.Server) {
 		reason = end.Reason
 	}
 	c.log.Info("player lost the connection to the server", "server", server.Name(), "kicked", end.Kicked, "cause", end.Cause.Error())
+	c.noteLoss(server)
 	name, stayed := protocol.Plain(server.Name()), c.timeInWorld()
 	if c.search == nil {
 		c.search = c.beginSearch(routing.ByNeed)

@@ -22,6 +22,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement/queue"
 	"github.com/spawnery/spawnery-operator/internal/proxy/player/relay"
+	"github.com/spawnery/spawnery-operator/internal/proxy/refusals"
 )
 
 // Grants looks up a player's permissions.
@@ -31,6 +32,7 @@ type Grants interface {
 	// PrefetchPrivileges starts the lookups that Privilege needs. It does not block.
 	PrefetchPrivileges(player permissions.Player, groups []string)
 	entrance.Grants
+	refusals.Grants
 }
 
 // Metrics records session metrics. Its methods must not block.
@@ -83,6 +85,7 @@ type Dependencies struct {
 	Held             *HeldPlayers
 	Returns          *ReturnPacer
 	Transfers        *TransferCache
+	Outcomes         *refusals.Outcomes
 	// Handovers is set only if the clients are connections of an upstream proxy.
 	Handovers Handovers
 	// ManagerConnected reports whether this proxy can reach the others. Only upstream entries need it.

@@ -37,6 +37,7 @@ func (p *Player) disconnect(reason protocol.Text, next *ticket.Ticket) {
 	defer p.onPanic.Recover()
 	p.disconnectOnce.Do(func() {
 		p.client.SetEnding()
+		p.kickReason.Store(new(reason))
 		close(p.disconnecting)
 		p.deps.Metrics.Disconnected(reason)
 		p.end(reason, next)

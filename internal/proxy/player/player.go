@@ -47,6 +47,8 @@ type Player struct {
 	groups      groupRules
 	location    locationStore
 	bypass      atomic.Pointer[ticket.Bypass]
+	// kickReason is the reason of the first call of Disconnect.
+	kickReason atomic.Pointer[protocol.Text]
 
 	onPanic        panics.Handler // closes the client's connection, which ends the session
 	disconnectOnce sync.Once
@@ -102,6 +104,9 @@ func (p *Player) Run(ctx context.Context) error {
 	cancel(errSessionEnded)
 	p.login.Conn.Close()
 	<-coordinatorDone
+	if p.coordinator.hasPlayed() {
+		p.deps.Outcomes.Left()
+	}
 	close(p.done)
 	p.deps.OnChange()
 	return err

@@ -1,0 +1,203 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package proxy
+
+import (
+	"encoding/json"
+	"net"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/go-logr/logr/funcr"
+	"github.com/pires/go-proxyproto"
+	"google.golang.org/protobuf/proto"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/players/joinrules"
+	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
+)
+
+type refusalLine struct{ Msg, Cause, Host, Peer, From, Player string }
+
+// recordRefusals returns a function with the refusals that the proxies have logged.
+func (n *network) recordRefusals() func() []refusalLine {
+	var mu sync.Mutex
+	var lines []refusalLine
+	n.logger = new(funcr.NewJSON(func(text string) {
+		var line refusalLine
+		mu.Lock()
+		defer mu.Unlock()
+		if err := json.Unmarshal([]byte(text), &line); err == nil && strings.HasSuffix(line.Msg, " refused") {
+			lines = append(lines, line)
+		}
+	}, funcr.Options{}))
+	return func() []refusalLine {
+		mu.Lock()
+		defer mu.Unlock()
+		return slices.Clone(lines)
+	}
+}
+
+func TestEachRefusalIsLogged(t *testing.T) {
+	const local, host, header = "127.0.0.1", "mc.example.org", "PROXY TCP4 198.51.100.1 192.0.2.1 50000 25565\r\n"
+	start, ping := framed(protocol.LoginStart, protocol.AnyLoginStartPayload(rawProtocol, ada)), handshakeFor(host, rawProtocol, protocol.IntentStatus)
+	logIn := slices.Concat(handshakeFor(host, rawProtocol, protocol.IntentLogin), start)
+	binary, err := proxyproto.HeaderProxyFromAddrs(2, &net.TCPAddr{IP: net.IPv4(198, 51, 100, 1)}, &net.TCPAddr{IP: net.IPv4(192, 0, 2, 1)}).Format()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, tt := range map[string]struct {
+		trusted, hidden, wantWarning bool
+		sent                         []byte
+		// The cause must contain that of want.
+		want refusalLine
+	}{
+		"an untrusted header": {
+			sent: slices.Concat([]byte(header), logIn), want: refusalLine{"login refused", "sent a PROXY header", host, local, local, "Ada"}, wantWarning: true,
+		},
+		"an untrusted binary header": {
+			sent: slices.Concat(binary, ping), want: refusalLine{"ping refused", "sent a PROXY header", host, local, local, ""}, wantWarning: true,
+		},
+		"a missing header": {trusted: true, sent: logIn, want: refusalLine{"connection refused", "must send a PROXY header", "", local, local, ""}},
+		"a ban behind a load balancer": {
+			trusted: true, sent: slices.Concat([]byte(header), logIn), want: refusalLine{"login refused", "banned", host, local, "198.51.100.1", "Ada"},
+		},
+		"an old client": {
+			sent: slices.Concat(handshakeFor(host, 47, protocol.IntentLogin), start), want: refusalLine{"login refused", "unsupported protocol", host, local, local, "Ada"},
+		},
+		"a login to an unknown host": {hidden: true, sent: logIn, want: refusalLine{"login refused", "no forced host", host, local, local, "Ada"}},
+		"a host that imitates a line": {
+			hidden: true, sent: handshakeFor("a\"}\n{\x1b[2j<b>", rawProtocol, protocol.IntentStatus),
+			want: refusalLine{"ping refused", "no forced host", `a"} { [2j<b>`, local, local, ""},
+		},
+		"another protocol": {sent: []byte{0xff, 0xff, 0xff, 0xff}, want: refusalLine{"connection refused", "handshake", "", local, local, ""}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			n := newNetwork(t)
+			if n.settings.RefuseUnknownHosts = tt.hidden; tt.trusted {
+				n.settings.ProxyProtocol = &agentv1alpha1.ProxyProtocol{TrustedCidrs: []string{"127.0.0.0/8"}}
+			}
+			logged, p := n.recordRefusals(), n.startProxy()
+			n.setRules(&agentv1alpha1.JoinRule{Type: joinrules.Ban, Players: []string{"Ada"}})
+			// A health check is no refusal.
+			answerTo(t, p)
+			answerTo(t, p, tt.sent)
+			n.eventually("the refusal is logged", func() bool { return len(logged()) > 0 })
+			got := logged()
+			if strings.Contains(got[0].Cause, tt.want.Cause) {
+				got[0].Cause = tt.want.Cause
+			}
+			if !slices.Equal(got, []refusalLine{tt.want}) {
+				t.Errorf("the log has %q, want %q", got, tt.want)
+			}
+			if peers := p.report().GetReport().GetUntrustedHeaderPeers(); slices.Equal(peers, []string{local}) != tt.wantWarning {
+				t.Errorf("untrusted peers = %v, want one: %t", peers, tt.wantWarning)
+			}
+		})
+	}
+}
+
+// refusedPlayers returns the names that the manager judges, once all sessions have ended.
+func (n *network) refusedPlayers(p *Proxy) string {
+	n.t.Helper()
+	n.eventually("all connections are closed", func() bool { return p.front.Gate.Count() == 0 })
+	var names []string
+	for _, login := range p.report().GetReport().GetLoginOutcomes().GetRefused() {
+		names = append(names, login.GetPlayer()+"@"+login.GetGroup())
+	}
+	return strings.Join(names, " ")
+}
+
+func requireLobby(n *network) {
+	n.joinPermissions = map[string]*agentv1alpha1.JoinPermission{"lobby": requires("spawnery.join.lobby")}
+}
+
+func lobbyRefuses(at mctest.Stage, reason protocol.Text) func(*network) {
+	return func(n *network) { n.servers["lobby-a"].Refuse(at, reason) }
+}
+
+// Ada has played before. Eve has not, and has the same address.
+func TestWhichRefusalsAreReported(t *testing.T) {
+	const both = "ada@lobby eve@lobby"
+	for name, tt := range map[string]struct {
+		change func(*network)
+		want   string
+	}{
+		"a permission that nobody has": {requireLobby, both},
+		"a permission that some have": {func(n *network) {
+			requireLobby(n)
+			n.configure(func(s *agentv1alpha1.ProxySettings) {
+				s.Permissions = []*agentv1alpha1.PermissionGroup{{Name: "staff", TrustOfflineNames: true, Players: []string{"Bob"}, Permissions: []string{"spawnery.*"}}}
+			})
+		}, "ada@lobby"},
+		"a plugin at the login":         {lobbyRefuses(mctest.AtLogin, protocol.Plain("no database")), both},
+		"a plugin in the configuration": {lobbyRefuses(mctest.AfterRegistries, protocol.Plain("no database")), both},
+		"the game's whitelist":          {lobbyRefuses(mctest.AtLogin, protocol.Plain("You are not whitelisted on this server!")), ""},
+		"a full game":                   {lobbyRefuses(mctest.AtLogin, protocol.Text{Translate: "multiplayer.disconnect.server_full"}), ""},
+		"a group that starts":           {func(n *network) { n.removeServer("lobby-a") }, ""},
+		"a round that has begun":        {func(n *network) { n.setDoor("lobby-a", agentv1alpha1.DoorState_DOOR_STATE_BY_NAME) }, ""},
+		"a pin to 0": {func(n *network) {
+			requireLobby(n)
+			n.pins, n.sizes = map[string]*int32{"lobby": new(int32(0))}, map[string]groupSize{"lobby": {kind: "Ephemeral", maxServers: 2}}
+		}, ""},
+		"the group's maintenance": {func(n *network) { n.setRules(&agentv1alpha1.JoinRule{Type: joinrules.Maintenance, Group: "lobby"}) }, ""},
+		"a second group that starts": {func(n *network) {
+			requireLobby(n)
+			n.sizes = map[string]groupSize{"hub": {}}
+			n.configure(func(s *agentv1alpha1.ProxySettings) { s.FallbackGroups = []string{"lobby", "hub"} })
+		}, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			n := newNetwork(t)
+			n.settings.HoldSeconds = 0
+			n.addServer("lobby-a", serverOptions{})
+			logged, p := n.recordRefusals(), n.startProxy()
+			n.join(p, "Ada").Leave()
+			n.refusedPlayers(p)
+			tt.change(n)
+			n.publish()
+			var got string
+			for _, player := range []string{"Ada", "Eve"} {
+				// Without a host, a refusal in the configuration causes no transfer.
+				n.waitForDisconnect(n.connect(p, player, withHost("\x00FORGE")))
+				got = n.refusedPlayers(p)
+			}
+			if lines := logged(); got != tt.want || len(lines) != 2 || lines[1].Player != "Eve" {
+				t.Errorf("the report has %q and the log %q, want %q and a line for each player", got, lines, tt.want)
+			}
+		})
+	}
+}
+
+func TestStrangerIsReportedOnlyAtAHostOfTheNetwork(t *testing.T) {
+	n := newNetwork(t)
+	requireLobby(n)
+	n.settings.ForcedHosts = []*agentv1alpha1.ForcedHost{{Host: "mc.example.org", Groups: []string{"lobby"}}}
+	n.addServer("lobby-a", serverOptions{})
+	p := n.startProxy()
+	n.waitForDisconnect(n.connect(p, "Scanner"))
+	n.waitForDisconnect(n.connect(p, "Ada", withHost("mc.example.org")))
+	if got := n.refusedPlayers(p); got != "ada@lobby" {
+		t.Errorf("the report has %q, want only Ada", got)
+	}
+	n.joinPermissions = nil
+	n.publish()
+	n.join(p, "Bob").Leave()
+	if got := n.refusedPlayers(p); got != "" || p.report().GetReport().GetLoginOutcomes().GetPlayedAt() == nil {
+		t.Errorf("after a join, the report has %v, want only the time of the visit", p.report().GetReport().GetLoginOutcomes())
+	}
+}
+
+func TestPassedLoginWithoutPermissionIsReported(t *testing.T) {
+	f := newPassFixture(newNetwork(t))
+	f.worlds = proto.CloneOf(f.worlds)
+	f.worlds.JoinPermission = requires("spawnery.join.survival")
+	f.publish()
+	f.waitForDisconnect(f.pass("Ada"))
+	if got := f.refusedPlayers(f.proxy); got != "ada@survival" {
+		t.Errorf("the report has %q, want Ada", got)
+	}
+}
