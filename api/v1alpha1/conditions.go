@@ -74,6 +74,8 @@ const (
 	// ConditionClientAddressHidden indicates whether servers see the IP address of a node instead
 	// of the player's.
 	ConditionClientAddressHidden = "ClientAddressHidden"
+	// ConditionProxyProtocolAccepted is False while the proxies refuse PROXY headers, and is absent otherwise.
+	ConditionProxyProtocolAccepted = "ProxyProtocolAccepted"
 	// ConditionConfigApplied indicates whether the proxies of a group have loaded all ConfigMaps
 	// that spec.config refers to.
 	ConditionConfigApplied = "ConfigApplied"
@@ -422,6 +424,12 @@ const (
 	ReasonFolderOwnedByRoot   = "FolderOwnedByRoot"
 	ReasonLoadBalancerPending = "LoadBalancerPending"
 )
+
+// ReasonLoginsRefused means that a ProxyGroup is not Joinable, because players log in and get no server.
+const ReasonLoginsRefused = "LoginsRefused"
+
+// ReasonUntrustedPeer means that a PROXY header came from an address outside config.proxyProtocol.trustedCIDRs.
+const ReasonUntrustedPeer = "UntrustedPeer"
 
 // ReasonSessionServerFailing means that a ProxyGroup is not Joinable, because its proxies cannot authenticate players.
 const ReasonSessionServerFailing = "SessionServerFailing"

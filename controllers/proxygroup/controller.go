@@ -23,6 +23,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/syncmap"
 	"github.com/spawnery/spawnery-operator/internal/manager/metrics"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/lockout"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
@@ -36,6 +37,8 @@ const fieldOwner = client.FieldOwner("spawnery-proxygroup")
 type Sessions interface {
 	// Proxy returns the latest state that the proxy in a pod reported.
 	Proxy(pod types.UID) sessions.ProxyState
+	// Logins returns what has happened to the logins at a network's proxies.
+	Logins(network types.NamespacedName) lockout.Logins
 	// SetProxySettings sets the settings that are sent to a proxy.
 	SetProxySettings(pod types.UID, settings *agentv1alpha1.ProxySettings)
 	// SetAllowedGroups limits a proxy to some groups.
@@ -137,6 +140,6 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ProxyGroup) 
 		return ctrl.Result{}, err
 	}
 	blocked, _ := findStartProblems(observed)
-	recheck := model.Earliest(decided.recheck, observed.pending.ExpiresAt, blocked.Recheck)
+	recheck := model.Earliest(decided.recheck, observed.pending.ExpiresAt, blocked.Recheck, decideLockout(group, observed).Recheck)
 	return outcome.Result(result.Soonest(due, result.Until(recheck, observed.now))), nil
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/expectations"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/lockout"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
@@ -54,6 +55,8 @@ type observation struct {
 	clusterCIDRs []string
 	// lockHolder names another group of the Network that is replacing a proxy.
 	lockHolder string
+	// logins covers all proxies of the Network.
+	logins lockout.Logins
 }
 
 // observedPod is a proxy pod with its latest report. The pod shares memory with the cache.
@@ -108,6 +111,7 @@ func (r *Reconciler) observe(ctx context.Context, group *v1alpha1.ProxyGroup) (o
 		cached = append(cached, expectations.CachedObject{Name: pod.Name, UID: pod.UID, Deleting: pod.DeletionTimestamp != nil})
 	}
 	observed.minReady = time.Duration(ptr.Deref(group.Spec.Update.MinReadySeconds, 0)) * time.Second
+	observed.logins = r.Sessions.Logins(client.ObjectKey{Namespace: group.Namespace, Name: group.Spec.NetworkRef.Name})
 	observed.outdated = observe.OutdatedPeers(r.Version, peers)
 	observed.gone = r.knownPods.update(client.ObjectKeyFromObject(group), present)
 	observed.pending = r.writes.Observe(group.UID, cached, observed.now)

@@ -46,7 +46,8 @@ func (r *Reconciler) report(
 	reportEntries(conditions, group, observed)
 	reportLuckPerms(conditions, group, observed)
 	reportRoutes(conditions, group, observed)
-	reportLogins(conditions, observed)
+	reportLogins(conditions, group, observed)
+	reportHeaders(conditions, observed)
 	scaling := reportScaling(conditions, group, decided.size)
 	address, err := r.address(ctx, group, observed.service, ready)
 	status := v1alpha1.ProxyGroupStatus{

@@ -29,6 +29,9 @@ func checkAddresses(_ *Facts, namespace *Namespace, found *findings) {
 	for i := range namespace.ProxyGroups {
 		group := &namespace.ProxyGroups[i]
 		remedy := seeConditions("proxygroup", group)
+		if refused := apimeta.FindStatusCondition(group.Status.Conditions, v1alpha1.ConditionProxyProtocolAccepted); refused != nil {
+			found.warn(describe("ProxyGroup", group), "The manager reports that "+sentence(refused.Message), `See "PROXY protocol" in the manual.`)
+		}
 		if checkService(namespace, naming.ProxyServiceName(group.Name), remedy, found) && group.Status.Address == "" {
 			found.warn(describe("ProxyGroup", group), "The group has no address until a proxy is ready.", remedy)
 		}

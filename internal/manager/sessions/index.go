@@ -35,6 +35,8 @@ type namespace struct {
 	viewers sets.Set[*server]
 	// passed counts the connections that the proxies pass through, by Server name.
 	passed map[string]int
+	// logins holds the outcomes of logins, by Network name.
+	logins map[string]*loginHistory
 }
 
 // place is what all reports say about the Server with one name.
@@ -63,7 +65,7 @@ func (x *index) getOrCreateNamespace(name string) *namespace {
 	if !ok {
 		found = &namespace{
 			name: name, places: map[string]*place{}, players: map[string]*player{},
-			shared: sets.New[*player](), viewers: sets.New[*server](), passed: map[string]int{},
+			shared: sets.New[*player](), viewers: sets.New[*server](), passed: map[string]int{}, logins: map[string]*loginHistory{},
 		}
 		x.namespaces[name] = found
 	}

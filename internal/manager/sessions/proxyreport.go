@@ -104,12 +104,14 @@ func (s *Store) handleProxyReport(from *proxy, report *agentv1alpha1.ProxyReport
 	s.pruneStaleRosters(from.namespace, now)
 	s.triggers.forSecrets(from, before)
 	s.triggerForVersions(from, before)
+	s.recordLogins(from, before, now)
 	if freshnessChanged {
 		s.triggerForFreshness(from)
 	}
 	if hadDirectory != from.hasDirectory() || before.GetWithdrawn() != report.GetWithdrawn() ||
 		!proto.Equal(before.GetLuckPerms(), report.GetLuckPerms()) || before.GetSessionServerFailing() != report.GetSessionServerFailing() ||
-		!slices.EqualFunc(before.GetConfigProblems(), report.GetConfigProblems(), sameProblem) {
+		!slices.EqualFunc(before.GetConfigProblems(), report.GetConfigProblems(), sameProblem) ||
+		!slices.Equal(before.GetUntrustedHeaderPeers(), report.GetUntrustedHeaderPeers()) {
 		s.triggers.add(ProxyGroup, from.pod.Pod.Namespace, from.pod.Group)
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
+	"google.golang.org/protobuf/types/known/timestamppb"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -91,6 +92,54 @@ var _ = Describe("Exposing a ProxyGroup", Label("proxygroup", "expose"), func() 
 		f.proxies.report(proxy, 0)
 		f.reconcileUntilStable(proxyGroupKind, "front")
 		Expect(get[v1alpha1.ProxyGroup]("front").Status.Conditions).NotTo(ContainElement(HaveField("Type", "Joinable")))
+	})
+
+	It("reports a lockout from the refusals of all proxies, until a join or for ten minutes", func() {
+		f.createProxyGroup(2, exposeClusterIP())
+		f.runProxies()
+		refuse := func(proxy int, player string) {
+			f.clock.Step(time.Second)
+			f.proxies.send(f.get.proxyNames()[proxy], &agentv1alpha1.ProxyReport{LoginOutcomes: &agentv1alpha1.LoginOutcomes{Refused: []*agentv1alpha1.RefusedLogin{{
+				Player: player, RefusedAt: timestamppb.New(f.clock.Now()), Group: "lobby", Cause: agentv1alpha1.RefusalCause_REFUSAL_CAUSE_NO_PERMISSION,
+			}}}})
+		}
+		expectOpen := func() {
+			GinkgoHelper()
+			f.reconcileUntilStable(proxyGroupKind, "front")
+			Expect(get[v1alpha1.ProxyGroup]("front").Status.Conditions).NotTo(ContainElement(HaveField("Type", "Joinable")))
+		}
+		lockOut := func() {
+			GinkgoHelper()
+			refuse(0, "ada")
+			refuse(1, "ada")
+			refuse(1, "bob")
+			expectOpen()
+			refuse(0, "eve")
+			f.reconcileAndExpect(proxyGroupKind, "front", "Joinable", "False LoginsRefused")
+		}
+		lockOut()
+		Expect(f.get.proxyGroupCondition("Joinable")).To(ContainSubstring("the join permission of lobby"))
+		f.clock.Step(time.Second)
+		f.proxies.send(f.get.proxyNames()[1], &agentv1alpha1.ProxyReport{LoginOutcomes: &agentv1alpha1.LoginOutcomes{PlayedAt: timestamppb.New(f.clock.Now())}})
+		expectOpen()
+
+		lockOut()
+		f.clock.Step(10*time.Minute - time.Second)
+		f.reconcileAndExpect(proxyGroupKind, "front", "Joinable", "False LoginsRefused")
+		f.clock.Step(time.Second)
+		expectOpen()
+	})
+
+	It("warns of a PROXY header from an untrusted peer", func() {
+		f.createProxyGroup(1, exposeClusterIP())
+		f.runProxies()
+		proxy := f.get.proxyNames()[0]
+		f.proxies.send(proxy, &agentv1alpha1.ProxyReport{UntrustedHeaderPeers: []string{"192.0.2.7", "<b>"}})
+		f.reconcileAndExpect(proxyGroupKind, "front", "ProxyProtocolAccepted", "False UntrustedPeer")
+		Expect(f.get.proxyGroupCondition("ProxyProtocolAccepted")).To(ContainSubstring("addresses: 192.0.2.7. "))
+		f.proxies.report(proxy, 0)
+		f.reconcileUntilStable(proxyGroupKind, "front")
+		Expect(get[v1alpha1.ProxyGroup]("front").Status.Conditions).NotTo(ContainElement(HaveField("Type", "ProxyProtocolAccepted")))
 	})
 
 	It("updates the Service in place when the type changes", func() {

@@ -42,7 +42,7 @@ func Conditions() []Entry {
 	var rows []Entry
 	for _, part := range [][]Entry{
 		networkConditions(), health("Network"),
-		proxyGroupConditions(), logins("ProxyGroup"), startBlocked("ProxyGroup"), health("ProxyGroup"),
+		proxyGroupConditions(), logins("ProxyGroup"), proxyProtocol("ProxyGroup"), startBlocked("ProxyGroup"), health("ProxyGroup"),
 		serverGroupConditions(), joinable("ServerGroup"), serverStartBlocked("ServerGroup"), schedules("ServerGroup"), sleep("ServerGroup"), assignments("ServerGroup"), health("ServerGroup"),
 		serverConditions(),
 		externalServerConditions(), joinable("ExternalServer"), health("ExternalServer"),

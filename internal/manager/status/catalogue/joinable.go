@@ -13,8 +13,17 @@ func joinable(kind string) []Entry {
 	)
 }
 
+func proxyProtocol(kind string) []Entry {
+	return entries(kind, v1alpha1.ConditionProxyProtocolAccepted,
+		isFalse(v1alpha1.ReasonUntrustedPeer, Warning, "A proxy has refused a PROXY header from an address outside `config.proxyProtocol.trustedCIDRs`. The message names the address. "+
+			"The condition is removed when the address is trusted, or after ten minutes without such a header."),
+	)
+}
+
 func logins(kind string) []Entry {
 	return entries(kind, v1alpha1.ConditionJoinable,
+		isFalse(v1alpha1.ReasonLoginsRefused, Outage, "Three different players have logged in and got no server, while nobody has joined or played. The message names the group and the cause. "+
+			"The condition is removed at the next join, or after ten minutes without such a refusal.").temporary(),
 		isFalse(v1alpha1.ReasonSessionServerFailing, Outage, "The session server has not given a proxy a valid response for three logins in a row. "+
 			"The condition is removed at the next valid response, or after ten minutes without a login.").temporary(),
 	)
