@@ -135,6 +135,13 @@ func replaces(role string, step trialStep) trialStep {
 	}
 }
 
+// playsRounds lets the bot play until it has been on a number of different servers.
+func playsRounds(rounds int) trialStep {
+	return func(ctx context.Context, t *outageTrial) error {
+		return t.tryUntil(ctx, fmt.Sprint(rounds, " rounds"), 2*framework.LockoutLimit, func() bool { return len(t.visited) >= rounds })
+	}
+}
+
 func applyTrialNetwork(ctx context.Context, t *outageTrial) error {
 	manifest := fmt.Sprintf(trialNetworkManifest, t.online) + t.game
 	if t.proxy != "" {
@@ -145,7 +152,8 @@ func applyTrialNetwork(ctx context.Context, t *outageTrial) error {
 
 // startNotifier runs the two commands of docs/operations/notifications.md.
 func startNotifier(ctx context.Context, t *outageTrial) error {
-	if _, err := t.command(ctx, "kubectl create secret generic spawnery-notify --from-literal=SPAWNERY_WEBHOOK_URL="+t.reports.webhookURL); err != nil {
+	urls := "--from-literal=SPAWNERY_WEBHOOK_URL=" + t.reports.webhookURL + " --from-literal=SPAWNERY_HEARTBEAT_URL=" + t.reports.heartbeatURL(t.namespace)
+	if _, err := t.command(ctx, "kubectl create secret generic spawnery-notify "+urls); err != nil {
 		return err
 	}
 	manifest, err := t.command(ctx, "spawnery notify --manifest")

@@ -31,6 +31,8 @@ const (
 	// clearingLimit includes two minutes in which a game that kept stopping must stay up, and the two that the
 	// notifier waits before it posts the end of an Error.
 	clearingLimit = 7 * time.Minute
+	// heartbeatGap is twice the time between two heartbeats.
+	heartbeatGap = 2 * time.Minute
 	// The bot waits botPatience for a server, and botPause before its next attempt.
 	botPatience, botPause = 20 * time.Second, 5 * time.Second
 
@@ -46,6 +48,8 @@ type outageTrial struct {
 	// host and port are where the bot connects, whatever the network's status says.
 	host, port string
 	attempts   int
+	// visited has the names of the servers that the bot has joined.
+	visited map[string]bool
 	// outSince is the start of the bot's first failed attempt since it last joined.
 	outSince time.Time
 
@@ -62,6 +66,7 @@ func newTrials(ctx context.Context, reports *reportWatch, sessions *mctest.Sessi
 	trials, namespaces := make([]*outageTrial, len(plans)), make([]string, len(plans))
 	for i, plan := range plans {
 		trials[i] = &outageTrial{trialPlan: plan, reports: reports, sessions: sessions, host: nodes[0], port: strconv.Itoa(firstTrialPort + i)}
+		trials[i].visited = map[string]bool{}
 		namespaces[i] = plan.namespace
 		reports.add(plan.namespace)
 	}
@@ -95,7 +100,8 @@ func (t *outageTrial) run(ctx context.Context) {
 }
 
 func (t *outageTrial) isOpenAndClear() bool {
-	return t.outSince.IsZero() && t.reports.latest(t.namespace).isClear()
+	v := t.reports.latest(t.namespace)
+	return t.outSince.IsZero() && v.isClear() && (!t.onlyHeartbeat || v.heartbeatAt.After(t.repairedAt))
 }
 
 // judgeLockout waits for an unbroken lockout, and checks each view after its limit.
@@ -110,16 +116,27 @@ func (t *outageTrial) judgeLockout(ctx context.Context) error {
 		return errors.New("the reports could not be read")
 	}
 	for _, v := range views {
-		if !v.hasError() || !v.hasCriticalAlert() || !v.hasOpenMessage() || len(v.reasons("Error")) != 1 {
-			return fmt.Errorf("after %s s, want an Error, a critical alert and one open message; got %s", secondsBetween(t.lockedOutAt, v.at), v)
+		if err := t.judgeView(v); err != nil {
+			return fmt.Errorf("after %s s, %w", secondsBetween(t.lockedOutAt, v.at), err)
 		}
+	}
+	return nil
+}
+
+func (t *outageTrial) judgeView(v ownerView) error {
+	switch {
+	case t.onlyHeartbeat && v.at.Sub(v.heartbeatAt) < heartbeatGap:
+		return fmt.Errorf("want no heartbeat; the last was %s s earlier", secondsBetween(v.heartbeatAt, v.at))
+	case t.onlyHeartbeat:
+	case !v.hasError() || !v.hasCriticalAlert() || !v.hasOpenMessage() || len(v.reasons("Error")) != 1:
+		return fmt.Errorf("want an Error, a critical alert and one open message; got %s", v)
 	}
 	return nil
 }
 
 // judgeHistory runs after all trials, so that it also finds reports that came late.
 func (t *outageTrial) judgeHistory() error {
-	if !t.planned {
+	if !t.planned && !t.onlyHeartbeat {
 		if v := t.reports.latest(t.namespace); !v.isClear() || len(v.reasons("Error")) != 1 || len(v.reasons("Resolved")) != 1 {
 			return fmt.Errorf("want only one posted Error and its end; got %s", v)
 		}
@@ -179,10 +196,15 @@ func (t *outageTrial) visit(ctx context.Context) error {
 		return err
 	}
 	defer bot.Leave()
-	if _, err := bot.WaitServer(ctx); err != nil {
+	server, err := bot.WaitServer(ctx)
+	if err != nil {
 		return err
 	}
-	time.Sleep(shortestStay)
+	t.visited[server] = true
+	time.Sleep(max(shortestStay, t.stay))
+	if t.stay > 0 {
+		return bot.Err()
+	}
 	return nil
 }
 

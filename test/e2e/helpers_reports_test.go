@@ -30,6 +30,8 @@ type ownerView struct {
 	errors, alerts, critical []string
 	// posted has all events that the webhook has received so far.
 	posted []postedEvent
+	// heartbeatAt is the time of the notifier's last heartbeat.
+	heartbeatAt time.Time
 }
 
 // postedEvent has keys that docs/operations/notifications.md documents.
@@ -64,6 +66,7 @@ type reportWatch struct {
 
 	mu     sync.Mutex
 	posted map[string][]postedEvent
+	beats  map[string]time.Time
 	views  map[string][]ownerView
 	failed []string
 }
@@ -77,9 +80,12 @@ func watchReports(ctx context.Context, prometheus prometheusServer) *reportWatch
 	Expect(err).NotTo(HaveOccurred())
 	w := &reportWatch{
 		prometheus: prometheus, webhookURL: "http://" + listener.Addr().String(),
-		posted: map[string][]postedEvent{}, views: map[string][]ownerView{},
+		posted: map[string][]postedEvent{}, beats: map[string]time.Time{}, views: map[string][]ownerView{},
 	}
-	webhook := &http.Server{Handler: http.HandlerFunc(w.receive), ReadHeaderTimeout: timeout}
+	routes := http.NewServeMux()
+	routes.HandleFunc("/", w.receive)
+	routes.HandleFunc("/heartbeat/{namespace}", w.receiveHeartbeat)
+	webhook := &http.Server{Handler: routes, ReadHeaderTimeout: timeout}
 	go func() { _ = webhook.Serve(listener) }()
 	DeferCleanup(webhook.Close)
 	go wait.UntilWithContext(ctx, func(ctx context.Context) { w.noteFailure(w.record(ctx)) }, reportInterval)
@@ -95,6 +101,16 @@ func (w *reportWatch) receive(_ http.ResponseWriter, request *http.Request) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.posted[message.Namespace] = append(w.posted[message.Namespace], message.Events...)
+}
+
+func (w *reportWatch) heartbeatURL(namespace string) string {
+	return w.webhookURL + "/heartbeat/" + namespace
+}
+
+func (w *reportWatch) receiveHeartbeat(_ http.ResponseWriter, request *http.Request) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.beats[request.PathValue("namespace")] = time.Now()
 }
 
 // add starts the history of a namespace with an empty view.
@@ -130,6 +146,7 @@ func (w *reportWatch) record(ctx context.Context) error {
 	defer w.mu.Unlock()
 	for namespace, views := range w.views {
 		view := ownerView{at: now, errors: found[namespace], alerts: firing[namespace], critical: critical[namespace], posted: w.posted[namespace]}
+		view.heartbeatAt = w.beats[namespace]
 		if view.String() != views[len(views)-1].String() {
 			logTrial(namespace, view)
 		}

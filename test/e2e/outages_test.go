@@ -30,6 +30,10 @@ type trialPlan struct {
 	cause, repair []trialStep
 	// planned means that nothing may be reported. staysOpen means that no long lockout is expected.
 	planned, staysOpen bool
+	// onlyHeartbeat means that the lockout is no Error, and must stop the notifier's heartbeat instead.
+	onlyHeartbeat bool
+	// stay is how long the bot must remain on its server.
+	stay time.Duration
 }
 
 // The specs of a trial's groups. Each trial has its own $PORT.
@@ -49,6 +53,18 @@ const (
   server: {acceptEula: true, authentication: Game}
   envFrom: [{secretRef: {name: settings}}]
   expose: {type: NodePort, nodePort: $PORT, confirmBypass: true}`
+	// A round begins with the first player, and ends a few seconds later.
+	trialMinigame = trialLobby + `
+  command:
+  - /bin/sh
+  - -c
+  - |
+    /double -paper >/data/round.log &
+    until /bin/busybox grep -qs "joined the game" /data/round.log; do /bin/busybox sleep 2; done
+    /bin/busybox sleep 3
+    until /bin/busybox wget -qO- --post-data={} http://127.0.0.1:9358/v1/round/end; do /bin/busybox sleep 1; done
+    kill $!
+    wait $!`
 )
 
 var (
@@ -91,6 +107,10 @@ var outagesWithProxy = []trialPlan{{
 	cause:  []trialStep{editsGame("args: [--mistyped]"), loseGamePod},
 	repair: []trialStep{editsGame("args: null")},
 }, {
+	namespace: "lobby-permission", game: trialLobby, proxy: trialProxy,
+	cause:  []trialStep{editsGame("joinPermission: {mode: Required}")},
+	repair: []trialStep{editsGame("joinPermission: null")},
+}, {
 	namespace: "sleeper-cannot-wake", game: trialSleeper, proxy: trialProxy,
 	cause:  []trialStep{fallAsleep, editsGame(`resources: {requests: {cpu: "1000"}}`)},
 	repair: []trialStep{reapplyNetwork},
@@ -117,6 +137,14 @@ var outagesWithoutProxy = []trialPlan{{
 	namespace: "world-crashes", game: trialWorld,
 	cause:  []trialStep{editsGame("args: [--mistyped]")},
 	repair: []trialStep{editsGame("args: null")},
+}, {
+	namespace: "world-keeps-stopping", game: trialWorld, stay: 25 * time.Second,
+	cause:  []trialStep{editsGame(`command: [/bin/sh, -c, "/double -paper & /bin/busybox sleep 20; kill $!; wait $!; exit 0"]`)},
+	repair: []trialStep{editsGame("command: null"), deleteWorld},
+}, {
+	namespace: "world-deleted", game: trialWorld, onlyHeartbeat: true,
+	cause:  []trialStep{runs("kubectl delete servergroup game --wait=false")},
+	repair: []trialStep{reapplyNetwork},
 }, {
 	namespace: "world-claim", game: trialWorld,
 	cause:  []trialStep{editsGame("storage: {existingClaims: [{ordinal: 0, name: mistyped}]}"), deleteWorld},
@@ -168,6 +196,14 @@ var plannedChanges = []trialPlan{{
 	namespace: "planned-pin", game: trialLobby, proxy: trialProxy, planned: true,
 	cause:  []trialStep{creates("ScaleBoost", "groupRef: {name: game}, mode: Exact, replicas: 0")},
 	repair: []trialStep{runs("kubectl delete scaleboost planned")},
+}, {
+	// The bot has a new name at each attempt, so it is a scanner that completes its logins.
+	namespace: "planned-scanner", game: trialLobby, proxy: trialProxy, planned: true,
+	cause:  []trialStep{creates("JoinRule", "networkRef: {name: production}, type: AllowlistOnly")},
+	repair: []trialStep{runs("kubectl delete joinrule planned")},
+}, {
+	namespace: "planned-rounds", game: trialMinigame, proxy: trialProxy, planned: true, staysOpen: true,
+	cause: []trialStep{playsRounds(6)},
 }, {
 	namespace: "planned-maintenance", game: trialLobby, proxy: trialProxy, planned: true,
 	cause:  []trialStep{creates("JoinRule", "networkRef: {name: production}, type: Maintenance")},
