@@ -79,6 +79,7 @@ var headlines = map[string]string{
 	v1alpha1.ReasonProxiesOutdated:      "Some proxies are too old for this server.",
 	v1alpha1.ReasonUpstreamSecretShared: "The proxies refuse logins, because the upstream secret is also the forwarding secret.",
 	v1alpha1.ReasonSessionServerFailing: "The proxies cannot verify players with the session server.",
+	v1alpha1.ReasonLoginsRefused:        "Players log in, but no server lets them in.",
 	v1alpha1.ReasonVersionUnsupported:   "The game and the proxies have no Minecraft version in common.",
 	v1alpha1.ReasonUnreachable:          "The server cannot be reached.",
 	v1alpha1.ReasonNotForwarding:        "The game is not set up for the proxies' player forwarding.",
