@@ -156,6 +156,10 @@ type Reply struct {
 type Message struct {
 	Note  string `json:"note,omitempty"`
 	Error string `json:"error,omitempty"`
+	// Cause and Remedy are the parts of an Error whose remedy may not suit the world's state. Earlier
+	// releases neither send nor read them.
+	Cause  string `json:"cause,omitempty"`
+	Remedy string `json:"remedy,omitempty"`
 }
 
 // Stream is one end of the connection.

@@ -19,6 +19,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+	"github.com/spawnery/spawnery-operator/internal/remedy"
 )
 
 const (
@@ -121,8 +122,10 @@ func (e *export) visit(name string, info fs.FileInfo) error {
 		e.sent[name] = info
 		return e.packer.Add(e.entryOf(name, info), nil)
 	case info.Mode()&fs.ModeSymlink != 0:
-		return fmt.Errorf("%s is a link, so the export would omit the linked files; stop the world, and copy the world and the link's target with "+
-			"the files get command", name)
+		return remedy.Error{
+			Cause:  name + " is a link, so the export would omit the linked files",
+			Remedy: "stop the world, and copy the world and the link's target with the files get command",
+		}
 	case info.Mode().IsRegular():
 		return e.sendFile(name)
 	}
@@ -130,7 +133,7 @@ func (e *export) visit(name string, info fs.FileInfo) error {
 }
 
 func changing(name string) error {
-	return fmt.Errorf("%s changed during the export, although autosave was off; try again, or stop the world first", name)
+	return remedy.Error{Cause: name + " changed during the export, although autosave was off", Remedy: "try again, or stop the world first"}
 }
 
 func (e *export) entryOf(name string, info fs.FileInfo) files.Entry {

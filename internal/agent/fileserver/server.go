@@ -19,6 +19,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/spawnery/spawnery-operator/internal/files"
+	"github.com/spawnery/spawnery-operator/internal/remedy"
 )
 
 // Config holds the standard streams of the process, and its clock.
@@ -45,7 +46,8 @@ type server struct {
 func Serve(ctx context.Context, cfg Config) {
 	s := &server{stream: files.NewStream(cfg.In, cfg.Out), clock: cfg.Clock, messages: json.NewEncoder(cfg.Err)}
 	if err := s.serve(ctx); err != nil {
-		s.tell(files.Message{Error: files.Escape(s.explain(err))})
+		parts, _ := errors.AsType[remedy.Error](err)
+		s.tell(files.Message{Error: files.Escape(s.explain(err)), Cause: files.Escape(parts.Cause), Remedy: files.Escape(parts.Remedy)})
 	}
 	if s.dir != nil {
 		s.dir.Close()

@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
-	"fmt"
 	"io"
 	"net/http"
 	"strings"
@@ -14,6 +13,7 @@ import (
 
 	"k8s.io/utils/clock"
 
+	"github.com/spawnery/spawnery-operator/internal/remedy"
 	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
@@ -45,12 +45,14 @@ type Pauser struct {
 }
 
 // NotPausedError tells the owner why autosave was not off for the whole copy.
-type NotPausedError string
+type NotPausedError struct{ error }
 
-// Error returns the sentences for the owner.
-func (e NotPausedError) Error() string { return string(e) }
+// Unwrap returns the remedy.Error.
+func (e NotPausedError) Unwrap() error { return e.error }
 
-func notPaused(format string, args ...any) error { return NotPausedError(fmt.Sprintf(format, args...)) }
+func notPaused(cause, advice string) error {
+	return NotPausedError{remedy.Error{Cause: cause, Remedy: advice}}
+}
 
 // pause is one pause of the game's autosave.
 type pause struct {
@@ -127,14 +129,14 @@ func (p pause) begin(ctx context.Context) error {
 func (a answer) refusal() error {
 	switch a.status {
 	case 0:
-		return notPaused("The server's agent cannot be reached to pause autosave. "+
-			"Check that the server is running, and check the NetworkPolicies of the namespace. Details: %s", a.text)
+		return notPaused("The server's agent cannot be reached to pause autosave.",
+			"Check that the server is running, and check the NetworkPolicies of the namespace. Details: "+a.text)
 	case http.StatusNotFound:
-		return notPaused("The server's agent is too old to pause autosave. Restart the server to update its agent.")
+		return notPaused("The server's agent is too old to pause autosave.", "Restart the server to update its agent.")
 	case http.StatusForbidden:
-		return notPaused("The agent refused the token, because the server's pod was replaced. Try again.")
+		return notPaused("The agent refused the token, because the server's pod was replaced.", "Try again.")
 	}
-	return notPaused("Autosave cannot be paused: %s. Try again after you fix the cause, or copy the world while it is stopped.", a.text)
+	return notPaused("Autosave cannot be paused: "+a.text+".", "Try again after you fix the cause, or copy the world while it is stopped.")
 }
 
 // RepeatableError wraps the NotPausedError of a copy that may succeed in a new pause.
@@ -144,7 +146,7 @@ type RepeatableError struct{ error }
 func (e RepeatableError) Unwrap() error { return e.error }
 
 func (a answer) breach() error {
-	err := notPaused("The copy does not count as a backup, because autosave may have been on during the copy: %s. Try again.", a.text)
+	err := notPaused("The copy does not count as a backup, because autosave may have been on during the copy: "+a.text+".", "Try again.")
 	if a.retry {
 		return RepeatableError{err}
 	}

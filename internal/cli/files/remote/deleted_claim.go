@@ -3,11 +3,12 @@
 package remote
 
 import (
+	"errors"
 	"fmt"
-	"regexp"
 
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
+	"github.com/spawnery/spawnery-operator/internal/remedy"
 )
 
 func (t *Target) isBeingDeleted() bool { return t.claim != nil && t.claim.DeletionTimestamp != nil }
@@ -35,11 +36,12 @@ func (t *Target) rescues() string {
 	return text
 }
 
-// adviceToStop matches a last clause that recommends a stop or a restart.
-var adviceToStop = regexp.MustCompile(`(?i)[;.] [^;.]*\b(stop|stopped|restart)\b[^;.]*\.?$`)
-
-// withoutAdviceToStop replaces the remedy of a failed export. The agent does not know that a stop would
-// delete the world, and may be of an earlier release.
-func (t *Target) withoutAdviceToStop(err error) error {
-	return fmt.Errorf("%s\nThe %w", adviceToStop.ReplaceAllString(err.Error(), ""), t.CheckDeletion())
+// withRescue replaces the remedy of a failed export, because the agent does not know that a stop would
+// delete the world. An agent of an earlier release sends one text, so the warning overrules it.
+func (t *Target) withRescue(err error) error {
+	cause := err.Error()
+	if parts, ok := errors.AsType[remedy.Error](err); ok {
+		cause = parts.Cause
+	}
+	return fmt.Errorf("%s\nDo not stop or restart this world, whatever other messages advise. The %w", cause, t.CheckDeletion())
 }

@@ -3,7 +3,7 @@
 package remote
 
 import (
-	"errors"
+	"io"
 	"strings"
 	"testing"
 
@@ -13,13 +13,16 @@ import (
 
 func TestFailedRescueAdvisesNoStop(t *testing.T) {
 	target := &Target{claim: &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{DeletionTimestamp: new(metav1.Now())}}}
-	for cause, advice := range map[string]string{
-		"world/r.0.0.mca changed during the export":       "; try again, or stop the world first",
-		"Autosave cannot be paused: no RCON":              ". Try again after you fix the cause, or copy the world while it is stopped.",
-		"there is no world in a; name the world's folder": "",
+	const cause, warning = "world/r.0.0.mca changed during the export", "\nDo not stop or restart this world"
+	for name, test := range map[string]struct{ line, want string }{
+		"the remedy is left out":        {`{"error":"` + cause + `; take it offline","cause":"` + cause + `","remedy":"take it offline"}`, cause},
+		"an earlier agent is overruled": {`{"error":"` + cause + `; stop the world first"}`, cause + "; stop the world first"},
 	} {
-		if got := target.withoutAdviceToStop(errors.New(cause + advice)).Error(); !strings.HasPrefix(got, cause+"\n") || strings.Contains(got, "stop") {
-			t.Errorf("got %q, want %q without advice to stop", got, cause)
-		}
+		t.Run(name, func(t *testing.T) {
+			err := (&Session{}).readMessages(io.NopCloser(strings.NewReader(test.line)), func() {})
+			if got := target.withRescue(err).Error(); !strings.HasPrefix(got, test.want+warning) {
+				t.Errorf("got %q, want %q and the warning", got, test.want)
+			}
+		})
 	}
 }

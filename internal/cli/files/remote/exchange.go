@@ -14,6 +14,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/cli/podexec"
 	"github.com/spawnery/spawnery-operator/internal/files"
+	"github.com/spawnery/spawnery-operator/internal/remedy"
 )
 
 // exitTimeout is the time in which the program removes a half-written file after its input has ended.
@@ -73,6 +74,9 @@ func (s *Session) readMessages(stderr io.ReadCloser, hangUp func()) error {
 		switch {
 		case json.Unmarshal(lines.Bytes(), &message) != nil:
 			complaint = cmp.Or(complaint, lines.Text())
+		case message.Cause != "":
+			refusal = remedy.Error{Cause: message.Cause, Remedy: message.Remedy}
+			hangUp()
 		case message.Error != "":
 			refusal = errors.New(message.Error)
 			hangUp()

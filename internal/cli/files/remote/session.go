@@ -104,7 +104,7 @@ func (s *Session) Call(ctx context.Context, request files.Request, talk func(fil
 	}
 	err := s.exchange(ctx, request, talk)
 	if err != nil && request.Operation == files.Export && s.Target.isBeingDeleted() {
-		return s.Target.withoutAdviceToStop(err)
+		return s.Target.withRescue(err)
 	}
 	return err
 }
