@@ -82,6 +82,7 @@ func (s *setup) addServerGroup() error {
 		Live:              s.mgr.GetAPIReader(),
 		Sessions:          s.store,
 		Events:            s.mgr.GetEventRecorder("spawnery-servergroup"),
+		Image:             s.Image,
 		Version:           s.Version,
 		Clock:             s.Clock,
 		LeaderSince:       s.leaderSince,

@@ -259,6 +259,14 @@ type ServerGroupStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Last decision",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text"}
 	LastDecision string `json:"lastDecision,omitempty"`
 
+	// startProblem explains why a Persistent group could not start a world again: its spec is invalid, or
+	// the API server has refused the next pod in a dry run. While it is set, running worlds are not replaced.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=1024
+	StartProblem string `json:"startProblem,omitempty"`
+
 	// decision is the structured form of an Ephemeral group's lastDecision, including why a scale-down
 	// keeps each server. It is updated only when another status field changes, so the reasons
 	// CountUnknown, Occupied, Consolidating and Stabilizing can lag behind the status of a Server.

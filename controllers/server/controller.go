@@ -108,6 +108,8 @@ type Reconciler struct {
 	// recordedCrashes holds the record that was last written for each Server.
 	recordedCrashes syncmap.Map[types.UID, crashes.Record]
 	crashWrites     sync.Mutex
+	// trials has the latest dry run of each Server's next pod.
+	trials syncmap.Map[types.UID, trial]
 	// finalPods has an entry for each pod of a world or a hung game that is being deleted.
 	finalPods syncmap.Map[types.UID, *corev1.Pod]
 }
@@ -140,6 +142,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, server *v1alpha1.Server) (ct
 	if rs.released {
 		r.writes.forget(server.UID)
 		r.recordedCrashes.Delete(server.UID)
+		r.trials.Delete(server.UID)
 		r.finalPods.Delete(rs.podUID)
 		return outcome.Result(0), outcome.Err
 	}

@@ -13,7 +13,6 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
-	"github.com/spawnery/spawnery-operator/internal/manager/stopcheck"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/objects/versionhold"
@@ -39,7 +38,7 @@ func (r *Reconciler) observeGame(ctx context.Context, server *v1alpha1.Server, o
 	var err error
 	isDown := server.Status.ReadySince != nil && (!podstatus.Ready(pod) || observed.gameHangs())
 	if isDown || server.Status.Phase == v1alpha1.ServerFailed || podstatus.Finished(pod) {
-		observed.prospect, err = stopcheck.Observer{Client: r.Client, Live: r.Live, DrainTaints: r.DrainTaints}.Observe(ctx, server)
+		observed.prospect, err = r.observeProspect(ctx, server, observed)
 	}
 	if change, held := versionhold.OfPod(pod); held {
 		observed.versionHold = versionhold.Describe(server, change)

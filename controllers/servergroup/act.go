@@ -36,8 +36,8 @@ func (s scope) actOnServers(ctx context.Context, decided plan.Plan, create func(
 		result.FromError(r.remove(ctx, group, observed, decided.Remove)),
 		create(ctx, decided),
 	)
-	if invalid := observed.invalidSpec; invalid != nil {
-		outcome = result.Join(result.Block(invalid.reason, invalid.message), outcome)
+	if invalid := observed.invalidSpec; invalid.Found() {
+		outcome = result.Join(result.Block(invalid.Reason, invalid.Message), outcome)
 	}
 	return outcome
 }

@@ -77,6 +77,8 @@ type Reconciler struct {
 	KubernetesVersion func(context.Context) (string, error)
 	// Manager is the manager's address, which the NetworkPolicy must allow.
 	Manager podspec.ManagerAddress
+	// Image is the operator's image, which contains the agent.
+	Image string
 	// Version is the version of the manager.
 	Version string
 	// Random generates the suffixes of Server names.
@@ -102,6 +104,8 @@ type Reconciler struct {
 	headrooms syncmap.Map[types.NamespacedName, headroom]
 	// boostRefusals delays the next attempt to write a scheduled boost.
 	boostRefusals syncmap.Map[types.UID, boosting.Refusals]
+	// trials has the latest dry run of each Persistent group.
+	trials syncmap.Map[types.UID, trial]
 	// consolidation stores, for each group, the timers that delay a consolidation (retiring a
 	// server with few players). They exist only in memory. A new leader restarts them, so a leader
 	// change can delay a consolidation but never make it happen earlier.
@@ -112,7 +116,7 @@ type Reconciler struct {
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=servergroups/status,verbs=get;patch
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=servers,verbs=get;list;watch;create;patch;delete
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=joinrules;networks;proxygroups;scaleboosts,verbs=get;list;watch
-// +kubebuilder:rbac:groups="",resources=pods,verbs=get;list;watch;patch
+// +kubebuilder:rbac:groups="",resources=pods,verbs=get;list;watch;create;patch
 // +kubebuilder:rbac:groups="",resources=nodes;persistentvolumeclaims,verbs=get;list;watch
 // +kubebuilder:rbac:groups="",resources=persistentvolumes,verbs=get
 // +kubebuilder:rbac:groups=policy,resources=poddisruptionbudgets,verbs=get;list;watch;create;patch
@@ -148,6 +152,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ServerGroup)
 		return ctrl.Result{}, err
 	}
 	decided := observed.mode.decide(in)
+	if in.NextPodProblem = observed.mode.tryNextPod(ctx, decided); in.NextPodProblem != "" {
+		decided = observed.mode.decide(in)
+	}
 	r.recordHeadroom(key, observed.seats, decided.Summary)
 	r.Metrics.RecordPlan(key, metrics.Plan{Floor: decided.Floor, Limit: decided.Limit, Waiting: observed.seats.Waiting})
 	r.Metrics.RecordWorlds(group, decided.Worlds.Status, observed.now)
@@ -169,6 +176,7 @@ func (r *Reconciler) forget(group client.Object) {
 	r.writes.Forget(group.GetUID())
 	r.budgets.Forget(group.GetUID())
 	r.boostRefusals.Delete(group.GetUID())
+	r.trials.Delete(group.GetUID())
 	r.versions.Forget(group.GetUID())
 	r.limits.forget(group.GetUID())
 	r.turns.forget(group.GetUID())

@@ -8,19 +8,16 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan"
+	"github.com/spawnery/spawnery-operator/internal/manager/stopcheck"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 // inputOf returns the input of the plan that both modes have.
 func (r *Reconciler) inputOf(group *v1alpha1.ServerGroup, observed observation) plan.Input {
-	in := plan.Input{
+	return plan.Input{
 		Now: observed.now, Group: group, Servers: observed.servers, Pending: observed.pending.Creates,
-		PodHash: observed.podHash, Channel: observed.channel, LeaderSince: r.LeaderSince(),
+		PodHash: observed.podHash, Channel: observed.channel, LeaderSince: r.LeaderSince(), InvalidSpec: observed.invalidSpec.Message,
 	}
-	if observed.invalidSpec != nil {
-		in.InvalidSpec = observed.invalidSpec.message
-	}
-	return in
 }
 
 // decidePossible computes the plan. It drops the actions that are impossible because the Network is
@@ -30,18 +27,15 @@ func decidePossible(in plan.Input, observed observation) plan.Plan {
 	switch {
 	case observed.Network == nil:
 		decided.Create, decided.Remove, decided.Retire, decided.Unretire = nil, nil, nil, nil
-		decided.Overrule("no servers are created or deleted while Network " + in.Group.Spec.NetworkRef.Name + " is missing or not accepted")
-		if observed.Unreadable != "" {
-			decided.Overrule("no servers are created or deleted while a value in the spec cannot be read")
-		}
+		decided.Overrule("no servers are created or deleted while " + stopcheck.NetworkProblem(in.Group, observed.GroupNetwork).Note)
 	case observed.holds.group.Refusal != "" && !in.Group.IsEphemeral():
 		// The conflicting field may be the one that would stop a world, such as replicas or privateWorlds.
 		decided.Create, decided.Retire = nil, nil
 		decided.Remove = slices.DeleteFunc(decided.Remove, func(removal model.Action) bool { return !isStopped(in.Group, removal.Name) })
-		decided.Overrule("no servers are created or replaced: " + observed.invalidSpec.note)
-	case observed.invalidSpec != nil && len(decided.Create) > 0:
+		decided.Overrule("no servers are created or replaced: " + observed.invalidSpec.Note)
+	case observed.invalidSpec.Found() && len(decided.Create) > 0:
 		decided.Create = nil
-		decided.Overrule("no servers are created: " + observed.invalidSpec.note)
+		decided.Overrule("no servers are created: " + observed.invalidSpec.Note)
 	}
 	return decided
 }

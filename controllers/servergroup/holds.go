@@ -37,17 +37,6 @@ func decideHolds(wanted *v1alpha1.ServerGroup, observed observation) holds {
 	return holds{group, allowed, joinable.DescribeHold(group, allowed, observed.proxies)}
 }
 
-// blocker returns why the guards let no server be created, or nil.
-func (h holds) blocker() *invalidSpec {
-	switch {
-	case h.group.Refusal != "":
-		return &invalidSpec{v1alpha1.ReasonAuthenticationUnsupported, "the authentication mode conflicts with another field", h.group.Refusal}
-	case !joinable.MayStart(h.group, h.allowed):
-		return &invalidSpec{v1alpha1.ReasonVersionHeld, "the change of VERSION is held", h.versionHold}
-	}
-	return nil
-}
-
 // observeVersions reports the worlds that are held because of their own version, and returns those that
 // must keep running. A pod has a fixed guard, so one whose hold has ended counts as outdated.
 func (o *observation) observeVersions() map[string]string {
@@ -72,7 +61,7 @@ func (o *observation) observeVersions() map[string]string {
 
 // exposed returns the group that spec.expose follows. An invalid spec replaces no game, so it closes no Service.
 func (o observation) exposed() authentication.Group {
-	if o.invalidSpec != nil && !o.holds.group.GameAuthenticates() {
+	if o.invalidSpec.Found() && !o.holds.group.GameAuthenticates() {
 		return o.holds.group.AsLastStarted()
 	}
 	return o.holds.group

@@ -216,7 +216,7 @@ func reconcileOnce(t *testing.T, c cluster, m members) reconciled {
 	c.identity, c.lastStart, c.allowed = status.IdentitySource, status.LastStart, status.AllowedVersion
 	c.answered, c.registered = status.Game.Version, status.FirstRegisteredAt != nil
 	done := reconciled{
-		cluster: c, blocked: observed.invalidSpec != nil, touchesServers: len(decided.Create)+len(decided.Remove)+len(decided.Retire) > 0,
+		cluster: c, blocked: observed.invalidSpec.Found(), touchesServers: len(decided.Create)+len(decided.Remove)+len(decided.Retire) > 0,
 		isOpen: authentication.CheckExposure(observed.exposed(), authentication.Guards{}).Reason == "",
 	}
 	for _, condition := range status.Conditions {

@@ -3,7 +3,6 @@
 package servergroup
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -26,6 +25,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status/causes"
+	"github.com/spawnery/spawnery-operator/internal/manager/stopcheck"
 	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
 )
 
@@ -43,8 +43,8 @@ type observation struct {
 	// channel shows whether the agents can reach the manager. While it is ChannelDegraded, a
 	// missing report does not mean that the server has a problem.
 	channel model.ChannelHealth
-	// invalidSpec explains why the spec cannot produce a pod. It is nil for a valid spec.
-	invalidSpec *invalidSpec
+	// invalidSpec explains why the spec cannot produce a pod. It is zero for a valid spec.
+	invalidSpec stopcheck.Problem
 	// objects and servers describe the same Servers in the same order, as API objects and as input
 	// for the plan.
 	objects []v1alpha1.Server
@@ -94,7 +94,9 @@ func (r *Reconciler) observe(ctx context.Context, wanted *v1alpha1.ServerGroup, 
 
 // observeInEffect reads what depends on the settings that a hold can change.
 func (r *Reconciler) observeInEffect(ctx context.Context, group authentication.Group, observed *observation) error {
-	observed.invalidSpec = cmp.Or(observed.holds.blocker(), r.validateSpec(ctx, group.ServerGroup))
+	observed.invalidSpec = stopcheck.Spec{
+		Group: group, Allowed: observed.holds.allowed, VersionHold: observed.holds.versionHold, KubernetesVersion: r.versionFor(ctx, group.ServerGroup),
+	}.Problem()
 	if observed.Network != nil {
 		observed.podHash = r.digests.Of(observed.Network, group.ServerGroup)
 	}
@@ -108,33 +110,18 @@ func (r *Reconciler) observeInEffect(ctx context.Context, group authentication.G
 	return err
 }
 
-// invalidSpec describes a problem in the spec that the user must fix before a pod can be created.
-type invalidSpec struct {
-	reason string
-	// note is the short text for status.lastDecision. message is the text of the condition.
-	note, message string
-}
-
-func (r *Reconciler) validateSpec(ctx context.Context, group *v1alpha1.ServerGroup) *invalidSpec {
-	if err := podspec.ValidateMounts(group); err != nil {
-		return &invalidSpec{v1alpha1.ReasonInvalidMount, "a mount is invalid", err.Error()}
-	}
-	if err := podspec.ValidateEnv(group); err != nil {
-		return &invalidSpec{v1alpha1.ReasonPodRefused, "a variable is invalid", err.Error()}
-	}
+// versionFor returns the version of Kubernetes if the group's spec depends on it, or else "".
+func (r *Reconciler) versionFor(ctx context.Context, group *v1alpha1.ServerGroup) string {
 	if !podspec.HasImageLayer(group) {
-		return nil
+		return ""
 	}
-	observed, err := r.KubernetesVersion(ctx)
+	version, err := r.KubernetesVersion(ctx)
 	if err != nil {
 		// Skip the check. An API server without image volumes rejects the pod anyway.
 		ctrl.LoggerFrom(ctx).Error(err, "Could not read the Kubernetes version")
-		return nil
+		return ""
 	}
-	if err := podspec.ValidateTemplate(group, observed); err != nil {
-		return &invalidSpec{v1alpha1.ReasonTemplateUnsupported, "a layer of the template is unsupported", err.Error()}
-	}
-	return nil
+	return version
 }
 
 func (r *Reconciler) observeNetwork(ctx context.Context, group *v1alpha1.ServerGroup, observed *observation) error {

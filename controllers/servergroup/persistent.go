@@ -3,6 +3,7 @@
 package servergroup
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -27,6 +28,8 @@ type persistent struct {
 
 	worlds  *worlds.State
 	backups *worldbackups.State
+	// trialOutcome stops if a dry run has been refused or has failed.
+	trialOutcome result.Outcome
 }
 
 func (p *persistent) observe(ctx context.Context) (plan.Input, error) {
@@ -60,7 +63,7 @@ func (p *persistent) decide(in plan.Input) plan.Plan {
 
 func (p *persistent) act(ctx context.Context, decided *plan.Plan) result.Outcome {
 	writer := worldbackups.Writer{Client: p.r.Client, Events: p.r.Events, Owner: fieldOwner}
-	return result.Join(p.actOnServers(ctx, *decided, p.recordAndCreate), writer.Act(ctx, p.backups, &decided.Backups))
+	return result.Join(p.actOnServers(ctx, *decided, p.recordAndCreate), p.trialOutcome, writer.Act(ctx, p.backups, &decided.Backups))
 }
 
 // recordAndCreate creates the planned Servers. If the group has status.worlds, it writes that field
@@ -94,6 +97,10 @@ func (p *persistent) recordAndCreate(ctx context.Context, decided plan.Plan) res
 func (p *persistent) report(conditions *status.Conditions, built *v1alpha1.ServerGroupStatus, decided plan.Plan, outcome result.Outcome) {
 	reportResize(conditions, p.group, *p.observed, decided.Worlds.Status)
 	p.worlds.Report(conditions, built, decided, outcome)
+	built.StartProblem = status.EventNote(cmp.Or(p.observed.invalidSpec.Message, p.trialOutcome.Message))
+	if p.trialOutcome.Err != nil {
+		built.StartProblem = p.group.Status.StartProblem
+	}
 	built.Backup = p.backups.Report(conditions, decided)
 	conditions.SummarizeGroup(status.GroupProgress{
 		SpecIsNew: specIsNew(p.group), AwaitsRollout: decided.Rollout.Progress.RollingOut() && !decided.UpdateDeferred(),

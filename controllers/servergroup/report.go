@@ -25,6 +25,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/rollout"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/scaling"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/manager/stopcheck"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
@@ -181,15 +182,9 @@ func phaseOf(ready int, decided plan.Plan) v1alpha1.GroupPhase {
 
 func reportAccepted(conditions *status.Conditions, group *v1alpha1.ServerGroup, observed observation, outcome result.Outcome) {
 	name, sizeWarning := group.Spec.NetworkRef.Name, worldbackups.SizeWarning(group)
-	switch {
-	case observed.Unreadable != "":
-		conditions.False(v1alpha1.ConditionAccepted, v1alpha1.ReasonPodRefused, observed.Unreadable+". Running servers are kept")
-	case !observed.NetworkExists:
-		conditions.False(v1alpha1.ConditionAccepted, v1alpha1.ReasonNetworkNotFound,
-			fmt.Sprintf("Network %s does not exist in namespace %s; create it. Running servers are kept", name, group.Namespace))
-	case observed.Network == nil:
-		conditions.False(v1alpha1.ConditionAccepted, v1alpha1.ReasonNetworkNotAccepted,
-			fmt.Sprintf("Network %s is not accepted; see its Accepted condition. Running servers are kept", name))
+	switch network := stopcheck.NetworkProblem(group, observed.GroupNetwork); {
+	case network.Found():
+		conditions.False(v1alpha1.ConditionAccepted, network.Reason, network.Message)
 	case outcome.HasReason():
 		conditions.False(v1alpha1.ConditionAccepted, outcome.Reason, outcome.Message)
 	case outcome.Err != nil:

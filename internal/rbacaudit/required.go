@@ -85,7 +85,7 @@ func workloadPermissions() []Permission {
 				"sets an annotation on the pods of `kubectl spawnery files` to let them proceed, and deletes those pods if they are " +
 				"abandoned. Each Backup and Restore runs one pod. The manager gives each server pod a second owner reference, so that a foreground " +
 				"deletion of the Server does not delete the pod before it is drained. Before it starts a server on an existing claim, it lists the " +
-				"namespace's other pods to find any pod that still mounts the claim.",
+				"namespace's other pods to find any pod that still mounts the claim. Before it stops a world, it submits the next pod as a dry run.",
 		},
 		{
 			// The verbs delete and update are omitted on purpose. Without delete, a bug can leave

@@ -4127,6 +4127,13 @@ spec:
                 format: int32
                 minimum: 0
                 type: integer
+              startProblem:
+                description: |-
+                  startProblem explains why a Persistent group could not start a world again: its spec is invalid, or
+                  the API server has refused the next pod in a dry run. While it is set, running worlds are not replaced.
+                maxLength: 1024
+                minLength: 1
+                type: string
               updateDeferredSince:
                 description: |-
                   updateDeferredSince is the time from which spec.deferUpdate.maxDelaySeconds is measured. It is

@@ -8,14 +8,12 @@ import (
 	"slices"
 	"strings"
 
-	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/rest"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/installation"
+	"github.com/spawnery/spawnery-operator/internal/manager/dryrun"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
@@ -56,14 +54,16 @@ func tryPods(ctx context.Context, c *cluster.Client, namespace *Namespace, manag
 	for i := range namespace.ServerGroups {
 		group := authentication.InEffect(namespace.ServerGroups[i].DeepCopy()).ServerGroup
 		try(describe("ServerGroup", group), group.Spec.NetworkRef.Name, func(network *v1alpha1.Network) error {
-			return tryServer(ctx, c, podspec.ResolveServer(network, group), trialRuntime(group, image))
+			return dryrun.ServerPod(ctx, c, podspec.ResolveServer(network, group), trialRuntime(group, image))
 		})
 	}
 	for i := range namespace.ProxyGroups {
 		group := namespace.ProxyGroups[i].DeepCopy()
 		try(describe("ProxyGroup", group), group.Spec.NetworkRef.Name, func(network *v1alpha1.Network) error {
 			runtime := podspec.ProxyRuntime{Group: group, Name: trialPod, OperatorImage: image}
-			return dryRun(ctx, c, podspec.BuildProxyPod(podspec.ResolveProxy(network, group), runtime))
+			pod := podspec.BuildProxyPod(podspec.ResolveProxy(network, group), runtime)
+			pod.OwnerReferences = nil
+			return dryrun.Create(ctx, c, pod)
 		})
 	}
 	return trials
@@ -77,38 +77,17 @@ func trialRuntime(group *v1alpha1.ServerGroup, image string) podspec.Runtime {
 	if group.Spec.Type == v1alpha1.GroupPersistent {
 		server.Spec.Ordinal = new(int32(0))
 	}
-	return podspec.Runtime{Server: server, OperatorImage: image, StopToken: "the-token-of-a-pod-that-never-runs"}
-}
-
-// tryServer tries again without user IDs if OpenShift refuses them, as the manager does.
-func tryServer(ctx context.Context, c *cluster.Client, inputs podspec.Inputs, runtime podspec.Runtime) error {
-	pod, err := podspec.BuildServerPod(inputs, runtime)
-	if err != nil {
-		return err
-	}
-	err = dryRun(ctx, c, pod)
-	if err != nil && strings.Contains(err.Error(), "security context constraint") {
-		if withoutIDs, ok := podspec.WithoutDefaultIDs(inputs, pod); ok {
-			return dryRun(ctx, c, withoutIDs)
-		}
-	}
-	return err
-}
-
-func dryRun(ctx context.Context, c *cluster.Client, pod *corev1.Pod) error {
-	pod.OwnerReferences = nil
-	return c.Kube.CoreV1().RESTClient().Post().Namespace(pod.Namespace).Resource("pods").Param("dryRun", metav1.DryRunAll).
-		Body(pod).WarningHandlerWithContext(rest.NoWarnings{}).Do(ctx).Error()
+	return podspec.Runtime{Server: server, OperatorImage: image}
 }
 
 func trialOf(group, namespace string, err error) trial {
 	switch {
-	case err == nil, apierrors.IsAlreadyExists(err):
+	case err == nil:
 		return trial{group: group}
 	case strings.Contains(err.Error(), "error looking up service account") && !strings.Contains(err.Error(), `serviceaccount "`+v1alpha1.GameAccountPrefix):
 		return trial{gap: installation.Gap("the manager has not created the ServiceAccounts in namespace " + namespace)}
 	case strings.Contains(err.Error(), `cannot create resource "pods"`):
-	case apierrors.IsForbidden(err), apierrors.IsInvalid(err), apierrors.IsBadRequest(err):
+	case dryrun.IsRefusal(err):
 		return trial{group: group, refusal: sentence(strings.TrimPrefix(err.Error(), `pods "`+trialPod+`" is forbidden: `))}
 	}
 	return trial{gap: installation.GapOf(err, "create pods (as a dry run)", namespace)}

@@ -34,6 +34,7 @@ type runningWorld struct {
 func clusterWithWorld(t *testing.T, change func(runningWorld)) *cluster.Client {
 	t.Helper()
 	network := &v1alpha1.Network{ObjectMeta: metav1.ObjectMeta{Namespace: "mc", Name: "net"}}
+	network.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAccepted, Status: metav1.ConditionTrue}}
 	w := runningWorld{
 		group: &v1alpha1.ServerGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "mc", Name: "survival"}, Spec: v1alpha1.ServerGroupSpec{
 			Type: v1alpha1.GroupPersistent, Replicas: new(int32(1)), MaxPlayers: 20, Env: []v1alpha1.EnvVar{{Name: "VERSION", Value: new("26.1.2")}},
@@ -94,7 +95,10 @@ func TestCommandsRefuseToLoseOrStrandAWorld(t *testing.T) {
 			w.server.Status.Phase = v1alpha1.ServerStarting
 			w.server.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonUpgradingWorld}}
 		}, lines, "Wait until the server is ready"},
-		"a hold":          {notAccepted(v1alpha1.ReasonVersionHeld), lines[1:], "undo it"},
+		"a hold": {func(w runningWorld) {
+			w.group.Status.AllowedVersion = v1alpha1.AllowedVersion{Value: "1.21.4", SpecHash: "other"}
+		}, lines[1:], "not approved"},
+		"a refused pod":   {func(w runningWorld) { w.group.Status.StartProblem = "undo it" }, lines[1:], "undo it"},
 		"a downgrade":     {func(w runningWorld) { w.group.Spec.Env[0].Value = new("1.21.4") }, lines[1:], "spawnery restore"},
 		"no attempt left": {func(w runningWorld) { w.group.Status.ConsecutiveFailures = new(int32(6)) }, lines[1:], v1alpha1.AnnotationRetry},
 		"a mistyped claim": {

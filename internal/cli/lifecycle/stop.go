@@ -145,7 +145,7 @@ func (v worldsView) stopProgress(ordinal int32) progress {
 	switch server := v.servers[world.Name()]; {
 	case !world.IsStopped():
 		return reverted(world)
-	case server != nil && server.DeletionTimestamp == nil && v.lacksNetwork():
+	case server != nil && server.DeletionTimestamp == nil && v.state.Frozen:
 		return v.notAccepted()
 	case server != nil:
 		return progress{running, describeServer(server)}

@@ -38,6 +38,7 @@ func (o *operation) bindWorlds(cmd *cobra.Command, connection *cluster.Connectio
 type worldsView struct {
 	group   *v1alpha1.ServerGroup
 	servers map[string]*v1alpha1.Server
+	state   stopcheck.GroupState
 }
 
 func (o *operation) readWorlds(ctx context.Context, name string) (worldsView, error) {
@@ -45,8 +46,12 @@ func (o *operation) readWorlds(ctx context.Context, name string) (worldsView, er
 	if err != nil {
 		return worldsView{}, err
 	}
+	state, err := stopcheck.Observer{Client: o.Client}.ObserveGroup(ctx, group)
+	if err != nil {
+		return worldsView{}, err
+	}
 	servers, err := o.listServers(ctx, name)
-	view := worldsView{group, map[string]*v1alpha1.Server{}}
+	view := worldsView{group, map[string]*v1alpha1.Server{}, state}
 	for i := range servers {
 		view.servers[servers[i].Name] = &servers[i]
 	}
@@ -56,7 +61,7 @@ func (o *operation) readWorlds(ctx context.Context, name string) (worldsView, er
 // checkWorlds is checkGroup for a request that needs a new server.
 func (o *operation) checkWorlds(name string, judge func(worldsView) progress) func(context.Context) (progress, error) {
 	return o.checkGroup(name, func(view worldsView) progress {
-		if stopcheck.SpecProblem(view.group) != "" {
+		if view.state.Problem != "" {
 			return view.notAccepted()
 		}
 		return judge(view)
@@ -64,14 +69,7 @@ func (o *operation) checkWorlds(name string, judge func(worldsView) progress) fu
 }
 
 func (v worldsView) notAccepted() progress {
-	return progress{undone, fmt.Sprintf("the request is stored, but has no effect until %s is accepted: %s", v.group.Name, stopcheck.SpecProblem(v.group))}
-}
-
-// lacksNetwork reports whether the manager may leave all servers of the group alone, because its Network
-// is missing, refused or unreadable.
-func (v worldsView) lacksNetwork() bool {
-	reason := v.condition(v1alpha1.ConditionAccepted).Reason
-	return reason == v1alpha1.ReasonNetworkNotFound || reason == v1alpha1.ReasonNetworkNotAccepted || reason == v1alpha1.ReasonPodRefused
+	return progress{undone, fmt.Sprintf("the request is stored, but has no effect until %s is accepted: %s", v.group.Name, v.state.Problem)}
 }
 
 func (v worldsView) condition(kind string) metav1.Condition {

@@ -24,7 +24,7 @@ type worldCase struct {
 
 func (c worldCase) view(t *testing.T) worldsView {
 	t.Helper()
-	view := worldsView{&v1alpha1.ServerGroup{}, map[string]*v1alpha1.Server{}}
+	view := worldsView{group: &v1alpha1.ServerGroup{}, servers: map[string]*v1alpha1.Server{}}
 	const base = `metadata: {name: survival, annotations: {awake.spawnery.cloud/survival-0: "2026-10-09T19:00:00Z",
 		awake.spawnery.cloud/survival-1: "2026-10-09T19:00:00Z"}}, spec: {type: Persistent, replicas: 2}`
 	for _, layer := range []string{base, c.group} {

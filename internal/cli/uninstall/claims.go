@@ -79,7 +79,7 @@ func (gc *collector) deletedOwner(ctx context.Context, dependent object) (object
 }
 
 // checkWorlds fails if the plan stops a server whose claim is already being deleted.
-func checkWorlds(ctx context.Context, c client.Reader, p plan) error {
+func checkWorlds(ctx context.Context, c client.Client, p plan) error {
 	for _, o := range ofKind(p.networks, "Server") {
 		server, err := observe.Get[v1alpha1.Server](ctx, c, "server", client.ObjectKeyFromObject(o))
 		if server != nil {

@@ -22,12 +22,24 @@ func AddForceFlag(cmd *cobra.Command, force *bool) {
 }
 
 // ProspectOf reads whether the world of a Server could come back after a stop.
-func ProspectOf(ctx context.Context, c client.Reader, server *v1alpha1.Server) (ordinals.Prospect, error) {
-	return stopcheck.Observer{Client: c, Live: c}.Observe(ctx, server)
+func ProspectOf(ctx context.Context, c client.Client, server *v1alpha1.Server) (ordinals.Prospect, error) {
+	return stopcheck.Observer{Client: c, Live: c, Try: func(ctx context.Context, next stopcheck.Replacement) (stopcheck.Problem, error) {
+		return tryAsUser(ctx, c, next), nil
+	}}.Observe(ctx, server)
+}
+
+// tryAsUser submits the next pod with the user's credentials. Without an answer about the pod, as for a
+// user who may not create pods, only the manager's report counts.
+func tryAsUser(ctx context.Context, c client.Client, next stopcheck.Replacement) stopcheck.Problem {
+	refusal, err := next.Try(ctx, c, c)
+	if err != nil || refusal.Reason == v1alpha1.ReasonPermissionDenied {
+		return stopcheck.Problem{}
+	}
+	return refusal
 }
 
 // CheckStop refuses a command that would lose, damage or strand the world of a Server.
-func CheckStop(ctx context.Context, c client.Reader, server *v1alpha1.Server, why ordinals.Cause) error {
+func CheckStop(ctx context.Context, c client.Client, server *v1alpha1.Server, why ordinals.Cause) error {
 	if server.DeletionTimestamp != nil {
 		return nil
 	}

@@ -49,6 +49,8 @@ type Input struct {
 	// InvalidSpec explains why no server can be created from the current spec. It is empty if the
 	// spec is valid.
 	InvalidSpec string
+	// NextPodProblem explains why the API server may not accept the next pod of a running world.
+	NextPodProblem string
 	// Stranded names the servers of an ephemeral group that are on leaving nodes and for which no
 	// node could run a replacement. Standby names the servers that have naming.AnnotationStandby.
 	Stranded, Standby []string
@@ -213,6 +215,7 @@ func (p *Plan) planPersistent(in Input) {
 		Retention:      time.Duration(ptr.Deref(in.Group.Spec.FailedRetentionSeconds, 0)) * time.Second,
 		Startup:        time.Duration(in.Group.Spec.StartupDeadlineSeconds) * time.Second,
 		InvalidSpec:    in.InvalidSpec,
+		NextPodProblem: in.NextPodProblem,
 		Claims:         in.Claims,
 		Deferral:       DeferralOf(in.Group),
 		Backups:        p.planBackups(in),

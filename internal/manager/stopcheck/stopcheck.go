@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package stopcheck reads whether one world could come back after a stop. The Server controller and the
+// Package stopcheck reads whether one world could come back after a stop. The controllers and the
 // kubectl plugin share it, and the table in package ordinals decides.
 package stopcheck
 
@@ -19,6 +19,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
+	"github.com/spawnery/spawnery-operator/internal/manager/joinable"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
@@ -32,6 +33,8 @@ type Observer struct {
 	Client, Live client.Reader
 	// DrainTaints are additional taint keys that mark a node as about to be removed.
 	DrainTaints []string
+	// Try calls Replacement.Try with the caller's client and image. If it is nil, there is no dry run.
+	Try func(context.Context, Replacement) (Problem, error)
 }
 
 // Observe returns the prospect of a Server. It is zero for an ephemeral one, and for one that only waits
@@ -56,7 +59,21 @@ func (o Observer) read(ctx context.Context, server *v1alpha1.Server) (*world, er
 	if err := errors.Join(ignoreForbidden(errs[0]), ignoreForbidden(errs[1]), errs[2]); err != nil || !w.isWanted() {
 		return w, err
 	}
+	if err := o.readGroup(ctx, w); err != nil {
+		return w, err
+	}
 	return w, ignoreForbidden(o.readNext(ctx, w))
+}
+
+// readGroup checks that the group would create the next pod, and that the API server would accept it.
+func (o Observer) readGroup(ctx context.Context, w *world) error {
+	var err error
+	if w.state, err = o.ObserveGroup(ctx, w.group); err != nil || w.state.Problem != "" || w.state.network == nil || w.pod == nil || o.Try == nil {
+		return err
+	}
+	group, _ := joinable.Recorded(w.group)
+	w.refusal, err = o.Try(ctx, Replacement{Network: w.state.network, Group: group.ServerGroup, Server: w.server})
+	return err
 }
 
 // readNext checks the claim and the node that the world's next pod needs.

@@ -7,8 +7,6 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	apimeta "k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -20,11 +18,6 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
 )
 
-// harmlessRefusals are the reasons of a group that is not Accepted, and still replaces a Server that is gone.
-var harmlessRefusals = []string{
-	v1alpha1.ReasonBudgetRefused, v1alpha1.ReasonServiceRefused, v1alpha1.ReasonPolicyRefused, v1alpha1.ReasonServerNameTaken, v1alpha1.ReasonQuotaExceeded,
-}
-
 // world is a persistent Server with the objects that it depends on. Each of those may be nil.
 type world struct {
 	server *v1alpha1.Server
@@ -34,13 +27,17 @@ type world struct {
 	// problem and node apply to the next pod.
 	problem claims.Problem
 	node    model.NodeState
+	state   GroupState
+	// refusal is the result of a dry run of the next pod.
+	refusal Problem
 }
 
-// isWanted reports whether the owner expects the world back.
-func (w *world) isWanted() bool {
-	ordinal := *w.server.Spec.Ordinal
-	return w.group != nil && ordinal < ptr.Deref(w.group.Spec.Replicas, 0) && !slices.Contains(w.group.Spec.StoppedOrdinals, ordinal)
+// IsWanted reports whether the owner expects the world with an ordinal back after a stop.
+func IsWanted(group *v1alpha1.ServerGroup, ordinal int32) bool {
+	return ordinal >= 0 && ordinal < ptr.Deref(group.Spec.Replicas, 0) && !slices.Contains(group.Spec.StoppedOrdinals, ordinal)
 }
+
+func (w *world) isWanted() bool { return w.group != nil && IsWanted(w.group, *w.server.Spec.Ordinal) }
 
 func (w *world) prospect() ordinals.Prospect {
 	prospect := ordinals.Prospect{
@@ -52,8 +49,8 @@ func (w *world) prospect() ordinals.Prospect {
 	if !w.isWanted() {
 		return prospect
 	}
-	group, hold := joinable.ApplyHolds(w.group)
-	prospect.InvalidSpec = cmp.Or(SpecProblem(w.group), hold.Message)
+	group, _ := joinable.Recorded(w.group)
+	prospect.InvalidSpec = cmp.Or(w.state.Problem, w.refusal.Message)
 	prospect.Downgrade = joinable.PredictDowngrade(group.ServerGroup, w.server, w.pod)
 	prospect.PartlyPublic = !w.group.HasPrivateWorlds() &&
 		slices.ContainsFunc(w.group.Status.Worlds, func(world v1alpha1.WorldStatus) bool { return world.Title != "" })
@@ -61,15 +58,6 @@ func (w *world) prospect() ordinals.Prospect {
 		prospect.Gate = model.GivenUp()
 	}
 	return prospect
-}
-
-// SpecProblem returns why a group's status says that it creates no server, or "".
-func SpecProblem(group *v1alpha1.ServerGroup) string {
-	accepted := apimeta.FindStatusCondition(group.Status.Conditions, v1alpha1.ConditionAccepted)
-	if accepted == nil || accepted.Status != metav1.ConditionFalse || slices.Contains(harmlessRefusals, accepted.Reason) {
-		return ""
-	}
-	return accepted.Message
 }
 
 // hasNoAttemptLeft reads the back-off from the group's status. Where worlds sleep, it stops only those that have failed.

@@ -135,7 +135,7 @@ func (f *fixture) restartManager() {
 	f.register(reconcile.AsReconciler(f.cache, &servergroup.Reconciler{
 		Client: f.cache, Live: f.Client, Sessions: f.store, Events: f.events, Clock: f.clock, LeaderSince: since, Random: f.nextRandom, Version: f.release,
 		KubernetesVersion: f.getKubernetesVersion, Manager: podspec.ManagerAddress{Namespace: "spawnery-system", Ports: []int32{9443}},
-		Metrics: f.recorder,
+		Image: "spawnery.test/operator:dev", Metrics: f.recorder,
 	}), &v1alpha1.ServerGroup{})
 	f.register(&externalserver.Reconciler{
 		Client: f.cache, Live: f.Client, Sessions: f.store, Events: f.events, Clock: f.clock, Image: "spawnery.test/operator:dev",

@@ -71,12 +71,12 @@ var _ = Describe("The Accepted condition", Label("server", "servergroup", "proxy
 	})
 })
 
-// restrictPermissions gives the reconcilers a client that may only get, list and patch.
-func restrictPermissions() {
+// restrictPermissions gives the reconcilers a client that may only get, list and patch, and do what more allows.
+func restrictPermissions(more ...rbacv1.PolicyRule) {
 	GinkgoHelper()
-	role := &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: f.namespace}, Rules: []rbacv1.PolicyRule{
-		{APIGroups: []string{"*"}, Resources: []string{"*"}, Verbs: []string{"get", "list", "patch"}},
-	}}
+	role := &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: f.namespace}, Rules: append(more,
+		rbacv1.PolicyRule{APIGroups: []string{"*"}, Resources: []string{"*"}, Verbs: []string{"get", "list", "patch"}},
+	)}
 	Expect(f.Client.Create(f.ctx, role)).To(Succeed())
 	// The binding is cluster-wide because the reconcilers also read Nodes.
 	binding := &rbacv1.ClusterRoleBinding{ObjectMeta: metav1.ObjectMeta{Name: f.namespace}}

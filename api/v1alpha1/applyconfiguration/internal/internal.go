@@ -2062,6 +2062,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: sleepingReplicas
       type:
         scalar: numeric
+    - name: startProblem
+      type:
+        scalar: string
     - name: updateDeferredSince
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time

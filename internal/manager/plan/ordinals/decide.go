@@ -35,11 +35,14 @@ type Input struct {
 	// InvalidSpec explains why no server can be created from the current spec. It is empty if the
 	// spec is valid.
 	InvalidSpec string
-	Claims      Claims
-	Deferral    Deferral
-	Backups     Backups
-	Schedule    Schedule
-	Worlds      Worlds
+	// NextPodProblem explains why the API server may not accept the next pod of a running world. Missing
+	// Servers are still created, because they have nothing to lose.
+	NextPodProblem string
+	Claims         Claims
+	Deferral       Deferral
+	Backups        Backups
+	Schedule       Schedule
+	Worlds         Worlds
 
 	// resting has the ordinals below Replicas that need no server, because their world sleeps or is stopped.
 	resting map[int]bool

@@ -3,6 +3,7 @@
 package ordinals
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -56,7 +57,7 @@ var checks = [...]struct {
 		return when(in.Gate.State() == model.GateGivenUp,
 			"too many starts have failed, and no server is created until you edit the group or change its "+v1alpha1.AnnotationRetry+" annotation")
 	}},
-	{specInvalid, func(in *Input, _ *model.Server) string { return in.InvalidSpec }},
+	{specInvalid, func(in *Input, _ *model.Server) string { return cmp.Or(in.InvalidSpec, in.NextPodProblem) }},
 	{otherStarting, findOtherStarting},
 	{specUnproven, findSpecUnproven},
 	{specUntested, findSpecUntested},

@@ -225,7 +225,7 @@ func serverGroupConditions() []Entry {
 			"one object. The message gives the remedy."),
 		isFalse(v1alpha1.ReasonNetworkNotFound, Error, "The Network does not exist in the namespace. Running servers are kept.").temporary(),
 		isFalse(v1alpha1.ReasonNetworkNotAccepted, Warning, "The Network is not accepted.").temporary(),
-		isFalse(v1alpha1.ReasonPodRefused, Error, "A value in the spec of the group or the Network cannot be read, or an environment variable has two sources. The message names the field. Running servers are kept."),
+		isFalse(v1alpha1.ReasonPodRefused, Error, "A value in the spec of the group or the Network cannot be read, an environment variable has two sources, or the API server refuses a world's next pod in a dry run. The message gives the cause. Running servers are kept."),
 		isFalse(v1alpha1.ReasonInvalidMount, Error, "A mount is invalid, or the group uses the Secret with the ticket key. The message names the field."),
 		isFalse(v1alpha1.ReasonTemplateUnsupported, Error, "A layer of server.template is an image, but this Kubernetes version cannot mount images. The "+
 			"message names the layer and the alternatives."),
@@ -234,7 +234,7 @@ func serverGroupConditions() []Entry {
 		isFalse(v1alpha1.ReasonBudgetRefused, Error, "The PodDisruptionBudget could not be created, so a node drain may disconnect players. The message gives the cause."),
 		isFalse(v1alpha1.ReasonServiceRefused, Error, "The Service of spec.service or spec.expose could not be written. The servers keep running. The message gives the cause."),
 		isFalse(v1alpha1.ReasonPolicyRefused, Error, "The NetworkPolicy could not be created, so clients other than the proxies may reach the servers. The message gives the cause."),
-		isFalse(v1alpha1.ReasonQuotaExceeded, Error, "A Server would exceed a ResourceQuota of the namespace."),
+		isFalse(v1alpha1.ReasonQuotaExceeded, Error, "A Server, or the next pod of a running world, would exceed a ResourceQuota of the namespace."),
 		isFalse(v1alpha1.ReasonNamespaceTerminating, Error, "The namespace is being deleted, so no objects can be created in it."),
 		isFalse(v1alpha1.ReasonPermissionDenied, Error, "The operator lacks a permission. The message contains the API server's error."),
 	)

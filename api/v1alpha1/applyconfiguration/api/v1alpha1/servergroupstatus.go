@@ -104,6 +104,9 @@ type ServerGroupStatusApplyConfiguration struct {
 	// lastDecision describes the latest scaling decision, with its reason and the numbers that it
 	// is based on. It is updated when the decision changes.
 	LastDecision *string `json:"lastDecision,omitempty"`
+	// startProblem explains why a Persistent group could not start a world again: its spec is invalid, or
+	// the API server has refused the next pod in a dry run. While it is set, running worlds are not replaced.
+	StartProblem *string `json:"startProblem,omitempty"`
 	// decision is the structured form of an Ephemeral group's lastDecision, including why a scale-down
 	// keeps each server. It is updated only when another status field changes, so the reasons
 	// CountUnknown, Occupied, Consolidating and Stabilizing can lag behind the status of a Server.
@@ -402,6 +405,14 @@ func (b *ServerGroupStatusApplyConfiguration) WithUpdateDeferredSince(value meta
 // If called multiple times, the LastDecision field is set to the value of the last call.
 func (b *ServerGroupStatusApplyConfiguration) WithLastDecision(value string) *ServerGroupStatusApplyConfiguration {
 	b.LastDecision = &value
+	return b
+}
+
+// WithStartProblem sets the StartProblem field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the StartProblem field is set to the value of the last call.
+func (b *ServerGroupStatusApplyConfiguration) WithStartProblem(value string) *ServerGroupStatusApplyConfiguration {
+	b.StartProblem = &value
 	return b
 }
 

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package stopcheck
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/dryrun"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/shorten"
+)
+
+// RetryInterval is how long the manager trusts a refusal. Its repair may change no object that the
+// manager watches.
+const RetryInterval = time.Minute
+
+// maxQuote leaves room for the rest of the message in an event and in status.startProblem.
+const maxQuote = 800
+
+// Replacement is the next pod of a world.
+type Replacement struct {
+	Network *v1alpha1.Network
+	// Group has the settings that are in effect.
+	Group  *v1alpha1.ServerGroup
+	Server *v1alpha1.Server
+	// OperatorImage is the image of the new agent. If it is empty, the old pod's image stands in.
+	OperatorImage string
+}
+
+// Try submits the pod as a dry run, and returns the API server's refusal. An error means that the API
+// server has given no answer about the pod. The old pod is read live, because a cached one has no resources.
+func (r Replacement) Try(ctx context.Context, c client.Writer, live client.Reader) (Problem, error) {
+	old, err := observe.Get[corev1.Pod](ctx, live, "pod", client.ObjectKeyFromObject(r.Server))
+	if old == nil {
+		return Problem{}, err
+	}
+	err = dryrun.ServerPod(ctx, c, podspec.ResolveServer(r.Network.DeepCopy(), r.Group.DeepCopy()), podspec.Runtime{
+		Server: r.Server, OperatorImage: cmp.Or(r.OperatorImage, agentImage(old)), ExistingClaim: podspec.ExistingClaimOf(r.Group, r.Server.Spec.Ordinal),
+	})
+	return Refusal("the next pod of "+r.Server.Name, dryrun.AfterStop(err, old))
+}
+
+func agentImage(pod *corev1.Pod) string {
+	for i := range pod.Spec.InitContainers {
+		if container := &pod.Spec.InitContainers[i]; container.Name == naming.ContainerAgent {
+			return container.Image
+		}
+	}
+	return ""
+}
+
+// Refusal describes the error of a dry run. It returns the error itself if that is no refusal.
+func Refusal(object string, err error) (Problem, error) {
+	if !dryrun.IsRefusal(err) {
+		return Problem{}, kube.Wrap(err, "submit %s as a dry run", object)
+	}
+	reason := kube.RejectionReason(err)
+	if reason == "" || reason == v1alpha1.ReasonNamespaceNotPrepared {
+		reason = v1alpha1.ReasonPodRefused
+	}
+	return Problem{Reason: reason, Message: fmt.Sprintf(
+		"a dry run shows that the API server refuses %s, so running worlds are kept: %s", object, shorten.Bytes(err.Error(), maxQuote),
+	)}, nil
+}
