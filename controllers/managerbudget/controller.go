@@ -92,7 +92,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, _ ctrl.Request) (ctrl.Result
 	return ctrl.Result{RequeueAfter: nodeInterval}, nil
 }
 
-// isNeeded reports whether no other node could run the manager, and its own node has a protected pod.
+// isNeeded reports whether no other node could run the manager, and a protected pod is on its own node or
+// on one that is leaving. The drain of that node needs the manager too.
 func (r *Reconciler) isNeeded(ctx context.Context) (bool, error) {
 	var err error
 	if r.self == nil {
@@ -100,13 +101,15 @@ func (r *Reconciler) isNeeded(ctx context.Context) (bool, error) {
 			return false, err
 		}
 	}
-	if view, err := observe.Nodes(ctx, r.Client, r.DrainTaints); err != nil || view.HasOtherNode(r.self) {
+	view, err := observe.Nodes(ctx, r.Client, r.DrainTaints)
+	if err != nil || view.HasOtherNode(r.self) {
 		return false, err
 	}
 	var pods corev1.PodList
 	err = r.Client.List(ctx, &pods, client.MatchingLabels(naming.OccupancyLabels(naming.Occupied)), client.UnsafeDisableDeepCopy)
-	return slices.ContainsFunc(pods.Items, func(pod corev1.Pod) bool { return pod.Spec.NodeName == r.self.Spec.NodeName && isProtected(&pod) }),
-		kube.Wrap(err, "list the occupied pods")
+	return slices.ContainsFunc(pods.Items, func(pod corev1.Pod) bool {
+		return isProtected(&pod) && (pod.Spec.NodeName == r.self.Spec.NodeName || view.Departing(pod.Spec.NodeName))
+	}), kube.Wrap(err, "list the occupied pods")
 }
 
 // apply also replaces the budget of an earlier leader.

@@ -26,13 +26,17 @@ func TestManagerIsProtectedOnlyWhileADrainWouldNeedIt(t *testing.T) {
 	node := func(name string, spec corev1.NodeSpec) *corev1.Node {
 		return &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: spec}
 	}
+	tainted := func(key string) corev1.NodeSpec {
+		return corev1.NodeSpec{Taints: []corev1.Taint{{Key: key, Effect: corev1.TaintEffectNoSchedule}}}
+	}
 	budget := func(name string) client.Object {
 		return &policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Namespace: self.Namespace, Name: name}}
 	}
 	c := fake.NewClientBuilder().WithObjects(self, node("only", corev1.NodeSpec{})).Build()
 	clock := clocktesting.NewFakeClock(time.Now())
-	r := &Reconciler{Client: c, Live: c, Clock: clock, Pod: client.ObjectKeyFromObject(self)}
+	r := &Reconciler{Client: c, Live: c, Clock: clock, Pod: client.ObjectKeyFromObject(self), DrainTaints: []string{"example.org/drain"}}
 	create := func(o client.Object) error { return c.Create(t.Context(), o) }
+	update := func(o client.Object) error { return c.Update(t.Context(), o) }
 	remove := func(o client.Object) error { return c.Delete(t.Context(), o) }
 	for _, step := range []struct {
 		name   string
@@ -50,6 +54,15 @@ func TestManagerIsProtectedOnlyWhileADrainWouldNeedIt(t *testing.T) {
 		{"a standby is installed", create, budget(standbyBudget), false},
 		{"it is uninstalled", remove, budget(standbyBudget), true},
 		{"the last player leaves", remove, occupiedOn("only"), false},
+		{"a cordoned node has players", create, occupiedOn("cordoned"), true},
+		{"the manager could move", create, node("second", corev1.NodeSpec{}), false},
+		{"that node is cordoned too", update, node("second", corev1.NodeSpec{Unschedulable: true}), true},
+		{"the players of the cordoned node leave", remove, occupiedOn("cordoned"), false},
+		{"players are on a node that stays, but cannot run the manager", create, node("elsewhere", tainted("games")), false},
+		{"an autoscaler removes that node", update, node("elsewhere", tainted("karpenter.sh/disrupted")), true},
+		{"another tool removes it", update, node("elsewhere", tainted("example.org/drain")), true},
+		{"the manager's node is drained too", update, node("only", corev1.NodeSpec{Unschedulable: true}), true},
+		{"the last node is empty", remove, occupiedOn("elsewhere"), false},
 	} {
 		clock.Step(repairInterval)
 		stepErr := step.do(step.object)
@@ -58,5 +71,25 @@ func TestManagerIsProtectedOnlyWhileADrainWouldNeedIt(t *testing.T) {
 		if err := errors.Join(stepErr, reconcileErr, err); err != nil || (got != nil) != step.want {
 			t.Fatalf("%s: protected = %t, want %t; error %v", step.name, got != nil, step.want, err)
 		}
+	}
+}
+
+// "kubectl drain -l" cordons both nodes, and then empties a. The drain of b needs the manager.
+func TestManagerOutlastsADrainOfAllNodes(t *testing.T) {
+	self := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "system", Name: "manager", UID: "self"}, Spec: corev1.PodSpec{NodeName: "a"}}
+	world := &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "mc", Name: "survival-0", Labels: naming.OccupancyLabels(naming.Occupied)},
+		Spec:       corev1.PodSpec{NodeName: "b"},
+	}
+	cordoned := func(name string) *corev1.Node {
+		return &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: corev1.NodeSpec{Unschedulable: true}}
+	}
+	c := fake.NewClientBuilder().WithObjects(self, world, cordoned("a"), cordoned("b")).Build()
+	r := &Reconciler{Client: c, Live: c, Clock: clocktesting.NewFakeClock(time.Now()), Pod: client.ObjectKeyFromObject(self)}
+	if _, err := r.Reconcile(t.Context(), ctrl.Request{}); err != nil {
+		t.Fatal(err)
+	}
+	if budget, err := r.budget(t.Context(), Name); err != nil || budget == nil {
+		t.Errorf("the manager can be evicted, although no node can run it and a cordoned node has players; error %v", err)
 	}
 }
