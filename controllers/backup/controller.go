@@ -113,6 +113,7 @@ func (r *Reconciler) start(ctx context.Context, lock *backuprun.Lock, observed *
 	earlier = slices.DeleteFunc(earlier, func(b v1alpha1.Backup) bool { return b.Spec.Ordinal == nil && b.Status.ClaimName != observed.Claim })
 	inputs := podInputs(observed)
 	inputs.Job.Expected = observed.Expected(earlier, job.MaxExpected)
+	inputs.Job.FailedUIDs = failedUIDs(earlier)
 	inputs.SettlesImport = slices.ContainsFunc(failed, observed.wasUnreadable)
 	inputs.Job.EndedPods = observed.endedPods(failed)
 	return r.Launch(ctx, lock, observed.Observation, backuprun.Objects{Pod: inputs})

@@ -38,8 +38,8 @@ const (
 	startPollInterval = 15 * time.Second
 	// lockLifetime is the age at which restic removes any lock by itself.
 	lockLifetime = 30 * time.Minute
-	// maxEndedPods limits the size of a pod's job.
-	maxEndedPods = 50
+	// maxFailed limits the failed Backups that a pod's job names.
+	maxFailed = 50
 )
 
 // decide returns the next state of a Backup that has not ended.
@@ -139,7 +139,7 @@ func decideStarted(o *observation) backuprun.Decision {
 	decision := o.explainSecondMount(o.FollowPod(timeout))
 	switch {
 	case decision.Phase == v1alpha1.RunSucceeded:
-		saved := fmt.Sprintf("claim %s is saved as %s", o.Claim, backuprun.Describe(decision.Result))
+		saved := fmt.Sprintf("claim %s is saved as %s; %s", o.Claim, backuprun.Describe(decision.Result), describeRemoved(decision.Result))
 		decision.Message = backups.SuccessMessage(saved, strings.TrimSpace(o.DescribeLost(o.sameWorld, decision.Result)+" "+decision.Message))
 	case decision.Phase == v1alpha1.RunFailed || o.Pod == nil:
 	case o.serverChanged():
@@ -149,6 +149,11 @@ func decideStarted(o *observation) backuprun.Decision {
 		return o.considerServer(decision)
 	}
 	return decision
+}
+
+func describeRemoved(result job.Result) string {
+	expired, incomplete := len(result.Removed), max(0, result.RemovedIncomplete)
+	return fmt.Sprintf("removed snapshots: %d expired, %d temporary or incomplete", expired, incomplete)
 }
 
 // considerServer ends a Backup that keeps a server from starting, and copies nothing. It does not end the
@@ -193,7 +198,7 @@ func podInputs(o *observation) podspec.Run {
 	inputs.Job = job.Spec{
 		World:    job.World{Namespace: o.backup.Namespace, Group: o.Run.Group, Ordinal: o.Ordinal, Claim: o.Claim, Title: claims.TitleOf(o.claim)},
 		ClaimUID: string(o.claim.UID), Members: o.members, Exclude: policy.Exclude, BeforeImageChange: o.beforeImageChange(),
-		SeriesStart: o.seriesStart(),
+		SeriesStart: o.seriesStart(), UID: string(o.backup.UID),
 	}
 	inputs.Job.Software = o.runningSoftware()
 	own := policy.Repository.SecretRef == o.Repository.SecretRef && policy.Repository.ClaimName == o.Repository.ClaimName
@@ -254,8 +259,21 @@ func (o *observation) endedPods(failed []v1alpha1.Backup) []string {
 	})
 	slices.SortFunc(failed, func(a, b v1alpha1.Backup) int { return b.Status.CompletedAt.Compare(a.Status.CompletedAt.Time) })
 	var names []string
-	for i := range min(len(failed), maxEndedPods) {
+	for i := range min(len(failed), maxFailed) {
 		names = append(names, failed[i].Status.PodName)
 	}
 	return names
+}
+
+// failedUIDs returns the UIDs of the newest Backups that have failed after their start.
+func failedUIDs(earlier []v1alpha1.Backup) []string {
+	failed := slices.DeleteFunc(slices.Clone(earlier), func(b v1alpha1.Backup) bool {
+		return b.Status.Phase != v1alpha1.RunFailed || b.Status.StartedAt == nil
+	})
+	slices.SortFunc(failed, func(a, b v1alpha1.Backup) int { return b.Status.StartedAt.Compare(a.Status.StartedAt.Time) })
+	var uids []string
+	for i := range min(len(failed), maxFailed) {
+		uids = append(uids, string(failed[i].UID))
+	}
+	return uids
 }

@@ -22,6 +22,7 @@ var conditional = map[string]string{
 	"internal/agent/layers/layers_test.go":                "run-tests.sh unit",
 	"internal/backup/runner/calendar_test.go":             "run-tests.sh restic",
 	"internal/backup/runner/drill_test.go":                "run-tests.sh restic",
+	"internal/backup/runner/harness_test.go":              "run-tests.sh restic",
 	"internal/cli/ui/ui_test.go":                          "run-tests.sh unit",
 	"internal/minecraft/protocol/cfb8_test.go":            "run-tests.sh unit",
 	"internal/minecraft/protocol/cfb8batch_amd64_test.go": "run-tests.sh unit",

@@ -47,6 +47,8 @@ type backup struct {
 	layout   layout
 	// earlier holds the world's snapshots from before the copy.
 	earlier catalog
+	// passes has the copy IDs of the snapshots that this backup has written after the advance pass.
+	passes []string
 	// passFlags are additional flags for the passes after the advance pass.
 	passFlags []string
 	// added sums the new data of all passes.
@@ -74,9 +76,31 @@ func (r *run) backup(ctx context.Context) (job.Result, error) {
 	if err := b.openOrCreate(ctx); err != nil {
 		return job.Result{}, err
 	}
+	best, err := b.copyAndCheck(ctx, world)
+	if err != nil {
+		b.recordFailure(ctx)
+		return job.Result{}, err
+	}
+	all, made, err := b.confirm(ctx, best)
+	if err != nil {
+		return job.Result{}, err
+	}
+	if len(best.changed) > 0 {
+		b.warn("Files kept changing during the copy, and may be inconsistent: %s. If you do not need these "+
+			"files, add them to backup.exclude.", listPaths(best.changed))
+	}
+	removed := b.retain(ctx, all, made)
+	return job.Result{
+		SnapshotID: made.ID, SnapshotTime: made.Time.UTC(), SizeBytes: best.Bytes, AddedBytes: b.added, Files: best.Files,
+		Software: made.software(), Removed: removed.good, RemovedIncomplete: removed.incomplete,
+	}, nil
+}
+
+// copyAndCheck returns the pass that deserves a receipt.
+func (b *backup) copyAndCheck(ctx context.Context, world files) (pass, error) {
 	var best pass
 	var main mainWorld
-	err = b.awaitLock(ctx, b.Limits.Lock, func() error {
+	err := b.awaitLock(ctx, b.Limits.Lock, func() error {
 		if err := b.prepare(ctx, world); err != nil {
 			return err
 		}
@@ -88,26 +112,12 @@ func (r *run) backup(ctx context.Context) (job.Result, error) {
 		})
 	})
 	if err != nil {
-		return job.Result{}, err
+		return pass{}, err
 	}
 	if err := b.checkOncePerSeries(ctx); err != nil {
-		return job.Result{}, err
+		return pass{}, err
 	}
-	if err := b.checkSnapshot(ctx, best, main); err != nil {
-		return job.Result{}, err
-	}
-	all, made, err := b.confirm(ctx, best)
-	if err != nil {
-		return job.Result{}, err
-	}
-	if len(best.changed) > 0 {
-		b.warn("Files kept changing during the copy, and may be inconsistent: %s. If you do not need these "+
-			"files, add them to backup.exclude.", listPaths(best.changed))
-	}
-	return job.Result{
-		SnapshotID: made.ID, SnapshotTime: made.Time.UTC(), SizeBytes: best.Bytes, AddedBytes: b.added, Files: best.Files,
-		Software: made.software(), Removed: b.retain(ctx, all, made),
-	}, nil
+	return best, b.checkSnapshot(ctx, best, main)
 }
 
 func (b *backup) scan() (files, error) {
@@ -165,9 +175,9 @@ func (b *backup) prepare(ctx context.Context, world files) error {
 	}
 	b.progress.step("Uploading while autosave is still on")
 	// Owners look for the tag of an image change, so it must not lead them to this snapshot.
-	spec := b.Spec
+	spec, copyID := b.Spec, rand.Text()
 	spec.BeforeImageChange = false
-	if _, err := b.copyOnce(ctx, spec); err != nil && !resticError(err).Incomplete {
+	if _, err := b.copyOnce(ctx, spec, copyID, b.incompleteTags(copyID)); err != nil && !resticError(err).Incomplete {
 		return err
 	}
 	// restic would visit each file a second time, only to show a percentage (cmd/restic/cmd_backup.go in 0.18).
@@ -193,7 +203,7 @@ func (b *backup) copyUntilStable(ctx context.Context) (pass, error) {
 	var best pass
 	var flaw error
 	for range maxPasses {
-		current, copyErr := b.copyOnce(ctx, b.Spec)
+		current, copyErr := b.copyWhilePaused(ctx, before)
 		if copyErr != nil && !resticError(copyErr).Incomplete {
 			return pass{}, copyErr
 		}
@@ -216,6 +226,17 @@ func (b *backup) copyUntilStable(ctx context.Context) (pass, error) {
 	return best, nil
 }
 
+// copyWhilePaused makes a pass that may become the good copy. It repeats the tags with which its receipt
+// would keep other copies, because that receipt may get lost.
+func (b *backup) copyWhilePaused(ctx context.Context, before files) (pass, error) {
+	keeps := b.earlier.keepsTags(b.host, b.measure(pass{Bytes: before.bytes}, before))
+	made, err := b.copyOnce(ctx, b.Spec, rand.Text(), append(keeps, b.incompleteTags()...))
+	if made.SnapshotID != "" {
+		b.passes = append(b.passes, made.copyID)
+	}
+	return made, err
+}
+
 // measure returns the sizes of a pass. after lists the files at its end.
 func (b *backup) measure(p pass, after files) sizes {
 	level, _ := b.layout.trace(b.layout.levelName())
@@ -236,10 +257,10 @@ func (p pass) check(copyErr error, after files) error {
 }
 
 // copyOnce writes one snapshot. The relative path puts the world's files at the snapshot's root.
-func (b *backup) copyOnce(ctx context.Context, spec job.Spec) (pass, error) {
-	copyID := rand.Text()
+func (b *backup) copyOnce(ctx context.Context, spec job.Spec, copyID string, moreTags []string) (pass, error) {
 	spec.Software = b.lastSoftware()
-	args := slices.Concat([]string{"backup", "--json", "--host", b.host, "--tag", tagsOf(spec, copyID)}, b.excludes.flags(b.WorldDir), b.passFlags)
+	tags := strings.Join(append([]string{tagsOf(spec, copyID)}, moreTags...), ",")
+	args := slices.Concat([]string{"backup", "--json", "--host", b.host, "--tag", tags}, b.excludes.flags(b.WorldDir), b.passFlags)
 	var summary pass
 	_, err := b.restic.Run(ctx, restic.Command{Args: append(args, "."), Dir: b.WorldDir, OnLine: func(line []byte) {
 		b.progress.observe(line)
@@ -255,17 +276,12 @@ func (b *backup) copyOnce(ctx context.Context, spec job.Spec) (pass, error) {
 
 // confirm writes the receipt of a good pass. It returns the world's snapshots, and that of the pass.
 func (b *backup) confirm(ctx context.Context, good pass) (catalog, snapshot, error) {
-	tags := strings.Join(slices.Concat([]string{receiptTag, copyKey + "=" + good.copyID, b.checkTag()}, good.sizes.tags(), b.earlier.keepsTags(b.host, good.sizes)), ",")
-	if title := b.Spec.World.Title; title != "" {
-		tags += "," + titleKey + "=" + title
-	}
+	repeated := slices.DeleteFunc(slices.Clone(b.passes), func(id string) bool { return id == good.copyID })
+	tags := slices.Concat([]string{receiptTag, copyKey + "=" + good.copyID, b.checkTag()}, good.sizes.tags(), b.earlier.keepsTags(b.host, good.sizes),
+		b.incompleteTags(repeated...), b.reportUnconfirmed())
 	err := b.awaitLock(ctx, b.Limits.Lock, func() error {
 		b.progress.step("Marking the snapshot as good")
-		_, err := b.restic.Run(ctx, restic.Command{
-			Args:  []string{"backup", "--quiet", "--host", receiptPrefix + b.host, "--tag", tags, "--stdin", "--stdin-filename", "receipt"},
-			Input: "The snapshot with the same tag \"copy\" is a good copy of the world.\n",
-		})
-		return err
+		return b.writeRecord(ctx, tags, "The snapshot with the same tag \"copy\" is a good copy of the world.\n")
 	})
 	if err != nil {
 		return nil, snapshot{}, err
@@ -280,4 +296,16 @@ func (b *backup) confirm(ctx context.Context, good pass) (catalog, snapshot, err
 		}
 	}
 	return nil, snapshot{}, errors.New("the new snapshot is missing from the repository; another process may have removed it")
+}
+
+// writeRecord writes a receipt or a failure record.
+func (b *backup) writeRecord(ctx context.Context, tags []string, text string) error {
+	if title := b.Spec.World.Title; title != "" {
+		tags = append(slices.Clip(tags), titleKey+"="+title)
+	}
+	_, err := b.restic.Run(ctx, restic.Command{
+		Args:  []string{"backup", "--quiet", "--host", receiptPrefix + b.host, "--tag", strings.Join(tags, ","), "--stdin", "--stdin-filename", "receipt"},
+		Input: text,
+	})
+	return err
 }

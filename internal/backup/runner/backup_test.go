@@ -59,16 +59,15 @@ func TestCopyWithBrokenPauseIsNeverTheNewestAndIsRemoved(t *testing.T) {
 	good := f.backUp()
 	tree{"world/level.dat": "torn"}.write(t, f.WorldDir)
 	f.startAgent(refuse(http.MethodDelete, http.StatusGone))
-	before := f.ids("snapshots")
 	f.expect(Backup(t.Context(), f.Config), job.AutosaveNotPaused, "the agent's reason")
-	torn := slices.DeleteFunc(f.ids("snapshots"), func(id string) bool { return slices.Contains(before, id) })
+	torn := f.worldSnapshots().filter(func(s snapshot) bool { return s.ID != good.SnapshotID })
 	if len(torn) != 1 {
 		t.Fatalf("new snapshots = %v, want one without a receipt", torn)
 	}
 	if result, files := f.restore(); result.SnapshotID != good.SnapshotID || !maps.Equal(files, smallWorld) {
 		t.Errorf("restored %+v with %v, want the good snapshot", result, files)
 	}
-	f.Spec.SnapshotID = torn[0][:8]
+	f.Spec.SnapshotID = torn[0].ID[:8]
 	result, _ := f.restore()
 	f.expect(result, "", "may be inconsistent")
 
@@ -181,8 +180,8 @@ func TestCopyOfChangingTerrainDoesNotCount(t *testing.T) {
 	f := newFixture(t)
 	f.setenv("BEFORE_COPY", `echo more >>world/region/r.0.0.mca`)
 	f.expect(Backup(t.Context(), f.Config), job.AutosaveNotPaused, "world/region/r.0.0.mca kept changing")
-	if ids := f.ids("snapshots"); len(ids) != maxPasses {
-		t.Errorf("snapshots = %v, want one for each pass and no receipt", ids)
+	if all := f.allSnapshots(); len(all) != maxPasses+1 || len(all.filter(func(s snapshot) bool { return s.incomplete })) != len(all) {
+		t.Errorf("snapshots = %v, want an incomplete one for each pass, a failure record and no receipt", all)
 	}
 }
 

@@ -78,6 +78,8 @@ func (y *years) writeCopy(at time.Time, tags ...string) snapshot {
 	return s
 }
 
+func (y *years) fail(at time.Time) { y.writeCopy(at, incompleteKey+"="+at.Format(time.RFC3339)) }
+
 func (y *years) succeed(at time.Time, tags ...string) {
 	made, measured := y.writeCopy(at, tags...), sizes{bytesKey: y.size}
 	// restic uses the zone in which a snapshot's time is written.
@@ -104,7 +106,7 @@ func (y *years) passNight(night int, at time.Time, random *rand.Rand) {
 		y.size, y.protected = y.size/3, append(y.protected, y.last)
 	case lot < 2, night > 440 && night < 510, night > 700 && night < 716:
 	case lot < 6:
-		y.writeCopy(at)
+		y.fail(at)
 	case lot == 6:
 		y.succeed(at, imageChangeTag)
 	case lot < 10:
@@ -112,7 +114,7 @@ func (y *years) passNight(night int, at time.Time, random *rand.Rand) {
 		y.succeed(at.Add(9 * time.Hour))
 	case lot < 14:
 		y.succeed(at)
-		y.writeCopy(at.Add(9 * time.Hour))
+		y.fail(at.Add(9 * time.Hour))
 	default:
 		y.succeed(at)
 	}

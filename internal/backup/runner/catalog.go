@@ -3,6 +3,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -30,8 +31,11 @@ const (
 	memberKey = "member"
 	// imageChangeTag marks a copy that was made before another image started on the world.
 	imageChangeTag = "before-image-change"
-	// keepsKey on a receipt names a copy that stays until the owner removes it. It may repeat.
+	// keepsKey on a copy or a receipt names a copy that stays until the owner removes it. It may repeat.
 	keepsKey = "keeps"
+	// rewriteTag marks a snapshot that restic rewrite has added beside the original. Both have the same
+	// time and our tags (restic/restic v0.18.1, cmd/restic/cmd_rewrite.go).
+	rewriteTag = "rewrite"
 )
 
 // snapshot is an entry of restic's list.
@@ -44,6 +48,8 @@ type snapshot struct {
 
 	// receipt is set if the snapshot is a good copy.
 	receipt *snapshot
+	// incomplete is true if the repository records that the snapshot is no good copy.
+	incomplete bool
 }
 
 // tag returns the value of a tag of the form key=value.
@@ -54,6 +60,38 @@ func (s snapshot) tag(key string) string {
 		}
 	}
 	return ""
+}
+
+// tagValues returns the values of a tag that may repeat, from all snapshots.
+func (c catalog) tagValues(key string) map[string]bool {
+	values := map[string]bool{}
+	for _, s := range c {
+		for _, tag := range s.Tags {
+			if value, ok := strings.CutPrefix(tag, key+"="); ok && value != "" {
+				values[value] = true
+			}
+		}
+	}
+	return values
+}
+
+// repeatedTag returns a tag for each distinct value.
+func repeatedTag(key string, values []string) []string {
+	var tags []string
+	for _, value := range slices.Compact(slices.Sorted(slices.Values(values))) {
+		tags = append(tags, key+"="+value)
+	}
+	return tags
+}
+
+// copyIDs returns the value of the tag copy of each snapshot. Unlike the ID of a snapshot, it outlasts
+// restic's copy, tag, rewrite and repair.
+func (c catalog) copyIDs() []string {
+	ids := make([]string, len(c))
+	for i, s := range c {
+		ids[i] = s.tag(copyKey)
+	}
+	return ids
 }
 
 func (s snapshot) isOwn() bool     { return slices.Contains(s.Tags, ownTag) }
@@ -79,18 +117,22 @@ func (r *run) list(ctx context.Context, flags ...string) (catalog, error) {
 	return all.linked(), nil
 }
 
-// linked sorts the snapshots, and links each good copy to its receipt.
+// linked sorts the snapshots, links each good copy to its receipt, and marks the incomplete ones. An
+// original comes before its rewritten form, so that a restore prefers it.
 func (c catalog) linked() catalog {
-	slices.SortStableFunc(c, func(a, b snapshot) int { return b.Time.Compare(a.Time) })
-	receipts := map[string]*snapshot{}
+	slices.SortStableFunc(c, func(a, b snapshot) int {
+		return cmp.Or(b.Time.Compare(a.Time), cmp.Compare(slices.Index(a.Tags, rewriteTag), slices.Index(b.Tags, rewriteTag)))
+	})
+	receipts, incomplete := map[string]*snapshot{}, c.tagValues(incompleteKey)
 	for i, s := range c {
-		if s.isReceipt() {
+		if s.isReceipt() && s.tag(copyKey) != "" {
 			receipts[s.tag(copyKey)] = &c[i]
 		}
 	}
 	for i, s := range c {
 		if s.isOwn() {
 			c[i].receipt = receipts[s.tag(copyKey)]
+			c[i].incomplete = c[i].receipt == nil && incomplete[s.tag(copyKey)]
 		}
 	}
 	return c
@@ -109,6 +151,18 @@ func (c catalog) until(last time.Time) catalog {
 // good returns the good copies of a world.
 func (c catalog) good(host string) catalog {
 	return c.filter(func(s snapshot) bool { return s.receipt != nil && s.Hostname == host })
+}
+
+// distinct leaves one snapshot of each copy. restic's copy, rewrite and repair can add more.
+func (c catalog) distinct() catalog {
+	seen := map[string]bool{}
+	var first catalog
+	for _, s := range c {
+		if id := s.tag(copyKey); !seen[id] {
+			seen[id], first = true, append(first, s)
+		}
+	}
+	return first
 }
 
 // hostOf returns the host name of a world's snapshots. restic finds a snapshot's parent by it.
@@ -139,6 +193,7 @@ func tagsOf(spec job.Spec, copyID string) string {
 	add("claim", spec.World.Claim)
 	add(claimUIDKey, spec.ClaimUID)
 	add("backup", spec.Name)
+	add(backupUIDKey, spec.UID)
 	add(softwareKey, softwareTag(spec.Software))
 	if spec.BeforeImageChange {
 		tags = append(tags, imageChangeTag)

@@ -90,7 +90,7 @@ func TestLargestResultOfABackupFits(t *testing.T) {
 	id, ids := strings.Repeat("a", 64), slices.Repeat([]string{"01234567"}, job.MaxExpected)
 	result, err := json.Marshal(job.Result{
 		Message: strings.Repeat("a", maxMessageBytes), RepositoryID: id, SnapshotID: id, SnapshotTime: time.Now(), SizeBytes: 1 << 50, AddedBytes: 1 << 50, Files: 1 << 30,
-		Software: serverspec.Software{Image: strings.Repeat("a", serverspec.MaxSoftwareBytes)}, Removed: ids[:maxRemovedCopies], Lost: catalog{}.findLost(ids),
+		Software: serverspec.Software{Image: strings.Repeat("a", serverspec.MaxSoftwareBytes)}, Removed: ids[:maxRemovedCopies], RemovedIncomplete: 1 << 20, Lost: catalog{}.findLost(ids),
 	})
 	if err != nil || len(result) >= 4096 {
 		t.Errorf("the result has %d bytes (%v)", len(result), err)

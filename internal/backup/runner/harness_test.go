@@ -148,7 +148,12 @@ func (f *fixture) ids(kind string) []string {
 // packOf returns the file of the repository that holds a small file with this content.
 func (f *fixture) packOf(content string) string {
 	f.t.Helper()
-	output, err := f.plainRestic("find", "--show-pack-id", "--blob", fmt.Sprintf("%x", sha256.Sum256([]byte(content)))).Output()
+	return f.findPack("--blob", fmt.Sprintf("%x", sha256.Sum256([]byte(content))))
+}
+
+func (f *fixture) findPack(kind, id string) string {
+	f.t.Helper()
+	output, err := f.plainRestic("find", "--show-pack-id", kind, id).Output()
 	must(f.t, err)
 	_, pack, found := strings.Cut(string(output), "belongs to pack ")
 	if !found {
@@ -245,4 +250,63 @@ func refuse(method string, status int) func(string) int {
 		}
 		return http.StatusNoContent
 	}
+}
+
+// allSnapshots lists the snapshots that restic's flags select.
+func (f *fixture) allSnapshots(flags ...string) catalog {
+	f.t.Helper()
+	var all catalog
+	f.decodeRestic(&all, append([]string{"snapshots"}, flags...)...)
+	return all.linked()
+}
+
+// worldSnapshots lists the world's snapshots, with or without a receipt.
+func (f *fixture) worldSnapshots() catalog {
+	f.t.Helper()
+	return f.allSnapshots("--host", hostOf(f.Spec.World))
+}
+
+// asOwner runs a command that must succeed. A second repository has the same password.
+func (f *fixture) asOwner(args ...string) {
+	f.t.Helper()
+	cmd := f.plainRestic(args...)
+	cmd.Env = append(cmd.Env, "RESTIC_FROM_PASSWORD="+password)
+	if output, err := cmd.CombinedOutput(); err != nil {
+		f.t.Fatalf("restic %s: %v\n%s", args, err, output)
+	}
+}
+
+// moveRepository copies the snapshots that the flags select to a new repository. It returns the old one.
+func (f *fixture) moveRepository(flags ...string) string {
+	f.t.Helper()
+	old := f.RepositoryDir
+	f.RepositoryDir, f.ScratchDir = f.t.TempDir(), f.t.TempDir()
+	must(f.t, os.CopyFS(f.RepositoryDir, os.DirFS("testdata/repository")))
+	f.asOwner(append([]string{"copy", "--from-repo", old}, flags...)...)
+	return old
+}
+
+// loseRootOf removes the file of the repository that holds a snapshot's root directory.
+func (f *fixture) loseRootOf(id string) {
+	f.t.Helper()
+	var found []struct{ Tree string }
+	f.decodeRestic(&found, "snapshots", id)
+	must(f.t, os.Remove(f.findPack("--tree", found[0].Tree)))
+}
+
+func (f *fixture) needRepair() {
+	f.t.Helper()
+	if help, _ := f.plainRestic("--help").Output(); !strings.Contains(string(help), "repair") {
+		f.t.Skip("restic has rewrite and repair only since 0.16")
+	}
+}
+
+// killAtCheck is a value of BEFORE_COMMAND. As in a killed pod, no command runs from the check on.
+const killAtCheck = `[ "$1" != check ] || touch "$TMPDIR/killed"; [ ! -e "$TMPDIR/killed" ] || exit 137`
+
+// backUpWith makes a backup in a new pod with additional variables.
+func (f *fixture) backUpWith(variables ...string) job.Result {
+	cfg := f.Config
+	cfg.ScratchDir, cfg.Environment = f.t.TempDir(), slices.Concat(cfg.Environment, variables)
+	return Backup(f.t.Context(), cfg)
 }

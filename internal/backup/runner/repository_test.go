@@ -38,8 +38,8 @@ func TestBackupFailsUntilDamagedRepositoryIsRepaired(t *testing.T) {
 			first := f.backUp()
 			must(t, damage(f.packOf("chunks")))
 			f.expect(Backup(t.Context(), f.Config), job.RepositoryDamaged, "restic repair index")
-			if ids := f.ids("snapshots"); len(ids) != 3 || !slices.Contains(ids, first.SnapshotID) || len(f.ids("locks")) > 0 {
-				t.Errorf("snapshots = %v and locks = %v, want the first backup, a copy without a receipt, and no lock", ids, f.ids("locks"))
+			if ids := f.ids("snapshots"); len(ids) != 4 || !slices.Contains(ids, first.SnapshotID) || len(f.ids("locks")) > 0 {
+				t.Errorf("snapshots = %v and locks = %v, want the first backup, a copy with a failure record, and no lock", ids, f.ids("locks"))
 			}
 
 			// This name of repair index works in all versions.

@@ -125,8 +125,11 @@ func (r *run) warnOfID(all catalog, chosen snapshot) {
 	if title := r.Spec.World.Title; title != chosen.tag(titleKey) && title != "" {
 		r.warn("The snapshot has no private world title, and is restored with the title %s. Check that it contains the right world.", title)
 	}
-	if chosen.isOwn() && chosen.receipt == nil {
+	switch {
+	case chosen.incomplete:
 		r.warn("The snapshot is not the result of a successful backup, and may be inconsistent.")
+	case chosen.isUnconfirmed():
+		r.warn("The snapshot has no receipt. If its backup has failed, it may be inconsistent.")
 	}
 	r.warnOfLoss(all, chosen)
 	// An ID asks for an older state on purpose, but a recovery must learn that the world went on elsewhere.
@@ -162,6 +165,11 @@ func (r *run) chooseNewest(all catalog) (snapshot, error) {
 		newest = candidates.good(chosen.Hostname)[0]
 	}
 	r.warnOfNewer(newest, chosen)
+	if newer := candidates.ofTitle(world.Title).filter(func(s snapshot) bool {
+		return s.isUnconfirmed() && s.Hostname == chosen.Hostname && s.Time.After(chosen.Time)
+	}); len(newer) > 0 {
+		r.warn("There is a newer snapshot without a receipt, %s, whose backup may have failed or may still run. It is restored only by its ID.", newer[0])
+	}
 	return chosen, nil
 }
 
@@ -181,10 +189,10 @@ func (c catalog) overview() string {
 		}
 	}
 	if len(lines) == 0 {
-		return "The repository has no good snapshots."
+		return "The repository has no good snapshots." + c.describeUnconfirmed()
 	}
 	return "The repository has these worlds (namespace/group/ordinal), each shown with its newest snapshot: " +
-		strings.Join(shorten.List(lines, maxListedWorlds), ", ") + "."
+		strings.Join(shorten.List(lines, maxListedWorlds), ", ") + "." + c.describeUnconfirmed()
 }
 
 // checkSize returns the size of a snapshot's files, if they fit on the claim.

@@ -52,15 +52,20 @@ func (p policy) selectFrom(good catalog) []bool {
 	return selected
 }
 
-// retain removes the world's surplus snapshots after the backup made, and returns the value of
-// job.Result.Removed. A failure is only a warning.
-func (b *backup) retain(ctx context.Context, all catalog, made snapshot) []string {
+// removal holds the values of job.Result.Removed and RemovedIncomplete.
+type removal struct {
+	good       []string
+	incomplete int
+}
+
+// retain removes the world's surplus snapshots after the backup made. A failure is only a warning.
+func (b *backup) retain(ctx context.Context, all catalog, made snapshot) removal {
 	if lost, ok := all.lossBefore(made); ok {
 		b.warn("The %s. That older snapshot is kept until you remove it with restic forget. If world data was lost, restore the older snapshot.", lost)
 	}
 	surplus := all.surplus(made, b.policy()).oldest(maxRemovedCopies)
 	if len(surplus) == 0 && !b.unpruned || b.Spec.BeforeImageChange {
-		return nil
+		return removal{}
 	}
 	err := b.forget(ctx, surplus)
 	if err != nil {
@@ -68,13 +73,17 @@ func (b *backup) retain(ctx context.Context, all catalog, made snapshot) []strin
 	}
 	// restic removes the snapshots before their data, so they may be gone despite an error.
 	left, listErr := b.command(ctx, "list", "snapshots", "--no-lock")
+	var removed removal
 	if err != nil && listErr != nil {
-		return nil
+		return removed
 	}
-	var removed []string
-	for _, s := range surplus.good(b.host) {
-		if !bytes.Contains(left, []byte(s.ID)) {
-			removed = append(removed, s.ID[:job.ShortID])
+	for _, s := range surplus {
+		switch {
+		case s.Hostname != b.host || bytes.Contains(left, []byte(s.ID)):
+		case s.incomplete:
+			removed.incomplete++
+		default:
+			removed.good = append(removed.good, s.ID[:job.ShortID])
 		}
 	}
 	return removed
@@ -103,52 +112,48 @@ func (b *backup) forget(ctx context.Context, surplus catalog) error {
 	})
 }
 
-// oldest returns the end of the catalog that has at most that many good copies. A copy that is left
-// out keeps its receipt.
+// oldest leaves out the good copies beyond a number of the oldest ones, and their receipts.
 func (c catalog) oldest(copies int) catalog {
-	for i, s := range slices.Backward(c) {
-		if s.receipt == nil {
-			continue
-		}
-		if copies--; copies < 0 {
-			return c[i+1:].filter(func(older snapshot) bool {
-				return !slices.ContainsFunc(c[:i+1], func(left snapshot) bool { return left.receipt != nil && left.receipt.ID == older.ID })
-			})
-		}
-	}
-	return c
+	good := c.filter(func(s snapshot) bool { return s.receipt != nil })
+	spared := good[:max(0, len(good)-copies)]
+	return c.filter(func(s snapshot) bool {
+		return !slices.ContainsFunc(spared, func(left snapshot) bool {
+			return left.ID == s.ID || s.isReceipt() && left.tag(copyKey) == s.tag(copyKey)
+		})
+	})
 }
 
-// surplus returns the snapshots of made's world that are no longer needed: good copies beyond keep,
-// earlier copies that are not good, and the receipts of neither a kept nor a newer copy.
+// surplus returns the snapshots of made's world that are no longer needed: good copies that the policy
+// does not keep, copies that are known to be incomplete, and the receipts of no kept copy.
 func (c catalog) surplus(made snapshot, keep policy) catalog {
 	kept := c.keptCopies(made, keep)
 	return c.filter(func(s snapshot) bool {
-		if s.isReceipt() {
-			return s.Hostname == receiptPrefix+made.Hostname && !kept[s.tag(copyKey)]
+		switch s.Hostname {
+		case made.Hostname:
+			return s.incomplete || s.receipt != nil && !kept[s.tag(copyKey)]
+		case receiptPrefix + made.Hostname:
+			return s.incomplete || s.isReceipt() && !kept[s.tag(copyKey)]
 		}
-		// A newer copy without a receipt may belong to a backup that is still running.
-		settled := s.receipt != nil || s.Time.Before(made.Time)
-		return s.isOwn() && s.Hostname == made.Hostname && settled && !kept[s.tag(copyKey)]
+		return false
 	})
 }
 
 // keptCopies returns the values of the tag copy that stay.
 func (c catalog) keptCopies(made snapshot, keep policy) map[string]bool {
-	kept := map[string]bool{made.tag(copyKey): true}
+	kept, protected := map[string]bool{made.tag(copyKey): true}, c.protected()
 	claims := []string{made.tag(claimUIDKey)}
-	good := c.good(made.Hostname)
+	good := c.good(made.Hostname).distinct()
 	selected := keep.selectFrom(good)
 	for i, s := range good {
 		lastOfItsClaim := !slices.Contains(claims, s.tag(claimUIDKey))
 		if lastOfItsClaim {
 			claims = append(claims, s.tag(claimUIDKey))
 		}
-		if selected[i] || lastOfItsClaim || c.protects(s) {
+		if selected[i] || lastOfItsClaim || protected[s.tag(copyKey)] {
 			kept[s.tag(copyKey)] = true
 		}
 	}
-	tagged := good.filter(func(s snapshot) bool { return slices.Contains(s.Tags, imageChangeTag) })
+	tagged := c.good(made.Hostname).filter(func(s snapshot) bool { return slices.Contains(s.Tags, imageChangeTag) }).distinct()
 	for _, s := range tagged[:min(len(tagged), imageChangeCopies)] {
 		kept[s.tag(copyKey)] = true
 	}
@@ -158,24 +163,17 @@ func (c catalog) keptCopies(made snapshot, keep policy) map[string]bool {
 	return kept
 }
 
-func keepsTag(s snapshot) string { return keepsKey + "=" + s.tag(copyKey) }
-
-// protects reports whether a receipt keeps a copy.
-func (c catalog) protects(s snapshot) bool {
-	tag := keepsTag(s)
-	return slices.ContainsFunc(c, func(other snapshot) bool { return other.isReceipt() && slices.Contains(other.Tags, tag) })
+// protected returns the IDs of the copies that a later backup keeps.
+func (c catalog) protected() map[string]bool {
+	return c.filter(func(s snapshot) bool { return !s.incomplete }).tagValues(keepsKey)
 }
 
-// keepsTags returns the tags with which the receipt of a new copy with these sizes keeps a much larger
-// copy. They also name the copies that earlier receipts keep, because those receipts are removed.
+// keepsTags returns the tags with which a new copy with these sizes keeps a much larger copy. They also
+// name the copies that earlier backups keep, because the snapshots of those backups are removed.
 func (c catalog) keepsTags(host string, now sizes) []string {
-	good := c.good(host)
-	lost, _ := good.findLoss(now)
-	var tags []string
-	for _, s := range good {
-		if s.ID == lost.larger.ID || c.protects(s) {
-			tags = append(tags, keepsTag(s))
-		}
-	}
-	return tags
+	lost, _ := c.good(host).findLoss(now)
+	protected := c.protected()
+	return repeatedTag(keepsKey, c.filter(func(s snapshot) bool {
+		return s.Hostname == host && (s.ID == lost.larger.ID || protected[s.tag(copyKey)])
+	}).copyIDs())
 }

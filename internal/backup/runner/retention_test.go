@@ -15,8 +15,8 @@ import (
 )
 
 // history builds a catalog from copies in the order of their age, oldest first. A copy is
-// "ID[:option...]" with the options bad, large, nether, overworld, unmeasured, image, old-claim,
-// other-world and foreign. Its receipt has the ID in lower case.
+// "ID[:option...]" with the options bad, unconfirmed, large, nether, overworld, unmeasured, image,
+// old-claim, other-world and foreign. Its receipt has the ID in lower case. A' is a second snapshot of the copy A.
 func history(copies string) catalog {
 	var all catalog
 	for i, description := range strings.Fields(copies) {
@@ -28,12 +28,13 @@ func history(copies string) catalog {
 			return without
 		}
 		host, at := choose("other-world", "games/smp/1", "games/smp/0"), time.Unix(int64(i), 0)
+		copyID := strings.TrimSuffix(id, "'")
 		all = append(all, snapshot{ID: id, Time: at, Hostname: host, Tags: []string{
-			choose("foreign", "mine", ownTag), "copy=" + id, "claim-uid=" + choose("old-claim", "1", "2"), choose("image", imageChangeTag, ""),
+			choose("bad", "incomplete="+copyID, ""), choose("foreign", "mine", ownTag), "copy=" + copyID, "claim-uid=" + choose("old-claim", "1", "2"), choose("image", imageChangeTag, ""),
 		}})
-		if !strings.Contains(options, "bad") {
+		if !strings.Contains(options, "bad") && !strings.Contains(options, "unconfirmed") {
 			all = append(all, snapshot{ID: strings.ToLower(id), Time: at, Hostname: receiptPrefix + host, Tags: []string{
-				receiptTag, "copy=" + id, "bytes=" + choose("large", "201", "100"),
+				receiptTag, "copy=" + copyID, "bytes=" + choose("large", "201", "100"),
 				choose("unmeasured", "", "terrain="+choose("nether", "41", "20")),
 				choose("unmeasured", "", "main-terrain="+choose("overworld", "11", "5")),
 			}})
@@ -53,7 +54,12 @@ func TestRetention(t *testing.T) {
 		"keeps all good copies with 0":               {"A B:bad N", 0, "B"},
 		"does not count bad copies":                  {"A B:bad C:bad N", 2, "CB"},
 		"leaves other worlds and tools alone":        {"A:other-world B:other-world,bad C:foreign,bad N", 1, ""},
-		"leaves a running backup alone":              {"N B:bad", 1, ""},
+		"leaves a running backup alone":              {"N B:unconfirmed", 1, ""},
+		"keeps a copy without a receipt":             {"A:unconfirmed B N", 1, "Bb"},
+		"gives that copy no slot":                    {"A B:unconfirmed N", 2, ""},
+		"gives a duplicate no slot":                  {"A B B' N", 3, ""},
+		"removes a copy with its duplicates":         {"A A' N", 1, "A'a'Aa"},
+		"counts an image change once":                {"A:image B:image C:image C':image N", 1, ""},
 		"keeps itself if a clock was ahead":          {"A N B", 1, "Aa"},
 		"keeps the last copy of an old claim":        {"A:old-claim B:old-claim C N", 1, "CcAa"},
 		"keeps three from before an image change":    {"A:image B:image C:image,bad D:image E:image F N", 1, "FfCAa"},
@@ -83,6 +89,12 @@ func TestOneBackupRemovesOnlyTheOldestOfManyCopies(t *testing.T) {
 	}
 	if strings.Join(ids, "") != "CcBAa" {
 		t.Errorf("removed %q, want the two oldest good copies and the bad one", ids)
+	}
+}
+
+func TestReceiptStaysWhileADuplicateIsLeft(t *testing.T) {
+	if removed := history("A A'").oldest(1); len(removed) != 1 || removed[0].ID != "A" {
+		t.Errorf("removed %v, want only the older snapshot", removed)
 	}
 }
 

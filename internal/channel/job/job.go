@@ -90,6 +90,10 @@ type Spec struct {
 	// SeriesStart is the time from which another backup's check of the repository also counts for this
 	// one. If it is zero, none does.
 	SeriesStart time.Time `json:"seriesStart,omitzero"`
+	// UID is that of the Backup, whose name may be used again. FailedUIDs are those of the world's failed
+	// Backups. A pod that was killed could not record that its snapshots are incomplete.
+	UID        string   `json:"uid,omitempty"`
+	FailedUIDs []string `json:"failedUIDs,omitempty"`
 	// EndedPods names the pods of failed backups that no longer run. They may have left a lock.
 	EndedPods []string `json:"endedPods,omitempty"`
 
@@ -166,6 +170,8 @@ type Result struct {
 	Software serverspec.Software `json:"software,omitzero"`
 	// Removed lists the good snapshots that a backup has removed, by the first ShortID digits of their IDs.
 	Removed []string `json:"removed,omitempty"`
+	// RemovedIncomplete counts the other snapshots of the world that it has removed.
+	RemovedIncomplete int `json:"removedIncomplete,omitempty"`
 	// Lost marks the entries of Spec.Expected that are not among the good snapshots. It is set, also after
 	// a failure, if the whole list of snapshots was read.
 	Lost Marks `json:"lost,omitempty"`

@@ -112,7 +112,7 @@ func (o *Observation) DescribeLost(backups []v1alpha1.Backup, result job.Result)
 	if count == 0 {
 		return ""
 	}
-	return fmt.Sprintf("Earlier snapshots are no longer in the repository (%d in all). kubectl spawnery backups shows them as Lost. Find out what removes snapshots.", count)
+	return fmt.Sprintf("Earlier snapshots or their receipts are no longer in the repository (%d in all). kubectl spawnery backups shows them as Lost. Find out what removes snapshots.", count)
 }
 
 // expectedBy returns the snapshots that a pod was told to look for.

@@ -40,14 +40,14 @@ var _ = Describe("A Backup", Label("backup"), func() {
 		f.assignClaims("survival", map[int32]string{0: "not-yet"})
 		r.expect("Unknown PodStarting")
 		Expect(r.job()).To(Equal(job.Spec{
-			SeriesStart: r.object.GetCreationTimestamp().Add(time.Second).UTC(),
-			Name:        "nightly", World: job.World{Namespace: f.namespace, Group: "survival", Ordinal: new(int32(0)), Claim: claimName},
+			SeriesStart: r.object.GetCreationTimestamp().Add(time.Second).UTC(), UID: string(r.object.GetUID()),
+			Name: "nightly", World: job.World{Namespace: f.namespace, Group: "survival", Ordinal: new(int32(0)), Claim: claimName},
 			Agent: &job.Agent{Address: "10.0.0.9:9357", Token: job.AgentToken("hook")}, Keep: 3, Exclude: []string{"logs"},
 			ClaimUID: string(f.get.claim().UID), DataDir: "/data", Software: serverspec.Software{Image: get[v1alpha1.ServerGroup]("survival").Spec.Image},
 		}))
 
 		r.exit(goodResult)
-		r.expect("True Completed: claim survival-0-data is saved as snapshot abababab (3 files, 2.0 KiB)")
+		r.expect("True Completed: claim survival-0-data is saved as snapshot abababab (3 files, 2.0 KiB); removed snapshots: 0 expired, 0 temporary or incomplete")
 		status := get[v1alpha1.Backup]("nightly").Status
 		Expect(status).To(And(
 			HaveField("Phase", v1alpha1.RunSucceeded), HaveField("SnapshotID", goodResult.SnapshotID), HaveField("Conditions", HaveLen(1)),
@@ -56,6 +56,19 @@ var _ = Describe("A Backup", Label("backup"), func() {
 		))
 		Expect(r.hasPod()).To(BeFalse())
 		Expect(f.takeEvents()).To(ContainSubstring("Normal Completed"))
+	})
+
+	It("names the world's failed Backups to its pod, and counts the removed snapshots", func() {
+		expectNoServerPod()
+		good := createBackup("good")
+		good.exit(goodResult)
+		failed := createBackup("failed")
+		failed.exit(job.Result{Failure: job.Interrupted})
+		failed.expect("False Interrupted")
+		next := createBackup("next")
+		Expect(next.job().FailedUIDs).To(ConsistOf(string(failed.object.GetUID())))
+		next.exit(job.Result{SnapshotID: "2222222222222222", Removed: []string{"00000000"}, RemovedIncomplete: 2})
+		Expect(next.reconcile().succeeded()).To(HaveSuffix("; removed snapshots: 1 expired, 2 temporary or incomplete"))
 	})
 
 	It("reports on an earlier Backup that it has removed that snapshot", func() {
@@ -167,8 +180,8 @@ var _ = Describe("A Backup", Label("backup"), func() {
 		Expect(r.succeeded()).To(HavePrefix("Unknown ClaimInUse: claim old is mounted by pod files"))
 		f.kubelet.releasePod(pod)
 		Expect(r.reconcile().job()).To(Equal(job.Spec{
-			SeriesStart: r.object.GetCreationTimestamp().Add(time.Second).UTC(),
-			Name:        "orphan", World: job.World{Namespace: f.namespace, Group: "gone", Claim: "old"}, ClaimUID: string(get[corev1.PersistentVolumeClaim]("old").UID),
+			SeriesStart: r.object.GetCreationTimestamp().Add(time.Second).UTC(), UID: string(r.object.GetUID()),
+			Name: "orphan", World: job.World{Namespace: f.namespace, Group: "gone", Claim: "old"}, ClaimUID: string(get[corev1.PersistentVolumeClaim]("old").UID),
 			DataDir: "/data",
 		}))
 
