@@ -165,6 +165,13 @@ SEED ?= 0
 test-worlds: test-tools kube-api-programs ## Run random trials that must not lose a world (TRIALS=50, OWNERS=12, CRASHES=7, SEED=…, REAL_RESTIC=1).
 	@TRIALS=$(TRIALS) OWNERS=$(OWNERS) CRASHES=$(CRASHES) REAL_RESTIC=$(REAL_RESTIC) SEED=$(SEED) hack/run-tests.sh worlds
 
+# The number of trials of `make test-retention`. make test-restic includes the first two.
+REPOSITORIES ?= 40
+
+.PHONY: test-retention
+test-retention: test-tools ## Run random trials in which an owner uses restic between backups (REPOSITORIES=40, SEED=…).
+	@REPOSITORIES=$(REPOSITORIES) SEED=$(SEED) hack/run-tests.sh retention
+
 # The long form, make soak, takes TIME.
 .PHONY: test-soak
 test-soak: test-tools ## Check the proxy for leaks while 200 players join and leave for a minute (SEED=…).

@@ -6,7 +6,7 @@
 #
 #   hack/run-tests.sh KIND...
 #
-# A kind is unit, rules, race, race-manager, crowd, soak, mkimage, or the build tag of a suite.
+# A kind is unit, rules, race, race-manager, crowd, soak, mkimage, retention, or the build tag of a suite.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 bin=$PWD/${BIN:-bin}
@@ -62,6 +62,7 @@ run_with_ginkgo() {
 case $kind in
 unit | race | crowd | soak | mkimage) ;;
 rules | race-manager) flags+=(-tags envtest) ;;
+retention) flags+=(-tags restic) ;;
 *)
 	flags+=(-tags "$kind")
 	select_packages "$kind"
@@ -121,6 +122,13 @@ crowd)
 	;;
 mkimage) directory=tools/node packages=(./mkimage) ;;
 restic) use_newest_restic ;;
+retention)
+	use_newest_restic
+	# A trial mostly waits for restic's locks.
+	flags+=(-timeout "$((10 + ${REPOSITORIES:-40}))m" -count=1 -parallel 4)
+	format=testname
+	packages=(./internal/backup/runner -run '^TestRetentionTrials$' -trials "${REPOSITORIES:-40}" -seed "${SEED:-0}")
+	;;
 worlds)
 	# Two seconds of two loaded cores for a fault trial, four for an owner or crash trial, and time to build.
 	timeout=$((20 + ${TRIALS:-50} / 15 + (${OWNERS:-12} + ${CRASHES:-7}) / 7))m
