@@ -203,6 +203,20 @@ type BackupPolicyStatus struct {
 	// +optional
 	RepositorySeenAt *metav1.Time `json:"repositorySeenAt,omitempty"`
 
+	// missedOrdinals lists the worlds that have missed two scheduled backups in a row, which is an Error.
+	// A world stays listed until it has a successful backup from after missedSince.
+	//
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=1000
+	MissedOrdinals []int32 `json:"missedOrdinals,omitempty"`
+
+	// missedSince is a scheduled time since which none of the worlds in missedOrdinals has had a
+	// successful backup.
+	//
+	// +optional
+	MissedSince *metav1.Time `json:"missedSince,omitempty"`
+
 	// worlds has one entry for each ordinal that has a claim.
 	//
 	// +optional
@@ -214,7 +228,7 @@ type BackupPolicyStatus struct {
 
 // WorldBackupStatus summarizes the backups of one world in the group's repository. It remains when
 // the Backup objects are deleted, and is reset when the claim, the repository or a private world's
-// title changes.
+// title changes. A failed drill outlasts a change of the claim or the repository.
 type WorldBackupStatus struct {
 	// ordinal is the ordinal of the world.
 	//

@@ -139,6 +139,15 @@ func (in *BackupPolicyStatus) DeepCopyInto(out *BackupPolicyStatus) {
 		in, out := &in.RepositorySeenAt, &out.RepositorySeenAt
 		*out = (*in).DeepCopy()
 	}
+	if in.MissedOrdinals != nil {
+		in, out := &in.MissedOrdinals, &out.MissedOrdinals
+		*out = make([]int32, len(*in))
+		copy(*out, *in)
+	}
+	if in.MissedSince != nil {
+		in, out := &in.MissedSince, &out.MissedSince
+		*out = (*in).DeepCopy()
+	}
 	if in.Worlds != nil {
 		in, out := &in.Worlds, &out.Worlds
 		*out = make([]WorldBackupStatus, len(*in))

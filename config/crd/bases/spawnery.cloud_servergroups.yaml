@@ -3442,6 +3442,22 @@ spec:
                       is unset while any of these worlds has no backup.
                     format: date-time
                     type: string
+                  missedOrdinals:
+                    description: |-
+                      missedOrdinals lists the worlds that have missed two scheduled backups in a row, which is an Error.
+                      A world stays listed until it has a successful backup from after missedSince.
+                    items:
+                      format: int32
+                      type: integer
+                    maxItems: 1000
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  missedSince:
+                    description: |-
+                      missedSince is a scheduled time since which none of the worlds in missedOrdinals has had a
+                      successful backup.
+                    format: date-time
+                    type: string
                   nextDrillScheduleTime:
                     description: nextDrillScheduleTime is the next time at which scheduled
                       drills are due.
@@ -3471,7 +3487,7 @@ spec:
                       description: |-
                         WorldBackupStatus summarizes the backups of one world in the group's repository. It remains when
                         the Backup objects are deleted, and is reset when the claim, the repository or a private world's
-                        title changes.
+                        title changes. A failed drill outlasts a change of the claim or the repository.
                       properties:
                         claimName:
                           description: claimName is the claim that holds the world.

@@ -141,5 +141,6 @@ func (s *State) Report(conditions *status.Conditions, decided plan.Plan) v1alpha
 	for i := range decided.Backups.Records {
 		built.Worlds = append(built.Worlds, worldStatus(&decided.Backups.Records[i]))
 	}
+	reportMisses(&built, decided.Backups.Records)
 	return built
 }

@@ -131,6 +131,7 @@ func (s *State) histories() map[int32]*history {
 			all[*entry.Ordinal].record = recordOf(entry)
 		}
 	}
+	readMisses(all, &s.Group.Status.Backup)
 	for _, h := range all {
 		slices.SortFunc(h.backups, func(a, b *v1alpha1.Backup) int { return cmp.Compare(a.Name, b.Name) })
 		slices.SortFunc(h.drills, func(a, b *v1alpha1.Restore) int { return cmp.Compare(a.Name, b.Name) })

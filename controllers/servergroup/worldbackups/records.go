@@ -47,3 +47,22 @@ func drillStatus(record *backups.DrillRecord) v1alpha1.WorldDrillStatus {
 		LastScheduleTime: model.ToAPITime(record.LastSchedule), DueSince: model.ToAPITime(record.DueSince),
 	}
 }
+
+// readMisses adds to the records which worlds have missed their backups. reportMisses writes that.
+func readMisses(histories map[int32]*history, recorded *v1alpha1.BackupPolicyStatus) {
+	for _, ordinal := range recorded.MissedOrdinals {
+		if h := histories[ordinal]; h != nil {
+			h.record.MissedSince = model.FromAPITime(recorded.MissedSince)
+		}
+	}
+}
+
+// reportMisses stores only the latest time, because a large group has no room for one in each entry.
+func reportMisses(built *v1alpha1.BackupPolicyStatus, records []backups.Record) {
+	for i := range records {
+		if record := &records[i]; !record.MissedSince.IsZero() {
+			built.MissedOrdinals = append(built.MissedOrdinals, int32(record.Ordinal))
+			built.MissedSince = model.ToAPITime(model.Later(record.MissedSince, model.FromAPITime(built.MissedSince)))
+		}
+	}
+}

@@ -33,12 +33,18 @@ type subject struct {
 	Name   string `json:"name,omitempty"`
 	Reason string `json:"reason,omitempty"`
 	Outage bool   `json:"outage,omitempty"`
+	// backupCondition is the type of the condition of an Error with backups or drills.
+	backupCondition string
 }
 
-// key omits the reason of an outage, which can change while players stay locked out.
+// key omits the reason of an outage, which can change while players stay locked out. That of a backup can
+// change too, while the world still has none.
 func (s subject) key() subject {
-	if s.Outage {
+	switch {
+	case s.Outage:
 		return s.outage()
+	case s.backupCondition != "":
+		return subject{Kind: s.Kind, Name: s.Name, backupCondition: s.backupCondition}
 	}
 	return s
 }

@@ -192,6 +192,23 @@ func TestAnOutageDoesNotHideAFailedDrill(t *testing.T) {
 	s.expect(time.Hour, "Test", "Error: ServerGroup hub: DrillFailed")
 }
 
+func TestFailingBackupsAreResolvedOnlyByABackup(t *testing.T) {
+	s := newScene(t, "NTFY")
+	report := func(reason string, missed ...int32) {
+		s.hub().Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionBackedUp, Status: metav1.ConditionFalse, Reason: reason}}
+		s.hub().Status.Backup.MissedOrdinals = missed
+	}
+	s.hub().Spec.Backup.Schedule, s.hub().Status.Backup.NextScheduleTime = "0 4 * * *", &metav1.Time{Time: start.Add(-32 * time.Hour)}
+	s.expect(time.Hour, "Test", "BackupMissed")
+	s.hub().Spec.Backup.Schedule = ""
+	for _, reason := range []string{v1alpha1.ReasonBackupOverdue, v1alpha1.ReasonBackupFailed, v1alpha1.ReasonInvalidSchedule} {
+		report(reason, 0)
+		s.expect(time.Hour)
+	}
+	report(v1alpha1.ReasonNoBackupYet)
+	s.expect(time.Hour, "Resolved")
+}
+
 func TestASilentManagerIsPostedAndStopsTheHeartbeat(t *testing.T) {
 	s := newScene(t, "NTFY", "HEARTBEAT")
 	s.objects.Networks.Items[0].Status.LastHeartbeatTime = &metav1.Time{Time: start}

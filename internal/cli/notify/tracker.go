@@ -71,10 +71,14 @@ func (o observation) objection() string {
 // subjectOf attributes a Server's problem to its group, so that servers that fail alike or replace each
 // other share one message.
 func subjectOf(problem *overview.Problem) subject {
+	about := subject{Kind: problem.Kind, Name: problem.Name, Reason: problem.Reason, Outage: problem.Outage}
 	if problem.Kind == overview.KindServer {
-		return subject{overview.KindServerGroup, problem.Group, problem.Reason, problem.Outage}
+		about.Kind, about.Name = overview.KindServerGroup, problem.Group
 	}
-	return subject{problem.Kind, problem.Name, problem.Reason, problem.Outage}
+	if problem.ConcernsBackups() {
+		about.backupCondition = problem.Condition()
+	}
+	return about
 }
 
 // tracker decides which events follow from a series of observations. It has no clock and does no I/O.

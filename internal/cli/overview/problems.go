@@ -66,6 +66,9 @@ func (p *Problem) ConcernsBackups() bool {
 	return p.condition == v1alpha1.ConditionBackedUp || p.condition == v1alpha1.ConditionRestorable
 }
 
+// Condition returns the type of the condition that reports the problem, or "".
+func (p *Problem) Condition() string { return p.condition }
+
 // reactionTime is the time within which a running manager starts the drain of a deleted Server.
 const reactionTime = 15 * time.Second
 

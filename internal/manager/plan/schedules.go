@@ -48,6 +48,9 @@ func (p *Plan) planBackups(in Input) ordinals.Backups {
 		Running: in.Schedules.Running, DrillDue: p.DrillTimes.Last, PreviousDrillDue: previousDrills.Last,
 		Absent: in.Schedules.Absent, Repository: in.Schedules.Repository,
 	}
+	if in.Schedules.Backup != nil {
+		backupInput.PlannedDue, backupInput.NextDue = previous.Next, in.Schedules.Backup.Next
+	}
 	if ptr.Deref(policy.BeforeImageChange, false) {
 		backupInput.Software = backups.SoftwareOf(&in.Group.Spec)
 	}

@@ -6,6 +6,7 @@ package reconcilers
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -17,6 +18,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
+	"github.com/spawnery/spawnery-operator/internal/manager/health"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
@@ -98,6 +100,35 @@ var _ = Describe("A sleeping world with a backup and a drill", Label("backup", "
 		expect("BackedUp", "False BackupFailed")
 		endDrill(scheduled(), resultIn("3"))
 		expect("BackedUp", "True")
+	})
+
+	It("keeps the Error of two failed nights until a backup succeeds", func() {
+		isError := func() bool {
+			return slices.ContainsFunc(health.Backups(get[v1alpha1.ServerGroup]("survival"), f.clock.Now()), health.Problem.IsError)
+		}
+		wrongPassword := job.Result{Failure: job.WrongPassword}
+		backUp(resultIn("1"))
+		endDrill(check(), wrongPassword)
+		expect("BackedUp", "False BackupFailed")
+		endDrill(scheduled(), wrongPassword)
+		expect("BackedUp", "False BackupFailed")
+		Expect(isError()).To(BeFalse())
+		nextNight()
+		endDrill(scheduled(), wrongPassword)
+		expect("BackedUp", "False BackupFailed")
+		Expect(isError()).To(BeTrue())
+
+		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) {
+			spec.Backup.Schedule, spec.Backup.Repository.SecretRef.Name = "", "other"
+		})
+		for range 2 {
+			expect("BackedUp", "False BackupFailed")
+			Expect(isError()).To(BeTrue())
+			f.restartManager()
+		}
+		endDrill(createBackup("by-hand"), resultIn("2"))
+		expect("BackedUp", "True")
+		Expect(isError()).To(BeFalse())
 	})
 
 	It("is backed up again at once when a check or a drill misses its snapshot", func() {

@@ -116,6 +116,15 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: lastSuccessfulTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: missedOrdinals
+      type:
+        list:
+          elementType:
+            scalar: numeric
+          elementRelationship: atomic
+    - name: missedSince
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: nextDrillScheduleTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time

@@ -73,6 +73,7 @@ func Decide(in Input) Plan {
 	}
 	plan.checkRepository(&in)
 	plan.Create, plan.Drills.Create = append(plan.Create, plan.backupSeries.next(in.Now)...), plan.drillSeries.next(in.Now)
+	plan.recordMisses(&in)
 	plan.summarize(&in)
 	plan.summarizeDrills(&in)
 	plan.withdrawSuccess(&in)
@@ -128,6 +129,9 @@ func currentRecord(in *Input, world *World) Record {
 	record := Record{
 		Ordinal: world.Ordinal, Claim: world.Claim, ClaimUID: world.ClaimUID, Title: world.Title, Repository: world.Repository,
 		Software: old.Software, LastSchedule: in.PreviousDue, Drill: DrillRecord{LastSchedule: in.PreviousDrillDue},
+	}
+	if old.Title == world.Title {
+		record.inheritErrors(&old)
 	}
 	if in.Repository.Changed {
 		// The schedule may just have skipped the world.

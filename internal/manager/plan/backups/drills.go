@@ -85,14 +85,15 @@ func (r *DrillRecord) covers(drill Drill) bool {
 }
 
 // addDrill records a result that is new. A missing snapshot is a failure only if the world is known
-// to have had one. That is decided once, because a later backup changes what is known.
+// to have had one, or if the last drill has failed. That is decided once, because a later backup changes
+// what is known.
 func (r *Record) addDrill(drill Drill) {
 	last := &r.Drill
 	if !drill.hasResult() || last.covers(drill) {
 		return
 	}
 	missing := drill.Reason == v1alpha1.ReasonSnapshotNotFound || drill.Reason == v1alpha1.ReasonRepositoryNotFound
-	hadSnapshot := !last.LastSuccess.IsZero() || !r.LastSuccess.IsZero() && r.LastSuccess.Before(drill.CompletedAt)
+	excused := missing && !r.hadSnapshotAt(drill.CompletedAt) && last.Result != v1alpha1.DrillFailed
 	last.Result, last.Reason, last.CompletedAt = v1alpha1.DrillFailed, drill.Reason, drill.CompletedAt
 	switch {
 	case drill.Phase == v1alpha1.RunSucceeded && r.LastSuccess.IsZero():
@@ -100,9 +101,13 @@ func (r *Record) addDrill(drill Drill) {
 		last.Result = v1alpha1.DrillNoSnapshot
 	case drill.Phase == v1alpha1.RunSucceeded:
 		last.Result, last.LastSuccess = v1alpha1.DrillPassed, drill.CompletedAt
-	case missing && !hadSnapshot:
+	case excused:
 		last.Result = v1alpha1.DrillNoSnapshot
 	}
+}
+
+func (r *Record) hadSnapshotAt(at time.Time) bool {
+	return !r.Drill.LastSuccess.IsZero() || !r.LastSuccess.IsZero() && r.LastSuccess.Before(at)
 }
 
 // scheduleDrill creates the drill for the last due time, and repeats it after a transient failure. The

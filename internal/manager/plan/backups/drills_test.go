@@ -70,7 +70,7 @@ func TestDrillIsNoBackupAndHoldsNoServer(t *testing.T) {
 	g.expectSummary(v1alpha1.ReasonNoBackupYet, "has no backup yet")
 }
 
-func TestResultOutlivesItsDrillButNotItsClaimTitleOrRepository(t *testing.T) {
+func TestFailureOutlivesItsDrillClaimAndRepositoryButNotItsTitle(t *testing.T) {
 	g := newGroup(t)
 	g.expectResult("", v1alpha1.ReasonNoDrillYet, "survival-0 has not had a drill yet")
 	g.nextDrill()
@@ -83,9 +83,24 @@ func TestResultOutlivesItsDrillButNotItsClaimTitleOrRepository(t *testing.T) {
 	g.expectResult(v1alpha1.DrillFailed, v1alpha1.ReasonDrillFailed, "failed at 2027-01-02T06:01:00Z")
 	failed := *g.world
 	failed.Drills = []backups.Drill{{Name: "old", Phase: v1alpha1.RunSucceeded, Obsolete: true, CompletedAt: g.Now}}
-	for _, part := range []*string{&g.world.Claim, &g.world.Title, &g.world.Repository} {
+	*g.world = failed
+	g.world.Title = "other"
+	g.expectDrills()
+	g.expectResult("", v1alpha1.ReasonNoDrillYet, "not had a drill yet")
+	for _, part := range []*string{&g.world.Claim, &g.world.Repository} {
 		*g.world = failed
 		*part = "other"
+		g.expectDrills()
+		g.expectResult(v1alpha1.DrillFailed, v1alpha1.ReasonDrillFailed, "with RepositoryDamaged")
+		g.nextDrill()
+		g.endDrill(v1alpha1.ReasonSnapshotNotFound)
+		g.expectResult(v1alpha1.DrillFailed, v1alpha1.ReasonDrillFailed, "with SnapshotNotFound")
+		g.world.Record.LastSuccess = g.Now
+		g.nextDrill()
+		g.endDrill(v1alpha1.ReasonDrillPassed)
+		g.expectResult(v1alpha1.DrillPassed, v1alpha1.ReasonDrillPassed, "")
+
+		*part, g.world.Drills = "third", nil
 		g.expectDrills()
 		g.expectResult("", v1alpha1.ReasonNoDrillYet, "not had a drill yet")
 	}

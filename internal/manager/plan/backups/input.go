@@ -22,7 +22,12 @@ type Input struct {
 	// Due is the last time at which the schedule was due, and PreviousDue is its value in the group's
 	// status. They are zero if there is no such time.
 	Due, PreviousDue time.Time
-	// DrillDue and PreviousDrillDue are the same for the schedule of drills.
+	// PlannedDue is the next due time in the group's status, or zero. It is before Due if no manager has
+	// acted on it.
+	PlannedDue time.Time
+	// NextDue returns the schedule's first time after a time. It is nil without a valid schedule.
+	NextDue func(time.Time) time.Time
+	// DrillDue and PreviousDrillDue are Due and PreviousDue for the schedule of drills.
 	DrillDue, PreviousDrillDue time.Time
 	// Software is the group's. It is zero unless beforeImageChange is set.
 	Software
@@ -93,14 +98,15 @@ const (
 	PodStopping
 )
 
-// Record is what a group remembers about a world. v1alpha1.WorldBackupStatus explains the fields.
+// Record is what a group remembers about a world. v1alpha1.WorldBackupStatus explains the fields, and
+// v1alpha1.BackupPolicyStatus explains MissedSince.
 type Record struct {
 	Software
 
 	Ordinal                                int
 	Claim, ClaimUID, Title, Repository     string
 	LastSuccess, LastFailure, LastSchedule time.Time
-	DueSince, StoppedAt                    time.Time
+	DueSince, MissedSince, StoppedAt       time.Time
 	Drill                                  DrillRecord
 }
 

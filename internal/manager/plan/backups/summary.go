@@ -49,9 +49,12 @@ func describe(in *Input, records []Record, oldest time.Time, overdue int) (strin
 	if message := describeLost(in, records); message != "" {
 		return v1alpha1.ReasonSnapshotLost, message
 	}
+	if overdue < 0 {
+		overdue = slices.IndexFunc(records, func(r Record) bool { return !r.MissedSince.IsZero() })
+	}
 	if i := overdue; i >= 0 {
 		return v1alpha1.ReasonBackupOverdue, fmt.Sprintf("the backup of %s has been due since %s%s",
-			in.Worlds[i].Server, model.FormatTime(records[i].DueSince), describeUnfinished(&in.Worlds[i]))
+			in.Worlds[i].Server, model.FormatTime(model.Earliest(records[i].DueSince, records[i].MissedSince)), describeUnfinished(&in.Worlds[i]))
 	}
 	if i := slices.IndexFunc(records, func(r Record) bool { return r.Ordinal < in.Replicas && r.LastSuccess.IsZero() }); i >= 0 {
 		return v1alpha1.ReasonNoBackupYet, in.Worlds[i].Server + " has no backup yet" + describeUnfinished(&in.Worlds[i])

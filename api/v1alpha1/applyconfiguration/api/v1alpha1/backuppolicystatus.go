@@ -32,6 +32,12 @@ type BackupPolicyStatusApplyConfiguration struct {
 	RepositoryID *string `json:"repositoryID,omitempty"`
 	// repositorySeenAt is the start time of the backup or restore that reported repositoryID.
 	RepositorySeenAt *v1.Time `json:"repositorySeenAt,omitempty"`
+	// missedOrdinals lists the worlds that have missed two scheduled backups in a row, which is an Error.
+	// A world stays listed until it has a successful backup from after missedSince.
+	MissedOrdinals []int32 `json:"missedOrdinals,omitempty"`
+	// missedSince is a scheduled time since which none of the worlds in missedOrdinals has had a
+	// successful backup.
+	MissedSince *v1.Time `json:"missedSince,omitempty"`
 	// worlds has one entry for each ordinal that has a claim.
 	Worlds []WorldBackupStatusApplyConfiguration `json:"worlds,omitempty"`
 }
@@ -103,6 +109,24 @@ func (b *BackupPolicyStatusApplyConfiguration) WithRepositoryID(value string) *B
 // If called multiple times, the RepositorySeenAt field is set to the value of the last call.
 func (b *BackupPolicyStatusApplyConfiguration) WithRepositorySeenAt(value v1.Time) *BackupPolicyStatusApplyConfiguration {
 	b.RepositorySeenAt = &value
+	return b
+}
+
+// WithMissedOrdinals adds the given value to the MissedOrdinals field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the MissedOrdinals field.
+func (b *BackupPolicyStatusApplyConfiguration) WithMissedOrdinals(values ...int32) *BackupPolicyStatusApplyConfiguration {
+	for i := range values {
+		b.MissedOrdinals = append(b.MissedOrdinals, values[i])
+	}
+	return b
+}
+
+// WithMissedSince sets the MissedSince field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the MissedSince field is set to the value of the last call.
+func (b *BackupPolicyStatusApplyConfiguration) WithMissedSince(value v1.Time) *BackupPolicyStatusApplyConfiguration {
+	b.MissedSince = &value
 	return b
 }
 

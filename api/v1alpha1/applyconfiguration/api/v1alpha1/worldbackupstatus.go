@@ -13,7 +13,7 @@ import (
 //
 // WorldBackupStatus summarizes the backups of one world in the group's repository. It remains when
 // the Backup objects are deleted, and is reset when the claim, the repository or a private world's
-// title changes.
+// title changes. A failed drill outlasts a change of the claim or the repository.
 type WorldBackupStatusApplyConfiguration struct {
 	// ordinal is the ordinal of the world.
 	Ordinal *int32 `json:"ordinal,omitempty"`
