@@ -69,6 +69,8 @@ const (
 	ConditionOnlineModeSettled = "OnlineModeSettled"
 	// ConditionJoinRulesEnforced indicates whether the proxies enforce all JoinRules of a Network.
 	ConditionJoinRulesEnforced = "JoinRulesEnforced"
+	// ConditionSynced is False while the operator's writes for an object keep failing, and is absent otherwise.
+	ConditionSynced = "Synced"
 	// ConditionChannelDegraded indicates whether most agents have stopped reporting to the manager.
 	ConditionChannelDegraded = "ChannelDegraded"
 	// ConditionClientAddressHidden indicates whether servers see the IP address of a node instead
@@ -258,6 +260,9 @@ const (
 	ReasonConfigMapInvalid       = "ConfigMapInvalid"
 	ReasonUpstreamSecretShared   = "UpstreamSecretShared"
 )
+
+// ReasonWriteFailing is the reason of the Synced condition.
+const ReasonWriteFailing = "WriteFailing"
 
 // ReasonBoostRefused is a reason of the BoostsScheduled condition, which also uses ReasonScheduled and
 // ReasonInvalidSchedule.

@@ -12,11 +12,12 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/owned"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
-// act applies the plan. A policy that cannot be created is reported and does not block the pod.
+// act applies the plan. A policy that cannot be written is reported and does not block the pod.
 func (r *Reconciler) act(ctx context.Context, observed observation, decided plan) result.Outcome {
 	policy := kube.OutcomeOfWrite(r.actOnPolicy(ctx, observed, decided.policy), v1alpha1.ReasonPodRefused)
 	if observed.external != nil {
@@ -36,9 +37,7 @@ func (r *Reconciler) act(ctx context.Context, observed observation, decided plan
 func (r *Reconciler) actOnPolicy(ctx context.Context, observed observation, next step) error {
 	switch next {
 	case create:
-		return r.createChild(ctx, "networkpolicy", podspec.BuildExternalPolicy(observed.external))
-	case repair:
-		return kube.ReplacePolicySpec(ctx, r.Client, observed.policy, &podspec.BuildExternalPolicy(observed.external).Spec, fieldOwner)
+		return owned.Sync(ctx, r.clients(), podspec.BuildExternalPolicy(observed.external))
 	case remove:
 		return kube.DeleteChild(ctx, r.Client, observed.policy)
 	case keep, abandon:
@@ -53,13 +52,13 @@ func (r *Reconciler) actOnPod(ctx context.Context, observed observation, next st
 		if err != nil {
 			return err
 		}
-		return r.createChild(ctx, "pod", pod)
+		return r.createPod(ctx, pod)
 	case remove:
 		ctrl.LoggerFrom(ctx).Info("Deleting the pod of an external server, which moves its players", "pod", observed.pod.Name)
 		return kube.DeleteChild(ctx, r.Client, observed.pod)
 	case abandon:
 		return kube.DeleteChild(ctx, r.Client, observed.pod, client.GracePeriodSeconds(0))
-	case keep, repair:
+	case keep:
 	}
 	if observed.pod == nil || !observed.owns(observed.pod) {
 		return nil
@@ -70,10 +69,10 @@ func (r *Reconciler) actOnPod(ctx context.Context, observed observation, next st
 	return nil
 }
 
-func (r *Reconciler) createChild(ctx context.Context, noun string, child client.Object) error {
-	created, err := kube.CreateChild(ctx, r.Client, r.Live, child)
+func (r *Reconciler) createPod(ctx context.Context, pod client.Object) error {
+	created, err := kube.CreateChild(ctx, r.Client, r.Live, pod)
 	if err == nil && created == kube.NameTaken {
-		return fmt.Errorf("%s %s exists and does not belong to this ExternalServer; delete it: %w", noun, child.GetName(), kube.ErrNameTaken)
+		return fmt.Errorf("pod %s exists and does not belong to this ExternalServer; delete it: %w", pod.GetName(), kube.ErrNameTaken)
 	}
 	return err
 }

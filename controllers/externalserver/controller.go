@@ -24,6 +24,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/syncmap"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/manager/status"
 	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 )
 
@@ -60,6 +61,7 @@ type Reconciler struct {
 
 	pacer     throttle.Pacer
 	budgets   pdb.Reconciler
+	failing   status.FailingWrites
 	evictions evictions.Backoff
 	// pods holds the last pod of each ExternalServer, so that its reports can be removed when it is gone.
 	pods syncmap.Map[types.NamespacedName, types.UID]
@@ -70,7 +72,7 @@ type Reconciler struct {
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=networks;servergroups;servers,verbs=get;list;watch
 // +kubebuilder:rbac:groups="",resources=pods,verbs=get;list;watch;create;patch;delete
 // +kubebuilder:rbac:groups=policy,resources=poddisruptionbudgets,verbs=get;list;watch;create;patch
-// +kubebuilder:rbac:groups=networking.k8s.io,resources=networkpolicies,verbs=get;list;watch;create;delete
+// +kubebuilder:rbac:groups=networking.k8s.io,resources=networkpolicies,verbs=get;list;watch;create;patch;delete
 
 // Reconcile reads the state of one ExternalServer, applies the changes, and writes the status. It also
 // runs for a deleted ExternalServer, whose pod it deletes.

@@ -5,8 +5,6 @@ package externalserver
 import (
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/equality"
-
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
@@ -22,9 +20,8 @@ type step int
 
 const (
 	keep step = iota
+	// create also reverts an edit of the NetworkPolicy.
 	create
-	// repair reverts an edit of the NetworkPolicy.
-	repair
 	remove
 	abandon
 )
@@ -72,15 +69,10 @@ func decidePolicy(observed observation) step {
 		return remove
 	case observed.Network == nil:
 		return keep
-	}
-	wanted := observed.Network.Spec.NetworkPolicy != v1alpha1.PolicyDisabled
-	switch {
-	case wanted && !exists:
+	case observed.Network.Spec.NetworkPolicy != v1alpha1.PolicyDisabled:
 		return create
-	case !wanted && exists:
+	case exists:
 		return remove
-	case exists && !equality.Semantic.DeepEqual(observed.policy.Spec, podspec.BuildExternalPolicy(observed.external).Spec):
-		return repair
 	}
 	return keep
 }

@@ -8,9 +8,11 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/owned"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/pdb"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
@@ -23,7 +25,10 @@ func (r *Reconciler) protect(ctx context.Context, observed observation) result.O
 	if pod == nil || !observed.owns(pod) {
 		return result.Continue()
 	}
-	due, err := r.budgets.Reconcile(ctx, pdb.Clients{Client: r.Client, Live: r.Live, Owner: fieldOwner}, pdb.Group{
+	if adoption := r.adoptBudget(ctx, external); adoption.Stops() {
+		return adoption
+	}
+	due, err := r.budgets.Reconcile(ctx, r.clients(), pdb.Group{
 		UID:  external.UID,
 		Pods: []pdb.Pod{{Pod: pod, Occupancy: observed.occupancy()}},
 		Budget: func(occupied int32) *policyv1.PodDisruptionBudget {
@@ -34,6 +39,20 @@ func (r *Reconciler) protect(ctx context.Context, observed observation) result.O
 		return result.Wait(due, "", "")
 	}
 	return kube.OutcomeOfWrite(err, v1alpha1.ReasonPodRefused)
+}
+
+// The admission plugin OwnerReferencesPermissionEnforcement requires delete on an object whose owner
+// references change.
+// +kubebuilder:rbac:groups=policy,resources=poddisruptionbudgets,verbs=delete
+
+// adoptBudget takes back the budget if it has lost its owner reference. The pod and the policy are replaced instead.
+func (r *Reconciler) adoptBudget(ctx context.Context, external *v1alpha1.ExternalServer) result.Outcome {
+	adopter := kube.Adopter{Client: r.Client, Live: r.Live, FieldOwner: fieldOwner, Kind: podspec.KindExternalServer, Owner: external}
+	children, err := adopter.FindFormerChildren(ctx, map[client.Object]string{&policyv1.PodDisruptionBudget{}: naming.ExternalName(external.Name)})
+	if err != nil {
+		return result.Retry(err)
+	}
+	return adopter.Adopt(ctx, children...)
 }
 
 // occupancy leaves out the server's other players, whom an eviction does not affect. It changes nothing
@@ -50,11 +69,16 @@ func (o observation) occupancy() naming.Occupancy {
 	return naming.Vacant
 }
 
-// forgetBudget takes the pod of a deleted ExternalServer, or nil.
-func (r *Reconciler) forgetBudget(pod *corev1.Pod) {
+// forget takes the pod of a deleted ExternalServer, or nil.
+func (r *Reconciler) forget(pod *corev1.Pod) {
 	if pod != nil {
 		for _, owner := range pod.OwnerReferences {
 			r.budgets.Forget(owner.UID)
+			r.failing.Forget(owner.UID)
 		}
 	}
+}
+
+func (r *Reconciler) clients() owned.Clients {
+	return owned.Clients{Client: r.Client, Live: r.Live, Owner: fieldOwner}
 }

@@ -42,7 +42,7 @@ func (r *Reconciler) observe(ctx context.Context, key types.NamespacedName) (obs
 	}
 	external, err := observe.Get[v1alpha1.ExternalServer](ctx, r.Client, "external server", key)
 	if external == nil || external.DeletionTimestamp != nil {
-		r.forgetBudget(observed.pod)
+		r.forget(observed.pod)
 		return observed, err
 	}
 	observed.external, observed.proxies = external, r.Sessions.ProxiesOf(key)

@@ -32,6 +32,7 @@ func (r *Reconciler) report(ctx context.Context, observed observation, decided p
 	external := observed.external
 	conditions := status.NewConditions(external.Status.Conditions, external.Generation, observed.now)
 	reportAccepted(conditions, observed, outcome)
+	r.failing.Report(conditions, external.UID, outcome.Err)
 	recheck := result.Until(reportServer(conditions, observed, decided), observed.now)
 	reportNode(conditions, observed, decided)
 	reportHealth(conditions)

@@ -36,7 +36,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 		WatchesRawSource(r.Externals.Source(mgr.GetCache(), neighbours, takesPlayers)).
 		Watches(&corev1.Pod{}, ofChild).
 		Watches(&networkingv1.NetworkPolicy{}, ofChild).
-		Watches(&policyv1.PodDisruptionBudget{}, ofChild, builder.WithPredicates(kube.SpecChanged())).
+		Watches(&policyv1.PodDisruptionBudget{}, ofChild, builder.WithPredicates(kube.ChildChanged())).
 		Watches(&v1alpha1.Network{}, neighbours, builder.WithPredicates(kube.NetworkChanged())).
 		Watches(&v1alpha1.ServerGroup{}, neighbours, builder.WithPredicates(takesPlayers)).
 		Watches(&v1alpha1.Server{}, neighbours, builder.WithPredicates(takesPlayers)).

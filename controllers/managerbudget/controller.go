@@ -13,6 +13,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/utils/clock"
@@ -112,14 +113,14 @@ func (r *Reconciler) isNeeded(ctx context.Context) (bool, error) {
 	}), kube.Wrap(err, "list the occupied pods")
 }
 
-// apply also replaces the budget of an earlier leader.
+// apply also replaces the budget of an earlier leader, and an edited one, which the manager may not patch.
 func (r *Reconciler) apply(ctx context.Context) error {
 	existing, err := r.budget(ctx, Name)
 	standby, standbyErr := r.budget(ctx, standbyBudget)
 	wanted := r.applied && standby == nil
 	switch err = cmp.Or(err, standbyErr); {
 	case err != nil, existing == nil:
-	case wanted && kube.OwnedBy(existing, r.self.UID):
+	case wanted && kube.OwnedBy(existing, r.self.UID) && !r.wasEdited(existing):
 		return nil
 	default:
 		err = kube.DeleteChild(ctx, r.Client, existing)
@@ -128,6 +129,11 @@ func (r *Reconciler) apply(ctx context.Context) error {
 		return err
 	}
 	return kube.Wrap(r.Client.Create(ctx, build(r.self), client.FieldOwner("spawnery-managerbudget")), "create budget %s", Name)
+}
+
+// wasEdited accepts what a webhook has changed during the creation, because it would do so again.
+func (r *Reconciler) wasEdited(budget *policyv1.PodDisruptionBudget) bool {
+	return budget.Generation != 1 && !equality.Semantic.DeepEqual(budget.Spec, build(r.self).Spec)
 }
 
 func (r *Reconciler) budget(ctx context.Context, name string) (*policyv1.PodDisruptionBudget, error) {

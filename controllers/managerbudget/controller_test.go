@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
 	clocktesting "k8s.io/utils/clock/testing"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -91,5 +92,25 @@ func TestManagerOutlastsADrainOfAllNodes(t *testing.T) {
 	}
 	if budget, err := r.budget(t.Context(), Name); err != nil || budget == nil {
 		t.Errorf("the manager can be evicted, although no node can run it and a cordoned node has players; error %v", err)
+	}
+}
+
+func TestAnEditedBudgetIsReplaced(t *testing.T) {
+	self := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "system", Name: "manager", UID: "self", Labels: map[string]string{"app": "manager"}}}
+	for name, test := range map[string]struct {
+		generation         int64
+		wantMaxUnavailable int
+	}{"after an edit": {2, 0}, "not after a webhook's change during its creation": {1, 1}} {
+		t.Run(name, func(t *testing.T) {
+			existing := build(self)
+			existing.Generation, existing.Spec.MaxUnavailable = test.generation, new(intstr.FromInt32(1))
+			c := fake.NewClientBuilder().WithObjects(existing).Build()
+			r := &Reconciler{Client: c, Live: c, Pod: client.ObjectKeyFromObject(self), self: self, applied: true}
+			applyErr := r.apply(t.Context())
+			got, err := r.budget(t.Context(), Name)
+			if err := errors.Join(applyErr, err); err != nil || got.Spec.MaxUnavailable.IntValue() != test.wantMaxUnavailable {
+				t.Errorf("budget = %v, want maxUnavailable %d; error %v", got, test.wantMaxUnavailable, err)
+			}
+		})
 	}
 }

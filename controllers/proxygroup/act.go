@@ -11,13 +11,13 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/owned"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
@@ -54,7 +54,7 @@ func (r *Reconciler) act(ctx context.Context, group *v1alpha1.ProxyGroup, observ
 	return result.Join(
 		result.FromError(errors.Join(errs...)),
 		r.createAll(ctx, group, observed, decided),
-		kube.OutcomeOfWrite(r.ensureService(ctx, group, observed), v1alpha1.ReasonServiceRefused),
+		kube.OutcomeOfWrite(owned.Sync(ctx, r.clients(), podspec.BuildService(group)), v1alpha1.ReasonServiceRefused),
 	)
 }
 
@@ -111,43 +111,6 @@ func countOthers(targets []string, name string) int32 {
 		count--
 	}
 	return int32(count)
-}
-
-func (r *Reconciler) ensureService(ctx context.Context, group *v1alpha1.ProxyGroup, observed observation) error {
-	desired := podspec.BuildService(group)
-	if observed.service != nil {
-		return r.updateService(ctx, observed.service, desired)
-	}
-	outcome, err := kube.CreateChild(ctx, r.Client, r.Live, desired)
-	if err == nil && outcome == kube.NameTaken {
-		return fmt.Errorf("service %s exists and does not belong to this group; delete the Service: %w", desired.Name, kube.ErrNameTaken)
-	}
-	return err
-}
-
-// updateService updates the existing Service. It keeps annotations that other clients set.
-func (r *Reconciler) updateService(ctx context.Context, service, desired *corev1.Service) error {
-	if dropped := podspec.StaleAnnotations(service, desired); len(dropped) > 0 {
-		removals := map[string]*string{}
-		for _, key := range dropped {
-			removals[key] = nil
-		}
-		patch := kube.MergePatch{"metadata": map[string]any{"uid": service.UID, "annotations": removals}}
-		if err := r.Client.Patch(ctx, service.DeepCopy(), patch, fieldOwner); err != nil {
-			return fmt.Errorf("remove annotations from service %s: %w", service.Name, err)
-		}
-	}
-	// An apply would not remove a port that was there when the Service was created.
-	if kept := withoutRemovedEntries(service.Spec.Ports, desired); len(kept) < len(service.Spec.Ports) {
-		patch := kube.MergePatch{"metadata": map[string]any{"uid": service.UID}, "spec": map[string]any{"ports": kept}}
-		if err := r.Client.Patch(ctx, service.DeepCopy(), patch, fieldOwner); err != nil {
-			return fmt.Errorf("remove ports from service %s: %w", service.Name, err)
-		}
-	}
-	if equality.Semantic.DeepDerivative(desired.Spec, service.Spec) && equality.Semantic.DeepDerivative(desired.Annotations, service.Annotations) {
-		return nil
-	}
-	return kube.ApplyChild(ctx, r.Client, fieldOwner, service, desired)
 }
 
 func (r *Reconciler) createAll(ctx context.Context, group *v1alpha1.ProxyGroup, observed observation, decided plan) result.Outcome {

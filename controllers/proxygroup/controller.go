@@ -26,6 +26,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/lockout"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/manager/status"
 	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
@@ -75,6 +76,7 @@ type Reconciler struct {
 	knownPods podTracker
 	lock      rolloutLock
 	evictions evictions.Backoff
+	failing   status.FailingWrites
 	sizes     syncmap.Map[types.UID, sizeMemory]
 	// budgets maintains the PodDisruptionBudget of each group.
 	budgets pdb.Reconciler
@@ -116,6 +118,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ProxyGroup) 
 	if group.DeletionTimestamp != nil {
 		r.writes.Forget(group.UID)
 		r.budgets.Forget(group.UID)
+		r.failing.Forget(group.UID)
 		r.sizes.Delete(group.UID)
 		return ctrl.Result{}, nil
 	}

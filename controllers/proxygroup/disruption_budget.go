@@ -10,6 +10,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/owned"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/pdb"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
@@ -20,7 +21,7 @@ import (
 // cordoned proxy is not protected, so it never blocks a node drain. A spared proxy is protected until
 // its node is leaving. protect also runs when the Network is missing, because the proxies keep their players.
 func (r *Reconciler) protect(ctx context.Context, group *v1alpha1.ProxyGroup, observed observation, decided plan) result.Outcome {
-	due, err := r.budgets.Reconcile(ctx, pdb.Clients{Client: r.Client, Live: r.Live, Owner: fieldOwner}, pdb.Group{
+	due, err := r.budgets.Reconcile(ctx, r.clients(), pdb.Group{
 		UID:    group.UID,
 		Pods:   observed.occupancies(decided),
 		Budget: func(occupied int32) *policyv1.PodDisruptionBudget { return podspec.BuildProxyBudget(group, occupied) },
@@ -45,4 +46,8 @@ func (o observation) occupancies(decided plan) []pdb.Pod {
 		pods = append(pods, pdb.Pod{Pod: pod.Pod, Occupancy: occupancy})
 	}
 	return pods
+}
+
+func (r *Reconciler) clients() owned.Clients {
+	return owned.Clients{Client: r.Client, Live: r.Live, Owner: fieldOwner}
 }

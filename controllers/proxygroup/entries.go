@@ -5,13 +5,9 @@ package proxygroup
 import (
 	"fmt"
 	"slices"
-	"strings"
-
-	corev1 "k8s.io/api/core/v1"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 	"github.com/spawnery/spawnery-operator/internal/shorten"
@@ -96,12 +92,4 @@ func entriesExcept(group *v1alpha1.ProxyGroup, matches func(group string) bool) 
 		}
 	}
 	return entries
-}
-
-// withoutRemovedEntries returns the ports of a Service, except those of entries that are gone.
-func withoutRemovedEntries(ports []corev1.ServicePort, desired *corev1.Service) []corev1.ServicePort {
-	return slices.DeleteFunc(slices.Clone(ports), func(port corev1.ServicePort) bool {
-		return strings.HasPrefix(port.Name, podspec.EntryPortPrefix) &&
-			!slices.ContainsFunc(desired.Spec.Ports, func(wanted corev1.ServicePort) bool { return wanted.Name == port.Name })
-	})
 }

@@ -7,6 +7,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
+	"strconv"
 	"strings"
 	"time"
 
@@ -49,6 +51,7 @@ func (r *Reconciler) report(
 	reportLogins(conditions, group, observed)
 	reportHeaders(conditions, observed)
 	scaling := reportScaling(conditions, group, decided.size)
+	r.failing.Report(conditions, group.UID, outcome.Err)
 	address, err := r.address(ctx, group, observed.service, ready)
 	status := v1alpha1.ProxyGroupStatus{
 		ObservedGeneration: new(group.Generation),
@@ -210,28 +213,37 @@ func connectedPlayers(observed observation, before int32) int32 {
 	return players
 }
 
-// address returns the address that players connect to, or "" if no proxy is reachable. For NodePort
-// and HostPort, it uses the first node that runs a ready proxy.
+// address returns the address that players connect to, or "" if no proxy is reachable. It follows the
+// Service and the pods that exist, because an update may have been refused. For NodePort and HostPort,
+// it uses the first node that runs a ready proxy.
 func (r *Reconciler) address(
 	ctx context.Context, group *v1alpha1.ProxyGroup, service *corev1.Service, ready []*corev1.Pod,
 ) (string, error) {
 	if len(ready) == 0 || service == nil {
 		return "", nil
 	}
-	switch expose := group.Spec.Expose; expose.Type {
-	case v1alpha1.ExposeClusterIP:
+	switch expose, game := group.Spec.Expose, podspec.GamePortOf(service); {
+	case expose.Type == v1alpha1.ExposeClusterIP:
 		return expose.ClusterIP.Address, nil
-	case v1alpha1.ExposeLoadBalancer:
-		return observe.LoadBalancerAddress(service), nil
-	case v1alpha1.ExposeNodePort:
-		return observe.NodeEndpoint(ctx, r.Client, ready[0].Spec.NodeName, expose.NodePort.Port)
-	case v1alpha1.ExposeHostPort:
-		// During a rollout, some pods may have a different host port, or no host port.
-		for _, pod := range ready {
-			if port := podspec.HostPortOf(pod); port != 0 {
-				return observe.NodeEndpoint(ctx, r.Client, pod.Spec.NodeName, port)
-			}
+	case expose.Type == v1alpha1.ExposeHostPort, game.Port == 0:
+	case service.Spec.Type == corev1.ServiceTypeLoadBalancer:
+		return withPort(observe.LoadBalancerAddress(service), game.Port), nil
+	case service.Spec.Type == corev1.ServiceTypeNodePort:
+		return observe.NodeEndpoint(ctx, r.Client, ready[0].Spec.NodeName, game.NodePort)
+	}
+	// During a rollout, some pods may have a different host port, or no host port.
+	for _, pod := range ready {
+		if port := podspec.HostPortOf(pod); port != 0 {
+			return observe.NodeEndpoint(ctx, r.Client, pod.Spec.NodeName, port)
 		}
 	}
 	return "", nil
+}
+
+// withPort adds a port that Minecraft's clients would not use by default.
+func withPort(host string, port int32) string {
+	if host == "" || port == podspec.ProxyPort {
+		return host
+	}
+	return net.JoinHostPort(host, strconv.Itoa(int(port)))
 }

@@ -12,7 +12,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
-	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
@@ -37,7 +36,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 		Watches(&v1alpha1.ProxyGroup{}, kube.RecheckStatus()).
 		Owns(&corev1.Pod{}).
 		Owns(&corev1.Service{}).
-		Owns(&policyv1.PodDisruptionBudget{}, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
+		Owns(&policyv1.PodDisruptionBudget{}, builder.WithPredicates(kube.ChildChanged())).
 		Watches(&corev1.Pod{}, kube.EnqueueFormerGroup()).
 		Watches(&corev1.Service{}, kube.EnqueueFormerGroup()).
 		Watches(&policyv1.PodDisruptionBudget{}, kube.EnqueueFormerGroup()).

@@ -29,6 +29,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/manager/status"
 	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 	"github.com/spawnery/spawnery-operator/internal/objects/crashes"
 )
@@ -103,6 +104,8 @@ type Reconciler struct {
 	versions  expectations.Versions
 	writes    writeLimits
 	evictions evictions.Backoff
+	// failing reports the writes that keep failing.
+	failing status.FailingWrites
 	// resizeRetries limits how often a rejected claim resize is retried.
 	resizeRetries throttle.Pacer
 	// recordedCrashes holds the record that was last written for each Server.
@@ -141,6 +144,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, server *v1alpha1.Server) (ct
 	outcome := result.Run(ctx, rs, r.steps())
 	if rs.released {
 		r.writes.forget(server.UID)
+		r.failing.Forget(server.UID)
 		r.recordedCrashes.Delete(server.UID)
 		r.trials.Delete(server.UID)
 		r.finalPods.Delete(rs.podUID)

@@ -36,6 +36,7 @@ func (r *Reconciler) report(ctx context.Context, rs *reconcileState, outcome res
 	previous := rs.server.Status
 	conditions := status.NewConditions(previous.Conditions, rs.server.Generation, rs.observed.now)
 	reportAccepted(conditions, rs, outcome)
+	r.failing.Report(conditions, rs.server.UID, outcome.Err)
 	reportReady(conditions, rs)
 	if !reportSecretMismatch(conditions, rs) {
 		r.reportForwarding(conditions, rs)

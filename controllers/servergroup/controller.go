@@ -33,6 +33,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/scaling"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/manager/status"
 	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
@@ -93,6 +94,7 @@ type Reconciler struct {
 
 	writes   expectations.Tracker
 	budgets  pdb.Reconciler
+	failing  status.FailingWrites
 	digests  observe.Digests
 	versions expectations.Versions
 	limits   writeLimits
@@ -160,7 +162,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ServerGroup)
 	r.Metrics.RecordWorlds(group, decided.Worlds.Status, observed.now)
 	// The NetworkPolicy is written before any Server is created. Its outcome is merged after the
 	// outcome of act, so that a problem with the Servers takes precedence in the status.
-	exposer := exposure.Reconciler{Client: r.Client, Live: r.Live, Owner: fieldOwner, Manager: r.Manager}
+	exposer := exposure.Reconciler{Clients: r.clients(), Manager: r.Manager}
 	policyOutcome := exposer.Policy(ctx, group, observed.Network, observed.pods)
 	outcome := result.Join(observed.mode.act(ctx, &decided), policyOutcome, r.protect(ctx, group, observed), exposer.Service(ctx, group, observed.Network),
 		exposer.Direct(ctx, exposure.Members{Now: observed.now, Group: observed.exposed(), Network: observed.Network, Pods: observed.pods}))
@@ -175,6 +177,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ServerGroup)
 func (r *Reconciler) forget(group client.Object) {
 	r.writes.Forget(group.GetUID())
 	r.budgets.Forget(group.GetUID())
+	r.failing.Forget(group.GetUID())
 	r.boostRefusals.Delete(group.GetUID())
 	r.trials.Delete(group.GetUID())
 	r.versions.Forget(group.GetUID())

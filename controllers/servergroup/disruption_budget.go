@@ -7,11 +7,16 @@ import (
 	"slices"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/owned"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/pdb"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
@@ -23,7 +28,7 @@ import (
 // unknown player count is occupied. protect also runs when the Network is missing, because the
 // servers keep their players.
 func (r *Reconciler) protect(ctx context.Context, group *v1alpha1.ServerGroup, observed observation) result.Outcome {
-	due, err := r.budgets.Reconcile(ctx, pdb.Clients{Client: r.Client, Live: r.Live, Owner: fieldOwner}, pdb.Group{
+	due, err := r.budgets.Reconcile(ctx, r.clients(), pdb.Group{
 		UID:    group.UID,
 		Pods:   observed.podOccupancies(),
 		Budget: func(occupied int32) *policyv1.PodDisruptionBudget { return podspec.BuildServerBudget(group, occupied) },
@@ -72,4 +77,27 @@ func (o observation) nextVacancy() time.Time {
 		first = model.Earliest(first, o.servers[i].ClearsAt(o.now))
 	}
 	return first
+}
+
+// occupancyChanged accepts the pod updates after which the budget or the pod's marks may be wrong, such as
+// the removal of the label by hand.
+func occupancyChanged() predicate.Predicate {
+	return kube.Changed(func(before, after *corev1.Pod) bool {
+		was := naming.OccupancyOf(before)
+		return naming.HasOccupancy(before, was) != naming.HasOccupancy(after, was)
+	})
+}
+
+// persistentGroupOfPod enqueues the group of a server's pod, unless that group has a resync.
+func (r *Reconciler) persistentGroupOfPod(ctx context.Context, pod client.Object) []reconcile.Request {
+	var group v1alpha1.ServerGroup
+	key := client.ObjectKey{Namespace: pod.GetNamespace(), Name: pod.GetLabels()[naming.LabelGroup]}
+	if pod.GetLabels()[naming.LabelRole] != string(naming.RoleServer) || r.Client.Get(ctx, key, &group, client.UnsafeDisableDeepCopy) != nil || group.IsEphemeral() {
+		return nil
+	}
+	return []reconcile.Request{{NamespacedName: key}}
+}
+
+func (r *Reconciler) clients() owned.Clients {
+	return owned.Clients{Client: r.Client, Live: r.Live, Owner: fieldOwner}
 }

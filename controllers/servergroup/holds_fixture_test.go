@@ -212,7 +212,7 @@ func reconcileOnce(t *testing.T, c cluster, m members) reconciled {
 		t.Fatal(err)
 	}
 	decided := observed.mode.decide(in)
-	status, _ := nextStatus(group, observed, decided, result.Continue())
+	status, _ := new(Reconciler).nextStatus(group, observed, decided, result.Continue())
 	c.identity, c.lastStart, c.allowed = status.IdentitySource, status.LastStart, status.AllowedVersion
 	c.answered, c.registered = status.Game.Version, status.FirstRegisteredAt != nil
 	done := reconciled{

@@ -39,7 +39,7 @@ func (r *Reconciler) report(
 		return result.StaleCacheDelay, outcome.Err
 	}
 	previous := group.Status
-	status, conditions := nextStatus(group, observed, decided, outcome)
+	status, conditions := r.nextStatus(group, observed, decided, outcome)
 	due := outageRecheck(group, status, &observed)
 	// The decision neither causes nor hastens a write. It is written together with other changes.
 	previous.Decision = status.Decision
@@ -64,11 +64,12 @@ func (r *Reconciler) report(
 	return due, outcome.Err
 }
 
-func nextStatus(
+func (r *Reconciler) nextStatus(
 	group *v1alpha1.ServerGroup, observed observation, decided plan.Plan, outcome result.Outcome,
 ) (v1alpha1.ServerGroupStatus, *status.Conditions) {
 	conditions := status.NewConditions(group.Status.Conditions, group.Generation, observed.now)
 	reportAccepted(conditions, group, observed, outcome)
+	r.failing.Report(conditions, group.UID, outcome.Err)
 	reportIgnoredFields(conditions, group)
 	reportSize(conditions, observed, decided)
 	reportBlocked(conditions, group, observed, decided)

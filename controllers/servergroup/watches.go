@@ -54,8 +54,8 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes, seats source.Sour
 		Watches(&v1alpha1.ServerGroup{}, r.forgetOnDelete()).
 		Watches(&v1alpha1.ServerGroup{}, kube.RecheckStatus(), builder.WithPredicates(withoutResync())).
 		Owns(&v1alpha1.Server{}, builder.WithPredicates(moreThanPlayersChanged())).
-		Owns(&policyv1.PodDisruptionBudget{}, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
-		Owns(&networkingv1.NetworkPolicy{}, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
+		Owns(&policyv1.PodDisruptionBudget{}, builder.WithPredicates(kube.ChildChanged())).
+		Owns(&networkingv1.NetworkPolicy{}, builder.WithPredicates(kube.ChildChanged())).
 		Owns(&corev1.Service{}).
 		Watches(&corev1.Service{}, kube.EnqueueFormerGroup()).
 		Watches(&v1alpha1.Server{}, kube.EnqueueFormerGroup()).
@@ -63,6 +63,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes, seats source.Sour
 		Watches(&networkingv1.NetworkPolicy{}, kube.EnqueueFormerGroup()).
 		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(groupForWaitingPod)).
 		Watches(&corev1.Pod{}, kube.EnqueueNamed(groupOfFilesPod)).
+		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(r.persistentGroupOfPod), builder.WithPredicates(occupancyChanged())).
 		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(r.groupsThatNeedProxies), builder.WithPredicates(proxyDeleted())).
 		Watches(&v1alpha1.ProxyGroup{}, handler.EnqueueRequestsFromMapFunc(r.groupsThatNeedProxies), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		Watches(&v1alpha1.JoinRule{}, handler.EnqueueRequestsFromMapFunc(r.groupsForAllowlist)).

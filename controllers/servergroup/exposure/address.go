@@ -16,6 +16,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
@@ -35,7 +36,7 @@ func Observe(ctx context.Context, reader client.Reader, m Members) (Addresses, e
 	for _, name := range servicesOf(m.Group.ServerGroup) {
 		service, err := observe.Get[corev1.Service](ctx, reader, "service", client.ObjectKey{Namespace: m.Group.Namespace, Name: name}, client.UnsafeDisableDeepCopy)
 		switch {
-		case service == nil || !kube.OwnedBy(service, m.Group.UID) || len(service.Spec.Ports) == 0:
+		case service == nil || !kube.OwnedBy(service, m.Group.UID):
 		case service.Spec.Type == corev1.ServiceTypeLoadBalancer && observe.LoadBalancerAddress(service) == "":
 			found.pending = append(found.pending, name)
 		case name == naming.ExposedName(m.Group.Name):
@@ -61,7 +62,10 @@ func servicesOf(group *v1alpha1.ServerGroup) []string {
 
 // gameAddress names the game's own node for a node port, because the policy Local closes it on the others.
 func (m Members) gameAddress(ctx context.Context, reader client.Reader, service *corev1.Service) (string, error) {
-	game := service.Spec.Ports[0]
+	game := podspec.GamePortOf(service)
+	if game.Port == 0 {
+		return "", nil
+	}
 	if service.Spec.Type != corev1.ServiceTypeNodePort {
 		host := cmp.Or(observe.LoadBalancerAddress(service), service.Name+"."+service.Namespace+".svc")
 		return net.JoinHostPort(host, strconv.Itoa(int(game.Port))), nil

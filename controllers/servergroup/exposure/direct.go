@@ -13,6 +13,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/owned"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
@@ -44,11 +45,10 @@ func (r Reconciler) Direct(ctx context.Context, m Members) result.Outcome {
 	if login != naming.NoLogin {
 		pods = slices.Collect(maps.Values(m.Pods))
 	}
-	return result.Join(
-		closed,
-		kube.OutcomeOfWrite(r.syncService(ctx, m.Group.ServerGroup, name, podspec.BuildExposedService(m.Group.ServerGroup, login)), v1alpha1.ReasonServiceRefused),
-		kube.OutcomeOfWrite(r.syncPolicy(ctx, m.Group.ServerGroup, name, podspec.BuildExposedPolicy(m.Network, m.Group.ServerGroup, login, pods...)), v1alpha1.ReasonPolicyRefused),
-	)
+	group := m.Group.ServerGroup
+	serviceErr := owned.SyncOrDelete(ctx, r.Clients, group, name, podspec.BuildExposedService(group, login))
+	policyErr := owned.SyncOrDelete(ctx, r.Clients, group, name, podspec.BuildExposedPolicy(m.Network, group, login, pods...))
+	return result.Join(closed, kube.OutcomeOfWrite(serviceErr, v1alpha1.ReasonServiceRefused), kube.OutcomeOfWrite(policyErr, v1alpha1.ReasonPolicyRefused))
 }
 
 // decideLogin returns which pods direct players may reach, and the problem to report.

@@ -45,26 +45,6 @@ func ApplyStatus[S any](ctx context.Context, c client.Client, owner client.Field
 	return nil
 }
 
-// ApplyChild updates the existing object child with server-side apply. It takes the labels,
-// annotations, owner references and spec from wanted. Fields of other field owners are kept.
-func ApplyChild(ctx context.Context, c client.Client, owner client.FieldOwner, child, wanted client.Object) error {
-	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(wanted)
-	if err != nil {
-		return fmt.Errorf("render %s: %w", client.ObjectKeyFromObject(wanted), err)
-	}
-	applied := &unstructured.Unstructured{Object: fields}
-	kind, err := apiutil.GVKForObject(wanted, c.Scheme())
-	if err != nil {
-		return fmt.Errorf("find the kind of %s: %w", client.ObjectKeyFromObject(wanted), err)
-	}
-	applied.SetGroupVersionKind(kind)
-	applied.SetUID(child.GetUID())
-	unstructured.RemoveNestedField(applied.Object, "metadata", "creationTimestamp")
-	unstructured.RemoveNestedField(applied.Object, "status")
-	err = c.Apply(ctx, client.ApplyConfigurationFromUnstructured(applied), owner, client.ForceOwnership)
-	return Wrap(err, "apply %s", client.ObjectKeyFromObject(wanted))
-}
-
 // MergePatch is a client.Patch with the content of a JSON merge patch. A nil value removes a field.
 type MergePatch map[string]any
 

@@ -62,12 +62,18 @@ func OutcomeOfCreate(err error) result.Outcome {
 func OutcomeOfWrite(err error, reason string) result.Outcome {
 	rejection := RejectionReason(err)
 	switch {
-	case errors.Is(err, ErrNameTaken), rejection == v1alpha1.ReasonPodRefused:
+	case errors.Is(err, ErrNameTaken), IsRefused(err):
 		return result.Wait(RejectedRetryDelay, reason, err.Error())
 	case rejection == "":
 		return result.FromError(err)
 	}
 	return result.Wait(RejectedRetryDelay, rejection, err.Error())
+}
+
+// IsRefused reports whether validation or admission has refused an object. A webhook's denial has the
+// code 400 unless it sets another (k8s.io/apiserver v0.37.2, pkg/admission/plugin/webhook/errors).
+func IsRefused(err error) bool {
+	return RejectionReason(err) == v1alpha1.ReasonPodRefused || apierrors.IsBadRequest(err)
 }
 
 // CreateChild creates child. If the name is taken, it reads the existing object into child, using

@@ -3,6 +3,8 @@
 package kube
 
 import (
+	"maps"
+
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
@@ -29,6 +31,14 @@ func SpecChanged() predicate.Predicate {
 		return e.ObjectOld.GetDeletionTimestamp() == nil && e.ObjectNew.GetDeletionTimestamp() != nil
 	}}
 	return predicate.Or(predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{}, deleted)
+}
+
+// ChildChanged accepts updates that change the spec, the labels or the owners of an object.
+func ChildChanged() predicate.Predicate {
+	return Changed(func(before, after client.Object) bool {
+		return before.GetGeneration() != after.GetGeneration() || !maps.Equal(before.GetLabels(), after.GetLabels()) ||
+			!equality.Semantic.DeepEqual(before.GetOwnerReferences(), after.GetOwnerReferences())
+	})
 }
 
 // PodProgressed accepts pod updates that change the node, the phase, the readiness or the sandbox's

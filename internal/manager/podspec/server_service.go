@@ -4,7 +4,6 @@ package podspec
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -50,27 +49,4 @@ func buildService(group *v1alpha1.ServerGroup, name string, configured v1alpha1.
 		})
 	}
 	return service
-}
-
-// UpdatedServerService returns a copy of an existing Service with the settings of desired. It keeps
-// the node ports that the cluster has chosen, and the annotations of other clients.
-func UpdatedServerService(existing, desired *corev1.Service) *corev1.Service {
-	updated := existing.DeepCopy()
-	updated.Annotations = naming.ReplaceKeys(existing.Annotations, desired.Annotations, StaleAnnotations(existing, desired)...)
-	spec := &updated.Spec
-	spec.Type, spec.ExternalTrafficPolicy = desired.Spec.Type, desired.Spec.ExternalTrafficPolicy
-	spec.Selector, spec.Ports = maps.Clone(desired.Spec.Selector), slices.Clone(desired.Spec.Ports)
-	// A webhook may have set the class of a load balancer that names none.
-	if desired.Spec.LoadBalancerClass != nil || spec.Type != corev1.ServiceTypeLoadBalancer {
-		spec.LoadBalancerClass = desired.Spec.LoadBalancerClass
-	}
-	if spec.Type == corev1.ServiceTypeClusterIP {
-		return updated
-	}
-	for _, old := range existing.Spec.Ports {
-		if at := slices.IndexFunc(spec.Ports, func(p corev1.ServicePort) bool { return p.Name == old.Name }); at >= 0 {
-			spec.Ports[at].NodePort = cmp.Or(spec.Ports[at].NodePort, old.NodePort)
-		}
-	}
-	return updated
 }

@@ -18,9 +18,6 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
-// EntryPortPrefix starts the name of each Service port that belongs to an entry of spec.upstream.
-const EntryPortPrefix = "entry-"
-
 // BuildService builds the Service of a ProxyGroup.
 func BuildService(group *v1alpha1.ProxyGroup) *corev1.Service {
 	meta := ownedMeta(KindProxyGroup, group, naming.ProxyServiceName(group.Name))
@@ -41,17 +38,23 @@ func BuildService(group *v1alpha1.ProxyGroup) *corev1.Service {
 	// The target is a number, because the pods declare no such port. A new entry would replace them.
 	for _, entry := range group.Spec.Upstream.Entries {
 		service.Spec.Ports = append(service.Spec.Ports, corev1.ServicePort{
-			Name: fmt.Sprint(EntryPortPrefix, entry.Port), Protocol: corev1.ProtocolTCP, Port: entry.Port, TargetPort: intstr.FromInt32(entry.Port),
+			Name: fmt.Sprint("entry-", entry.Port), Protocol: corev1.ProtocolTCP, Port: entry.Port, TargetPort: intstr.FromInt32(entry.Port),
 		})
 	}
 	applyExpose(&service.Spec, group.Spec.Expose)
-	// If ipFamilyPolicy is unset, the API server keeps the value that an existing Service has
-	// (Kubernetes 1.37, initIPFamilyFields in pkg/registry/core/service/storage).
 	if policy := group.Spec.Expose.IPFamilyPolicy; policy != "" {
 		service.Spec.IPFamilyPolicy = new(corev1.IPFamilyPolicy(policy))
 	}
 	service.Annotations = copiedAnnotations(group.Spec.Expose.LoadBalancer.Annotations)
 	return service
+}
+
+// GamePortOf returns the port of a Service that players connect to, or the zero value.
+func GamePortOf(service *corev1.Service) corev1.ServicePort {
+	if at := slices.IndexFunc(service.Spec.Ports, func(port corev1.ServicePort) bool { return port.Name == gamePortName }); at >= 0 {
+		return service.Spec.Ports[at]
+	}
+	return corev1.ServicePort{}
 }
 
 // copiedAnnotations returns the annotations of a Service: the configured ones, and a list of their keys.

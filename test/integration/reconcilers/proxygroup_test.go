@@ -182,7 +182,7 @@ var _ = Describe("A ProxyGroup", Label("proxygroup"), func() {
 		f.create(foreign)
 		f.startProxies(1)
 		Expect(f.get.proxyGroupCondition("Accepted")).To(HavePrefix(
-			"False BudgetRefused: poddisruptionbudget front-proxy exists and does not belong to this group; delete that budget"))
+			"False BudgetRefused: poddisruptionbudget front-proxy exists and does not belong to this group; delete the PodDisruptionBudget"))
 		f.delete(foreign)
 		f.reconcileAndExpect(proxyGroupKind, "front", "Accepted", "True")
 	})

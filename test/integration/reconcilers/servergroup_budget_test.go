@@ -90,7 +90,7 @@ var _ = Describe("The PodDisruptionBudget of a ServerGroup", Label("servergroup"
 		f.agents.report(names[0], 1)
 		result := f.reconcile(serverGroupKind, "hub")
 		Expect(f.get.groupCondition("hub", "Accepted")).To(HavePrefix(
-			"False BudgetRefused: poddisruptionbudget hub-server exists and does not belong to this group; delete that budget"))
+			"False BudgetRefused: poddisruptionbudget hub-server exists and does not belong to this group; delete the PodDisruptionBudget"))
 		Expect(result.RequeueAfter).To(BeNumerically(">", 0))
 		Expect(f.get.occupiedPods(naming.RoleServer)).To(HaveLen(1), "the pod is labelled even without a budget")
 		Expect(hubBudget().Spec).To(Equal(foreign.Spec))

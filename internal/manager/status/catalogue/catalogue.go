@@ -42,10 +42,10 @@ func Conditions() []Entry {
 	var rows []Entry
 	for _, part := range [][]Entry{
 		networkConditions(), health("Network"),
-		proxyGroupConditions(), logins("ProxyGroup"), proxyProtocol("ProxyGroup"), startBlocked("ProxyGroup"), health("ProxyGroup"),
-		serverGroupConditions(), joinable("ServerGroup"), serverStartBlocked("ServerGroup"), schedules("ServerGroup"), sleep("ServerGroup"), assignments("ServerGroup"), health("ServerGroup"),
-		serverConditions(),
-		externalServerConditions(), joinable("ExternalServer"), health("ExternalServer"),
+		proxyGroupConditions(), logins("ProxyGroup"), proxyProtocol("ProxyGroup"), startBlocked("ProxyGroup"), synced("ProxyGroup"), health("ProxyGroup"),
+		serverGroupConditions(), joinable("ServerGroup"), serverStartBlocked("ServerGroup"), schedules("ServerGroup"), sleep("ServerGroup"), assignments("ServerGroup"), synced("ServerGroup"), health("ServerGroup"),
+		serverConditions(), synced("Server"),
+		externalServerConditions(), joinable("ExternalServer"), synced("ExternalServer"), health("ExternalServer"),
 		backupConditions(), health("Backup"), restoreConditions(), health("Restore"),
 	} {
 		rows = append(rows, part...)
@@ -144,8 +144,8 @@ func proxyGroupConditions() []Entry {
 		isFalse(v1alpha1.ReasonPodRefused, Error, "The API server rejected a pod, or a value in the spec cannot be read. The message contains the error."),
 		isFalse(v1alpha1.ReasonPodEvicted, Error, podEvicted).temporary(),
 		isFalse(v1alpha1.ReasonQuotaExceeded, Error, "A pod or the Service would exceed a ResourceQuota of the namespace."),
-		isFalse(v1alpha1.ReasonServiceRefused, Error, "The name or port of the Service is already in use. The message gives the conflict."),
-		isFalse(v1alpha1.ReasonBudgetRefused, Error, "The PodDisruptionBudget could not be created, so a node drain may disconnect players. The message gives the cause."),
+		isFalse(v1alpha1.ReasonServiceRefused, Error, "The Service could not be written, for example because its name or port is in use. The message gives the cause."),
+		isFalse(v1alpha1.ReasonBudgetRefused, Error, "The PodDisruptionBudget could not be written, so a node drain may disconnect players. The message gives the cause."),
 		isFalse(v1alpha1.ReasonNamespaceNotPrepared, Warning, "The ServiceAccounts and the channel ConfigMap do not exist in the namespace yet.").temporary(),
 		isFalse(v1alpha1.ReasonNamespaceTerminating, Error, "The namespace is being deleted, so no objects can be created in it."),
 		isFalse(v1alpha1.ReasonPermissionDenied, Error, "The operator lacks a permission. The message contains the API server's error."),
@@ -231,9 +231,9 @@ func serverGroupConditions() []Entry {
 			"message names the layer and the alternatives."),
 		isFalse(v1alpha1.ReasonVersionHeld, Error, "A change of `VERSION` is held for confirmation, and other pod settings have changed too. Running servers are kept, and no world starts."),
 		isFalse(v1alpha1.ReasonServerNameTaken, Error, "A Server of another group already has the name that this group needs for one of its servers. The message names that Server."),
-		isFalse(v1alpha1.ReasonBudgetRefused, Error, "The PodDisruptionBudget could not be created, so a node drain may disconnect players. The message gives the cause."),
+		isFalse(v1alpha1.ReasonBudgetRefused, Error, "The PodDisruptionBudget could not be written, so a node drain may disconnect players. The message gives the cause."),
 		isFalse(v1alpha1.ReasonServiceRefused, Error, "The Service of spec.service or spec.expose could not be written. The servers keep running. The message gives the cause."),
-		isFalse(v1alpha1.ReasonPolicyRefused, Error, "The NetworkPolicy could not be created, so clients other than the proxies may reach the servers. The message gives the cause."),
+		isFalse(v1alpha1.ReasonPolicyRefused, Error, "The NetworkPolicy could not be written, so clients other than the proxies may reach the servers. The message gives the cause."),
 		isFalse(v1alpha1.ReasonQuotaExceeded, Error, "A Server, or the next pod of a running world, would exceed a ResourceQuota of the namespace."),
 		isFalse(v1alpha1.ReasonNamespaceTerminating, Error, "The namespace is being deleted, so no objects can be created in it."),
 		isFalse(v1alpha1.ReasonPermissionDenied, Error, "The operator lacks a permission. The message contains the API server's error."),

@@ -18,7 +18,7 @@ func externalServerConditions() []Entry {
 			isFalse(v1alpha1.ReasonNetworkNotAccepted, Warning, "The Network is not accepted. If the agent pod is already running, it is kept.").temporary(),
 			isFalse(v1alpha1.ReasonPodEvicted, Error, podEvicted).temporary(),
 			isFalse(v1alpha1.ReasonNameTaken, Error, "A group, a world or a server already uses the ExternalServer's name, and takes precedence. The message identifies that group, world or server."),
-			isFalse(v1alpha1.ReasonPodRefused, Error, "The agent pod, its NetworkPolicy or its PodDisruptionBudget cannot be created. The message gives the cause."),
+			isFalse(v1alpha1.ReasonPodRefused, Error, "The agent pod, its NetworkPolicy or its PodDisruptionBudget cannot be written. The message gives the cause."),
 		),
 		entries(kind, v1alpha1.ConditionReachable,
 			isTrue(v1alpha1.ReasonAnswering, None, "The server answers the agent's pings."),

@@ -27,6 +27,7 @@ var headlines = map[string]string{
 	v1alpha1.ReasonServiceRefused:            "The Service cannot be created, for example because its port is taken.",
 	v1alpha1.ReasonBudgetRefused:             "Players are not protected from a node drain.",
 	v1alpha1.ReasonPolicyRefused:             "The servers are not protected by their NetworkPolicy.",
+	v1alpha1.ReasonWriteFailing:              "The manager cannot apply its changes.",
 	v1alpha1.ReasonNamespaceTerminating:      "The namespace is being deleted.",
 	v1alpha1.ReasonPermissionDenied:          "The operator lacks a permission.",
 	v1alpha1.ReasonInvalidMount:              "A mount in the spec is invalid.",
