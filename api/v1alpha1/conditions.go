@@ -69,6 +69,9 @@ const (
 	ConditionOnlineModeSettled = "OnlineModeSettled"
 	// ConditionJoinRulesEnforced indicates whether the proxies enforce all JoinRules of a Network.
 	ConditionJoinRulesEnforced = "JoinRulesEnforced"
+	// ConditionReferencesResolved is False while a Network or one of its members names a group that does
+	// not exist, and is absent otherwise. Its reason is ReasonGroupNotFound.
+	ConditionReferencesResolved = "ReferencesResolved"
 	// ConditionSynced is False while the operator's writes for an object keep failing, and is absent otherwise.
 	ConditionSynced = "Synced"
 	// ConditionChannelDegraded indicates whether most agents have stopped reporting to the manager.

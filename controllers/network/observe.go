@@ -39,6 +39,8 @@ type observation struct {
 	rules         []v1alpha1.JoinRule
 	rulesDigest   string
 	privateWorlds []*agentv1alpha1.PrivateWorld
+	// assignedGroups are the groups that the namespace's WorldAssignments name.
+	assignedGroups []string
 	// proxiesWithoutRules are the connected proxies that are too old to enforce rules.
 	proxiesWithoutRules []string
 	// signers are the proxies that may lack the ticket key.
@@ -73,7 +75,7 @@ func (r *Reconciler) observe(ctx context.Context, network *v1alpha1.Network) (ob
 	observed.networks = networks.Items
 	return observed, errors.Join(
 		r.observeMembers(ctx, network, &observed), r.observePods(ctx, network, &observed),
-		r.observeRules(ctx, network, &observed), r.observePrivateWorlds(ctx, &observed),
+		r.observeRules(ctx, network, &observed), r.observePrivateWorlds(ctx, network, &observed),
 	)
 }
 

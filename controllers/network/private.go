@@ -5,13 +5,18 @@ package network
 import (
 	"context"
 
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 )
 
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=worldassignments,verbs=get;list;watch
 
 // observePrivateWorlds lists the worlds that have a valid assignment. The groups and Servers must have been observed.
-func (r *Reconciler) observePrivateWorlds(ctx context.Context, observed *observation) error {
+func (r *Reconciler) observePrivateWorlds(ctx context.Context, network *v1alpha1.Network, observed *observation) error {
+	var err error
+	if observed.assignedGroups, err = r.Assignments.Groups(ctx, r.Client, network.Namespace); err != nil {
+		return err
+	}
 	for i := range observed.serverGroups {
 		group := &observed.serverGroups[i]
 		if !group.HasPrivateWorlds() {

@@ -72,6 +72,7 @@ func (r *Reconciler) nextConditions(network *v1alpha1.Network, observed observat
 		reportTickets(conditions, network, observed.signers, decided.tickets)
 		reportMode(conditions, decided)
 		reportRules(conditions, network, observed, acted)
+		reportReferences(conditions, network, observed)
 		reportChannel(conditions, decided)
 	}
 	reportHealth(conditions)

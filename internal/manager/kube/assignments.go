@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
@@ -58,6 +59,20 @@ func (a Assignments) ListWithClaims(
 	}
 	own := slices.DeleteFunc(assignments.Items, func(item v1alpha1.WorldAssignment) bool { return item.Spec.GroupRef.Name != group.Name })
 	return own, claims.Items, Wrap(err, "list the assignments and claims of group %s", group.Name)
+}
+
+// Groups returns the names of the groups that the assignments of a namespace refer to.
+func (a Assignments) Groups(ctx context.Context, reader client.Reader, namespace string) ([]string, error) {
+	if !a.Available() {
+		return nil, nil
+	}
+	var list v1alpha1.WorldAssignmentList
+	err := reader.List(ctx, &list, client.InNamespace(namespace), client.UnsafeDisableDeepCopy)
+	names := sets.New[string]()
+	for i := range list.Items {
+		names.Insert(list.Items[i].Spec.GroupRef.Name)
+	}
+	return sets.List(names), Wrap(err, "list the assignments of namespace %s", namespace)
 }
 
 // WithTitle returns a group's assignments that have a title. Only the API server can select them.

@@ -41,7 +41,7 @@ type Entry struct {
 func Conditions() []Entry {
 	var rows []Entry
 	for _, part := range [][]Entry{
-		networkConditions(), health("Network"),
+		networkConditions(), referencesResolved("Network"), health("Network"),
 		proxyGroupConditions(), logins("ProxyGroup"), proxyProtocol("ProxyGroup"), startBlocked("ProxyGroup"), synced("ProxyGroup"), health("ProxyGroup"),
 		serverGroupConditions(), joinable("ServerGroup"), serverStartBlocked("ServerGroup"), schedules("ServerGroup"), sleep("ServerGroup"), assignments("ServerGroup"), synced("ServerGroup"), health("ServerGroup"),
 		serverConditions(), synced("Server"),
