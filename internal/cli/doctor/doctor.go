@@ -25,6 +25,7 @@ var checks = []struct {
 	{"manager", checkManagers, "The manager runs."},
 	{"certificates", perNamespace(checkCertificates), "The pods have a valid CA certificate for the manager."},
 	{"images", perNamespace(checkImages), "No server or proxy has a failed image pull."},
+	{"references", perNamespace(checkReferences), "The Secrets, ConfigMaps and claims that the specs name exist."},
 	{"storage", perNamespace(checkStorage), "Every world has the storage class and the volume that it needs."},
 	{"backups", perNamespace(checkBackups), "No group reports a failed or missed backup."},
 	{"quotas", perNamespace(checkQuotas), "The quotas allow one more pod for each group."},
@@ -77,9 +78,9 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "doctor [-n NAMESPACE | -A] [--velocity-config FILE]",
 		Short: "Check the installation and suggest a fix for each problem",
-		Long: "Checks the CRDs, the manager and its roles, certificates, images, storage classes, backups, quotas,\n" +
-			"Pod Security, Service addresses, games, the platform, versions and the errors that status reports.\n" +
-			"It does not change anything or read Secrets.\n" +
+		Long: "Checks the CRDs, the manager and its roles, certificates, images, references, storage classes, backups,\n" +
+			"quotas, Pod Security, Service addresses, games, the platform, versions and the errors that status reports.\n" +
+			"It does not change anything. Of the Secrets that a spec names, it requests only the metadata.\n" +
 			"A check that you lack permission to run is shown as skipped. The exit code is 1 if a check fails.",
 		Example:           "  kubectl spawnery doctor -n minecraft\n  kubectl spawnery doctor -A -o json",
 		Args:              cluster.Arguments(),

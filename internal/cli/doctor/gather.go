@@ -70,6 +70,8 @@ type Namespace struct {
 	Quotas    installation.Many[corev1.ResourceQuota]
 	Channel   installation.One[corev1.ConfigMap]
 	Trials    []trial
+	// Targets holds what is known about the Secrets, ConfigMaps and claims that the specs name.
+	Targets map[target]lookup
 	// Own is the Namespace object itself.
 	Own installation.One[corev1.Namespace]
 }
@@ -172,6 +174,7 @@ func (n *Namespace) gather(ctx context.Context, c *cluster.Client) {
 	n.Services = installation.List[corev1.Service, corev1.ServiceList](ctx, c, "services", n.Name, ours)
 	n.Quotas = installation.List[corev1.ResourceQuota, corev1.ResourceQuotaList](ctx, c, "resourcequotas", n.Name)
 	n.Channel = installation.Get[corev1.ConfigMap](ctx, c, "configmaps", client.ObjectKey{Namespace: n.Name, Name: naming.ChannelConfigMap})
+	n.Targets = lookUpTargets(ctx, c, n)
 }
 
 // group is what the checks need of a ServerGroup or a ProxyGroup.

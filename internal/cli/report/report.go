@@ -45,7 +45,7 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 		Short: "Create an archive for a bug report, without secrets",
 		Long: "Writes the versions, the findings of doctor, Spawnery's objects, their pods, claims, Services\n" +
 			"and events, and the logs of the manager, the proxies and the agents into one archive.\n" +
-			"It does not read Secrets. It keeps only text that is known to be harmless, and replaces\n" +
+			"It reads no value of a Secret. It keeps only text that is known to be harmless, and replaces\n" +
 			"players' names and IP addresses with numbers. It does not upload the archive.",
 		Example:           "  kubectl spawnery report -n minecraft\n  kubectl spawnery report -A -f report.tar.gz --tail 5000",
 		Args:              cluster.Arguments(),

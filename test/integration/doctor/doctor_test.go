@@ -77,6 +77,12 @@ func downgradeProxyGroups(ctx context.Context) {
 	DeferCleanup(applyObject, testenv.ReadManifests(GinkgoTB(), testenv.Path(GinkgoTB(), "config/crd/bases"+file))[0])
 }
 
+func useBackupSecret(ctx context.Context) {
+	GinkgoHelper()
+	DeferCleanup(patch, ours("ServerGroup", "world"), `{"spec":{"backup":null}}`)
+	patch(ctx, ours("ServerGroup", "world"), `{"spec":{"backup":{"repository":{"secretRef":{"name":"restic"}}}}}`)
+}
+
 func runImage(ctx context.Context, image string) {
 	GinkgoHelper()
 	apply(ctx, strings.ReplaceAll(manifests(ctx, "manager", system), operatorImage, image))
@@ -134,6 +140,12 @@ var _ = Describe("doctor", func() {
 			DeferCleanup(remove, core("Pod", "world-0"))
 			setStatus(ctx, core("Pod", "world-0"), `{"containerStatuses":[{"name":"server","image":"gmae","state":{"waiting":{"reason":"ErrImagePull"}}}]}`)
 		}, "failed images ServerGroup minecraft/world: Pod world-0 cannot pull image gmae"),
+		Entry("a missing Secret of a backup", func(ctx context.Context) { useBackupSecret(ctx) },
+			"failed references ServerGroup minecraft/world: spec.backup.repository.secretRef names Secret restic, which does not exist"),
+		Entry("a name that refers to no group", func(ctx context.Context) {
+			DeferCleanup(remove, ours("Network", "production"))
+			setStatus(ctx, ours("Network", "production"), condition("ReferencesResolved", "False", "GroupNotFound", "mods inherits nothing from helpers"))
+		}, "warning references Network minecraft/production: .*mods inherits nothing from helpers"),
 		Entry("a missing StorageClass", func(ctx context.Context) {
 			remove(ctx, ref("storage.k8s.io/v1", "StorageClass", "", "standard"))
 			setStatus(ctx, claim(), `{"phase":"Pending"}`)
@@ -186,6 +198,10 @@ var _ = Describe("doctor", func() {
 			expectFindings(ctx, "-n minecraft")
 		},
 		Entry("for the default installation with a quota that has room", func(ctx context.Context) { addQuota(ctx, "pods", "10", "1") }),
+		Entry("for a backup's Secret that exists", func(ctx context.Context) {
+			useBackupSecret(ctx)
+			add(ctx, `{apiVersion: v1, kind: Secret, metadata: {name: restic, namespace: minecraft}}`)
+		}),
 		Entry("for a standby", func(ctx context.Context) {
 			patch(ctx, deployment(system), `{"spec":{"replicas":2}}`)
 			setStatus(ctx, deployment(system), `{"replicas":2,"readyReplicas":2}`)
@@ -219,13 +235,14 @@ var _ = Describe("doctor", func() {
 
 	It("skips what the caller may not read, and passes only what it could read", func(ctx SpecContext) {
 		grant(ctx, "viewer", "spawnery-viewer", minecraft)
+		useBackupSecret(ctx)
 		out, err := spawnery(ctx, "doctor", "-n", minecraft, "--as", "viewer")
 		Expect(err).NotTo(HaveOccurred())
 		// These checks read only Spawnery's objects, which a viewer may list.
 		Expect(regexp.MustCompile(`(?m)^(ok|failed|warning) +\S+`).FindAllString(out, -1)).To(ConsistOf(MatchRegexp(`^ok +backups$`), MatchRegexp(`^ok +games$`), MatchRegexp(`^ok +health$`)))
 		for _, permission := range []string{
 			"get customresourcedefinitions", "list deployments in all namespaces", "get configmaps in namespace minecraft",
-			"list pods in", "list persistentvolumeclaims in", "create pods (as a dry run) in", "list services in",
+			"list pods in", "list persistentvolumeclaims in", "create pods (as a dry run) in", "list services in", "get secrets in",
 		} {
 			Expect(out).To(ContainSubstring("you are not allowed to " + permission))
 		}
@@ -243,7 +260,7 @@ var _ = Describe("doctor", func() {
 			MatchRegexp(`ok +manager`), MatchRegexp(`skipped +roles .*you are not allowed to create subjectaccessreviews`)))
 	})
 
-	It("reads no Secret and writes nothing", func(ctx SpecContext) {
+	It("requests no Secret that no spec names, and writes nothing", func(ctx SpecContext) {
 		Expect(spawnery(ctx, "doctor", "-A", "--as", "audited", "--as-group", "system:masters")).To(ContainSubstring("Failed: 0, warnings: 0, skipped: 0."))
 		Eventually(ctx, env.Calls).WithArguments(GinkgoTB(), "audited").Should(And(
 			ContainElement(HaveField("Resource", "subjectaccessreviews")),

@@ -39,6 +39,8 @@ spec:
   routing: {fallbackGroups: [world]}
   upstream: {secretRef: {name: velocity}, trustedCIDRs: [10.0.0.0/8], entries: [{name: smp, group: world, port: 25601}]}
 ---
+{apiVersion: v1, kind: Secret, metadata: {name: velocity, namespace: minecraft}}
+---
 apiVersion: v1
 kind: Service
 metadata: {name: inner-proxy, namespace: minecraft, labels: {`+naming.LabelManagedBy+`: `+naming.ManagedBy+`}}
