@@ -130,9 +130,7 @@ func currentRecord(in *Input, world *World) Record {
 		Ordinal: world.Ordinal, Claim: world.Claim, ClaimUID: world.ClaimUID, Title: world.Title, Repository: world.Repository,
 		Software: old.Software, LastSchedule: in.PreviousDue, Drill: DrillRecord{LastSchedule: in.PreviousDrillDue},
 	}
-	if old.Title == world.Title {
-		record.inheritErrors(&old)
-	}
+	record.inheritErrors(&old)
 	if in.Repository.Changed {
 		// The schedule may just have skipped the world.
 		record.LastSchedule = time.Time{}

@@ -47,8 +47,11 @@ func (p *planner) recordMisses(in *Input) {
 }
 
 // inheritErrors carries missed backups and a failed drill over to the record of another claim or
-// repository. Nothing shows yet that the change has helped.
+// repository. Nothing shows yet that the change has helped. Another title is another world.
 func (r *Record) inheritErrors(old *Record) {
+	if old.Title != r.Title {
+		return
+	}
 	if !old.MissedSince.IsZero() {
 		r.MissedSince = old.MissedSince
 		if old.Failing() {
