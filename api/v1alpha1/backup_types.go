@@ -137,6 +137,12 @@ type BackupStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Software"
 	Software WorldSoftware `json:"software,omitzero"`
 
+	// content describes the world on the claim at the time of the backup.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Content of the world"
+	Content WorldContent `json:"content,omitzero"`
+
 	// sizeBytes is the total size of the snapshot's files.
 	//
 	// +optional

@@ -52,6 +52,8 @@ const (
 	ConditionRestartScheduled = "RestartScheduled"
 	// ConditionSleepReady indicates whether the worlds of a group can sleep and wake as spec.sleep says.
 	ConditionSleepReady = "SleepReady"
+	// ConditionWorldsIntact is False while a world of a group is lost, and is absent otherwise.
+	ConditionWorldsIntact = "WorldsIntact"
 	// ConditionAssignmentsEnforced indicates whether each WorldAssignment of a group gives its players a world.
 	ConditionAssignmentsEnforced = "AssignmentsEnforced"
 	// ConditionNamespacePrepared indicates whether the namespace has the ServiceAccounts and the
@@ -316,6 +318,9 @@ const (
 	ReasonDuplicateTitle   = "DuplicateTitle"
 	ReasonNoPrivateWorlds  = "NoPrivateWorlds"
 )
+
+// ReasonWorldShrunk is a reason of the WorldsIntact condition, which also uses ReasonClaimLost.
+const ReasonWorldShrunk = "WorldShrunk"
 
 // Reasons of the SleepReady condition. It also uses ReasonInvalidSchedule.
 const (

@@ -235,6 +235,12 @@ type ServerGroupStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Worlds"
 	Worlds []WorldStatus `json:"worlds,omitempty"`
 
+	// integrity lists the worlds of a Persistent group that were lost.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Integrity of the worlds"
+	Integrity WorldIntegrity `json:"integrity,omitzero"`
+
 	// boostSchedules has the state of each entry of spec.scaling.schedules.
 	//
 	// +optional

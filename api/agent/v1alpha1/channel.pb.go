@@ -2313,6 +2313,8 @@ type ServerReport struct {
 	Game *GameVersion `protobuf:"bytes,18,opt,name=game,proto3" json:"game,omitempty"`
 	// The file system that holds a persistent world. It is unset if the agent cannot measure it.
 	Disk *DiskUsage `protobuf:"bytes,160,opt,name=disk,proto3" json:"disk,omitempty"`
+	// The main world of a persistent server. It is unset until the agent has measured it.
+	Content *WorldContent `protobuf:"bytes,161,opt,name=content,proto3" json:"content,omitempty"`
 	// The errors in the game's files. It is unset if there has been none since the agent started.
 	GameErrors *GameErrors `protobuf:"bytes,170,opt,name=game_errors,json=gameErrors,proto3" json:"game_errors,omitempty"`
 	// What a game that is not ready is doing. It is unset if none of its fields applies.
@@ -2560,6 +2562,13 @@ func (x *ServerReport) GetDisk() *DiskUsage {
 	return nil
 }
 
+func (x *ServerReport) GetContent() *WorldContent {
+	if x != nil {
+		return x.Content
+	}
+	return nil
+}
+
 func (x *ServerReport) GetGameErrors() *GameErrors {
 	if x != nil {
 		return x.GameErrors
@@ -2671,6 +2680,92 @@ func (x *DiskUsage) GetSizeBytes() int64 {
 	return 0
 }
 
+// WorldContent is a measurement of a main world. The type of the same name in the Server's status
+// explains the fields.
+type WorldContent struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	TerrainBytes  int64                  `protobuf:"varint,1,opt,name=terrain_bytes,json=terrainBytes,proto3" json:"terrain_bytes,omitempty"`
+	Folder        string                 `protobuf:"bytes,2,opt,name=folder,proto3" json:"folder,omitempty"`
+	Id            string                 `protobuf:"bytes,3,opt,name=id,proto3" json:"id,omitempty"`
+	Imported      bool                   `protobuf:"varint,4,opt,name=imported,proto3" json:"imported,omitempty"`
+	Edit          string                 `protobuf:"bytes,5,opt,name=edit,proto3" json:"edit,omitempty"`
+	EditedBytes   int64                  `protobuf:"varint,6,opt,name=edited_bytes,json=editedBytes,proto3" json:"edited_bytes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *WorldContent) Reset() {
+	*x = WorldContent{}
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[19]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *WorldContent) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*WorldContent) ProtoMessage() {}
+
+func (x *WorldContent) ProtoReflect() protoreflect.Message {
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[19]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use WorldContent.ProtoReflect.Descriptor instead.
+func (*WorldContent) Descriptor() ([]byte, []int) {
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{19}
+}
+
+func (x *WorldContent) GetTerrainBytes() int64 {
+	if x != nil {
+		return x.TerrainBytes
+	}
+	return 0
+}
+
+func (x *WorldContent) GetFolder() string {
+	if x != nil {
+		return x.Folder
+	}
+	return ""
+}
+
+func (x *WorldContent) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *WorldContent) GetImported() bool {
+	if x != nil {
+		return x.Imported
+	}
+	return false
+}
+
+func (x *WorldContent) GetEdit() string {
+	if x != nil {
+		return x.Edit
+	}
+	return ""
+}
+
+func (x *WorldContent) GetEditedBytes() int64 {
+	if x != nil {
+		return x.EditedBytes
+	}
+	return 0
+}
+
 // GameVersion describes the Minecraft version of a game, or of the games of a group.
 type GameVersion struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2685,7 +2780,7 @@ type GameVersion struct {
 
 func (x *GameVersion) Reset() {
 	*x = GameVersion{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[19]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2697,7 +2792,7 @@ func (x *GameVersion) String() string {
 func (*GameVersion) ProtoMessage() {}
 
 func (x *GameVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[19]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2710,7 +2805,7 @@ func (x *GameVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GameVersion.ProtoReflect.Descriptor instead.
 func (*GameVersion) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{19}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *GameVersion) GetVersion() string {
@@ -2740,7 +2835,7 @@ type SaveResult struct {
 
 func (x *SaveResult) Reset() {
 	*x = SaveResult{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[20]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2752,7 +2847,7 @@ func (x *SaveResult) String() string {
 func (*SaveResult) ProtoMessage() {}
 
 func (x *SaveResult) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[20]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2765,7 +2860,7 @@ func (x *SaveResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SaveResult.ProtoReflect.Descriptor instead.
 func (*SaveResult) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{20}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *SaveResult) GetId() string {
@@ -2800,7 +2895,7 @@ type ServerOrder struct {
 
 func (x *ServerOrder) Reset() {
 	*x = ServerOrder{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[21]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2812,7 +2907,7 @@ func (x *ServerOrder) String() string {
 func (*ServerOrder) ProtoMessage() {}
 
 func (x *ServerOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[21]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2825,7 +2920,7 @@ func (x *ServerOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServerOrder.ProtoReflect.Descriptor instead.
 func (*ServerOrder) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{21}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *ServerOrder) GetOrder() isServerOrder_Order {
@@ -2971,7 +3066,7 @@ type ServerSettings struct {
 
 func (x *ServerSettings) Reset() {
 	*x = ServerSettings{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[22]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2983,7 +3078,7 @@ func (x *ServerSettings) String() string {
 func (*ServerSettings) ProtoMessage() {}
 
 func (x *ServerSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[22]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2996,7 +3091,7 @@ func (x *ServerSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServerSettings.ProtoReflect.Descriptor instead.
 func (*ServerSettings) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{22}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ServerSettings) GetServer() string {
@@ -3103,7 +3198,7 @@ type Watchers struct {
 
 func (x *Watchers) Reset() {
 	*x = Watchers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[23]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3115,7 +3210,7 @@ func (x *Watchers) String() string {
 func (*Watchers) ProtoMessage() {}
 
 func (x *Watchers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[23]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3128,7 +3223,7 @@ func (x *Watchers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Watchers.ProtoReflect.Descriptor instead.
 func (*Watchers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{23}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Watchers) GetPlayers() []*Player {
@@ -3149,7 +3244,7 @@ type SaveOrder struct {
 
 func (x *SaveOrder) Reset() {
 	*x = SaveOrder{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[24]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3161,7 +3256,7 @@ func (x *SaveOrder) String() string {
 func (*SaveOrder) ProtoMessage() {}
 
 func (x *SaveOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[24]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3174,7 +3269,7 @@ func (x *SaveOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SaveOrder.ProtoReflect.Descriptor instead.
 func (*SaveOrder) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{24}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *SaveOrder) GetId() string {
@@ -3207,7 +3302,7 @@ type ProxyMessage struct {
 
 func (x *ProxyMessage) Reset() {
 	*x = ProxyMessage{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[25]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3219,7 +3314,7 @@ func (x *ProxyMessage) String() string {
 func (*ProxyMessage) ProtoMessage() {}
 
 func (x *ProxyMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[25]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3232,7 +3327,7 @@ func (x *ProxyMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxyMessage.ProtoReflect.Descriptor instead.
 func (*ProxyMessage) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{25}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *ProxyMessage) GetMessage() isProxyMessage_Message {
@@ -3434,7 +3529,7 @@ type Newcomer struct {
 
 func (x *Newcomer) Reset() {
 	*x = Newcomer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[26]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3446,7 +3541,7 @@ func (x *Newcomer) String() string {
 func (*Newcomer) ProtoMessage() {}
 
 func (x *Newcomer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[26]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3459,7 +3554,7 @@ func (x *Newcomer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Newcomer.ProtoReflect.Descriptor instead.
 func (*Newcomer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{26}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Newcomer) GetId() string {
@@ -3504,7 +3599,7 @@ type UpstreamSwitch struct {
 
 func (x *UpstreamSwitch) Reset() {
 	*x = UpstreamSwitch{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[27]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3516,7 +3611,7 @@ func (x *UpstreamSwitch) String() string {
 func (*UpstreamSwitch) ProtoMessage() {}
 
 func (x *UpstreamSwitch) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[27]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3529,7 +3624,7 @@ func (x *UpstreamSwitch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpstreamSwitch.ProtoReflect.Descriptor instead.
 func (*UpstreamSwitch) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{27}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *UpstreamSwitch) GetGroup() string {
@@ -3563,7 +3658,7 @@ type NewcomerAnswer struct {
 
 func (x *NewcomerAnswer) Reset() {
 	*x = NewcomerAnswer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[28]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3575,7 +3670,7 @@ func (x *NewcomerAnswer) String() string {
 func (*NewcomerAnswer) ProtoMessage() {}
 
 func (x *NewcomerAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[28]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3588,7 +3683,7 @@ func (x *NewcomerAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NewcomerAnswer.ProtoReflect.Descriptor instead.
 func (*NewcomerAnswer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{28}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *NewcomerAnswer) GetId() string {
@@ -3636,7 +3731,7 @@ type MakeWay struct {
 
 func (x *MakeWay) Reset() {
 	*x = MakeWay{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[29]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3648,7 +3743,7 @@ func (x *MakeWay) String() string {
 func (*MakeWay) ProtoMessage() {}
 
 func (x *MakeWay) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[29]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3661,7 +3756,7 @@ func (x *MakeWay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MakeWay.ProtoReflect.Descriptor instead.
 func (*MakeWay) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{29}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *MakeWay) GetId() string {
@@ -3710,7 +3805,7 @@ type MakeWayResult struct {
 
 func (x *MakeWayResult) Reset() {
 	*x = MakeWayResult{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[30]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3722,7 +3817,7 @@ func (x *MakeWayResult) String() string {
 func (*MakeWayResult) ProtoMessage() {}
 
 func (x *MakeWayResult) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[30]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3735,7 +3830,7 @@ func (x *MakeWayResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MakeWayResult.ProtoReflect.Descriptor instead.
 func (*MakeWayResult) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{30}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *MakeWayResult) GetId() string {
@@ -3783,7 +3878,7 @@ type TicketUse struct {
 
 func (x *TicketUse) Reset() {
 	*x = TicketUse{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[31]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3795,7 +3890,7 @@ func (x *TicketUse) String() string {
 func (*TicketUse) ProtoMessage() {}
 
 func (x *TicketUse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[31]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3808,7 +3903,7 @@ func (x *TicketUse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TicketUse.ProtoReflect.Descriptor instead.
 func (*TicketUse) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{31}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *TicketUse) GetId() string {
@@ -3837,7 +3932,7 @@ type TicketAnswer struct {
 
 func (x *TicketAnswer) Reset() {
 	*x = TicketAnswer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[32]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3849,7 +3944,7 @@ func (x *TicketAnswer) String() string {
 func (*TicketAnswer) ProtoMessage() {}
 
 func (x *TicketAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[32]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3862,7 +3957,7 @@ func (x *TicketAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TicketAnswer.ProtoReflect.Descriptor instead.
 func (*TicketAnswer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{32}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *TicketAnswer) GetId() string {
@@ -3894,7 +3989,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[33]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3906,7 +4001,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[33]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3919,7 +4014,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{33}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Handover) GetTicket() []byte {
@@ -3951,7 +4046,7 @@ type PutHandover struct {
 
 func (x *PutHandover) Reset() {
 	*x = PutHandover{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[34]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3963,7 +4058,7 @@ func (x *PutHandover) String() string {
 func (*PutHandover) ProtoMessage() {}
 
 func (x *PutHandover) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[34]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3976,7 +4071,7 @@ func (x *PutHandover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutHandover.ProtoReflect.Descriptor instead.
 func (*PutHandover) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{34}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *PutHandover) GetId() string {
@@ -4015,7 +4110,7 @@ type TakeHandover struct {
 
 func (x *TakeHandover) Reset() {
 	*x = TakeHandover{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[35]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4027,7 +4122,7 @@ func (x *TakeHandover) String() string {
 func (*TakeHandover) ProtoMessage() {}
 
 func (x *TakeHandover) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[35]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4040,7 +4135,7 @@ func (x *TakeHandover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeHandover.ProtoReflect.Descriptor instead.
 func (*TakeHandover) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{35}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *TakeHandover) GetId() string {
@@ -4070,7 +4165,7 @@ type HandoverAnswer struct {
 
 func (x *HandoverAnswer) Reset() {
 	*x = HandoverAnswer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[36]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4082,7 +4177,7 @@ func (x *HandoverAnswer) String() string {
 func (*HandoverAnswer) ProtoMessage() {}
 
 func (x *HandoverAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[36]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4095,7 +4190,7 @@ func (x *HandoverAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverAnswer.ProtoReflect.Descriptor instead.
 func (*HandoverAnswer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{36}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *HandoverAnswer) GetId() string {
@@ -4134,7 +4229,7 @@ type Errand struct {
 
 func (x *Errand) Reset() {
 	*x = Errand{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[37]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4146,7 +4241,7 @@ func (x *Errand) String() string {
 func (*Errand) ProtoMessage() {}
 
 func (x *Errand) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[37]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4159,7 +4254,7 @@ func (x *Errand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Errand.ProtoReflect.Descriptor instead.
 func (*Errand) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{37}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Errand) GetId() string {
@@ -4280,7 +4375,7 @@ type ListPlayers struct {
 
 func (x *ListPlayers) Reset() {
 	*x = ListPlayers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[38]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4292,7 +4387,7 @@ func (x *ListPlayers) String() string {
 func (*ListPlayers) ProtoMessage() {}
 
 func (x *ListPlayers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[38]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4305,7 +4400,7 @@ func (x *ListPlayers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPlayers.ProtoReflect.Descriptor instead.
 func (*ListPlayers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{38}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{39}
 }
 
 // FindPlayer requests the address that a player connects from.
@@ -4319,7 +4414,7 @@ type FindPlayer struct {
 
 func (x *FindPlayer) Reset() {
 	*x = FindPlayer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[39]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4331,7 +4426,7 @@ func (x *FindPlayer) String() string {
 func (*FindPlayer) ProtoMessage() {}
 
 func (x *FindPlayer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[39]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4344,7 +4439,7 @@ func (x *FindPlayer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindPlayer.ProtoReflect.Descriptor instead.
 func (*FindPlayer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{39}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *FindPlayer) GetPlayer() *Player {
@@ -4367,7 +4462,7 @@ type SendPlayer struct {
 
 func (x *SendPlayer) Reset() {
 	*x = SendPlayer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[40]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4379,7 +4474,7 @@ func (x *SendPlayer) String() string {
 func (*SendPlayer) ProtoMessage() {}
 
 func (x *SendPlayer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[40]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4392,7 +4487,7 @@ func (x *SendPlayer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SendPlayer.ProtoReflect.Descriptor instead.
 func (*SendPlayer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{40}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *SendPlayer) GetPlayer() *Player {
@@ -4423,7 +4518,7 @@ type TellPlayers struct {
 
 func (x *TellPlayers) Reset() {
 	*x = TellPlayers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[41]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4435,7 +4530,7 @@ func (x *TellPlayers) String() string {
 func (*TellPlayers) ProtoMessage() {}
 
 func (x *TellPlayers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[41]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4448,7 +4543,7 @@ func (x *TellPlayers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TellPlayers.ProtoReflect.Descriptor instead.
 func (*TellPlayers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{41}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *TellPlayers) GetPlayer() *Player {
@@ -4478,7 +4573,7 @@ type DisconnectPlayer struct {
 
 func (x *DisconnectPlayer) Reset() {
 	*x = DisconnectPlayer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[42]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4490,7 +4585,7 @@ func (x *DisconnectPlayer) String() string {
 func (*DisconnectPlayer) ProtoMessage() {}
 
 func (x *DisconnectPlayer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[42]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4503,7 +4598,7 @@ func (x *DisconnectPlayer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisconnectPlayer.ProtoReflect.Descriptor instead.
 func (*DisconnectPlayer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{42}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *DisconnectPlayer) GetPlayer() *Player {
@@ -4538,7 +4633,7 @@ type PluginPayload struct {
 
 func (x *PluginPayload) Reset() {
 	*x = PluginPayload{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[43]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4550,7 +4645,7 @@ func (x *PluginPayload) String() string {
 func (*PluginPayload) ProtoMessage() {}
 
 func (x *PluginPayload) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[43]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4563,7 +4658,7 @@ func (x *PluginPayload) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PluginPayload.ProtoReflect.Descriptor instead.
 func (*PluginPayload) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{43}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *PluginPayload) GetPlayer() *Player {
@@ -4607,7 +4702,7 @@ type ErrandResult struct {
 
 func (x *ErrandResult) Reset() {
 	*x = ErrandResult{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[44]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4619,7 +4714,7 @@ func (x *ErrandResult) String() string {
 func (*ErrandResult) ProtoMessage() {}
 
 func (x *ErrandResult) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[44]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4632,7 +4727,7 @@ func (x *ErrandResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ErrandResult.ProtoReflect.Descriptor instead.
 func (*ErrandResult) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{44}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *ErrandResult) GetId() string {
@@ -4700,7 +4795,7 @@ type CloudAsk struct {
 
 func (x *CloudAsk) Reset() {
 	*x = CloudAsk{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[45]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4712,7 +4807,7 @@ func (x *CloudAsk) String() string {
 func (*CloudAsk) ProtoMessage() {}
 
 func (x *CloudAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[45]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4725,7 +4820,7 @@ func (x *CloudAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloudAsk.ProtoReflect.Descriptor instead.
 func (*CloudAsk) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{45}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *CloudAsk) GetId() string {
@@ -4948,7 +5043,7 @@ type RuleChange struct {
 
 func (x *RuleChange) Reset() {
 	*x = RuleChange{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[46]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4960,7 +5055,7 @@ func (x *RuleChange) String() string {
 func (*RuleChange) ProtoMessage() {}
 
 func (x *RuleChange) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[46]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4973,7 +5068,7 @@ func (x *RuleChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RuleChange.ProtoReflect.Descriptor instead.
 func (*RuleChange) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{46}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *RuleChange) GetType() JoinRuleType {
@@ -5033,7 +5128,7 @@ type JoinRules struct {
 
 func (x *JoinRules) Reset() {
 	*x = JoinRules{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[47]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5045,7 +5140,7 @@ func (x *JoinRules) String() string {
 func (*JoinRules) ProtoMessage() {}
 
 func (x *JoinRules) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[47]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5058,7 +5153,7 @@ func (x *JoinRules) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinRules.ProtoReflect.Descriptor instead.
 func (*JoinRules) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{47}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *JoinRules) GetRules() []*JoinRule {
@@ -5090,7 +5185,7 @@ type JoinRulesDelta struct {
 
 func (x *JoinRulesDelta) Reset() {
 	*x = JoinRulesDelta{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[48]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5102,7 +5197,7 @@ func (x *JoinRulesDelta) String() string {
 func (*JoinRulesDelta) ProtoMessage() {}
 
 func (x *JoinRulesDelta) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[48]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5115,7 +5210,7 @@ func (x *JoinRulesDelta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinRulesDelta.ProtoReflect.Descriptor instead.
 func (*JoinRulesDelta) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{48}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *JoinRulesDelta) GetRulesEdit() *ListEdit {
@@ -5159,7 +5254,7 @@ type ListEdit struct {
 
 func (x *ListEdit) Reset() {
 	*x = ListEdit{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[49]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5171,7 +5266,7 @@ func (x *ListEdit) String() string {
 func (*ListEdit) ProtoMessage() {}
 
 func (x *ListEdit) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[49]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5184,7 +5279,7 @@ func (x *ListEdit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListEdit.ProtoReflect.Descriptor instead.
 func (*ListEdit) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{49}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *ListEdit) GetRemoved() []uint32 {
@@ -5223,7 +5318,7 @@ type JoinRule struct {
 
 func (x *JoinRule) Reset() {
 	*x = JoinRule{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[50]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5235,7 +5330,7 @@ func (x *JoinRule) String() string {
 func (*JoinRule) ProtoMessage() {}
 
 func (x *JoinRule) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[50]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5248,7 +5343,7 @@ func (x *JoinRule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinRule.ProtoReflect.Descriptor instead.
 func (*JoinRule) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{50}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *JoinRule) GetName() string {
@@ -5320,7 +5415,7 @@ type ScaleGroup struct {
 
 func (x *ScaleGroup) Reset() {
 	*x = ScaleGroup{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[51]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5332,7 +5427,7 @@ func (x *ScaleGroup) String() string {
 func (*ScaleGroup) ProtoMessage() {}
 
 func (x *ScaleGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[51]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5345,7 +5440,7 @@ func (x *ScaleGroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScaleGroup.ProtoReflect.Descriptor instead.
 func (*ScaleGroup) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{51}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *ScaleGroup) GetGroup() string {
@@ -5379,7 +5474,7 @@ type GroupName struct {
 
 func (x *GroupName) Reset() {
 	*x = GroupName{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[52]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5391,7 +5486,7 @@ func (x *GroupName) String() string {
 func (*GroupName) ProtoMessage() {}
 
 func (x *GroupName) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[52]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5404,7 +5499,7 @@ func (x *GroupName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GroupName.ProtoReflect.Descriptor instead.
 func (*GroupName) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{52}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *GroupName) GetGroup() string {
@@ -5424,7 +5519,7 @@ type ServerName struct {
 
 func (x *ServerName) Reset() {
 	*x = ServerName{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[53]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5436,7 +5531,7 @@ func (x *ServerName) String() string {
 func (*ServerName) ProtoMessage() {}
 
 func (x *ServerName) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[53]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5449,7 +5544,7 @@ func (x *ServerName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServerName.ProtoReflect.Descriptor instead.
 func (*ServerName) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{53}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *ServerName) GetServer() string {
@@ -5478,7 +5573,7 @@ type MovePlayers struct {
 
 func (x *MovePlayers) Reset() {
 	*x = MovePlayers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[54]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5490,7 +5585,7 @@ func (x *MovePlayers) String() string {
 func (*MovePlayers) ProtoMessage() {}
 
 func (x *MovePlayers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[54]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5503,7 +5598,7 @@ func (x *MovePlayers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MovePlayers.ProtoReflect.Descriptor instead.
 func (*MovePlayers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{54}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *MovePlayers) GetWho() isMovePlayers_Who {
@@ -5597,7 +5692,7 @@ type Everybody struct {
 
 func (x *Everybody) Reset() {
 	*x = Everybody{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[55]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5609,7 +5704,7 @@ func (x *Everybody) String() string {
 func (*Everybody) ProtoMessage() {}
 
 func (x *Everybody) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[55]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5622,7 +5717,7 @@ func (x *Everybody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Everybody.ProtoReflect.Descriptor instead.
 func (*Everybody) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{55}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{56}
 }
 
 // NamePlayers requests the list of players and their servers.
@@ -5634,7 +5729,7 @@ type NamePlayers struct {
 
 func (x *NamePlayers) Reset() {
 	*x = NamePlayers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[56]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5646,7 +5741,7 @@ func (x *NamePlayers) String() string {
 func (*NamePlayers) ProtoMessage() {}
 
 func (x *NamePlayers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[56]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5659,7 +5754,7 @@ func (x *NamePlayers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NamePlayers.ProtoReflect.Descriptor instead.
 func (*NamePlayers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{56}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{57}
 }
 
 // CloudAnswer is the response to a CloudAsk.
@@ -5692,7 +5787,7 @@ type CloudAnswer struct {
 
 func (x *CloudAnswer) Reset() {
 	*x = CloudAnswer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[57]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5704,7 +5799,7 @@ func (x *CloudAnswer) String() string {
 func (*CloudAnswer) ProtoMessage() {}
 
 func (x *CloudAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[57]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5717,7 +5812,7 @@ func (x *CloudAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloudAnswer.ProtoReflect.Descriptor instead.
 func (*CloudAnswer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{57}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *CloudAnswer) GetId() string {
@@ -5820,7 +5915,7 @@ type ConnectResult struct {
 
 func (x *ConnectResult) Reset() {
 	*x = ConnectResult{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[58]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5832,7 +5927,7 @@ func (x *ConnectResult) String() string {
 func (*ConnectResult) ProtoMessage() {}
 
 func (x *ConnectResult) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[58]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5845,7 +5940,7 @@ func (x *ConnectResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConnectResult.ProtoReflect.Descriptor instead.
 func (*ConnectResult) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{58}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *ConnectResult) GetId() string {
@@ -5893,7 +5988,7 @@ type PartySeats struct {
 
 func (x *PartySeats) Reset() {
 	*x = PartySeats{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[59]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5905,7 +6000,7 @@ func (x *PartySeats) String() string {
 func (*PartySeats) ProtoMessage() {}
 
 func (x *PartySeats) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[59]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5918,7 +6013,7 @@ func (x *PartySeats) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartySeats.ProtoReflect.Descriptor instead.
 func (*PartySeats) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{59}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *PartySeats) GetServer() string {
@@ -6009,7 +6104,7 @@ type ProxyReport struct {
 
 func (x *ProxyReport) Reset() {
 	*x = ProxyReport{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[60]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6021,7 +6116,7 @@ func (x *ProxyReport) String() string {
 func (*ProxyReport) ProtoMessage() {}
 
 func (x *ProxyReport) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[60]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6034,7 +6129,7 @@ func (x *ProxyReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxyReport.ProtoReflect.Descriptor instead.
 func (*ProxyReport) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{60}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *ProxyReport) GetSampledAt() *timestamppb.Timestamp {
@@ -6191,7 +6286,7 @@ type LoginOutcomes struct {
 
 func (x *LoginOutcomes) Reset() {
 	*x = LoginOutcomes{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6203,7 +6298,7 @@ func (x *LoginOutcomes) String() string {
 func (*LoginOutcomes) ProtoMessage() {}
 
 func (x *LoginOutcomes) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6216,7 +6311,7 @@ func (x *LoginOutcomes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LoginOutcomes.ProtoReflect.Descriptor instead.
 func (*LoginOutcomes) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{61}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *LoginOutcomes) GetPlayedAt() *timestamppb.Timestamp {
@@ -6248,7 +6343,7 @@ type RefusedLogin struct {
 
 func (x *RefusedLogin) Reset() {
 	*x = RefusedLogin{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6260,7 +6355,7 @@ func (x *RefusedLogin) String() string {
 func (*RefusedLogin) ProtoMessage() {}
 
 func (x *RefusedLogin) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6273,7 +6368,7 @@ func (x *RefusedLogin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RefusedLogin.ProtoReflect.Descriptor instead.
 func (*RefusedLogin) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{62}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *RefusedLogin) GetPlayer() string {
@@ -6315,7 +6410,7 @@ type PassedConnections struct {
 
 func (x *PassedConnections) Reset() {
 	*x = PassedConnections{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[63]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6327,7 +6422,7 @@ func (x *PassedConnections) String() string {
 func (*PassedConnections) ProtoMessage() {}
 
 func (x *PassedConnections) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[63]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6340,7 +6435,7 @@ func (x *PassedConnections) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PassedConnections.ProtoReflect.Descriptor instead.
 func (*PassedConnections) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{63}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *PassedConnections) GetServer() string {
@@ -6369,7 +6464,7 @@ type UnreachableServer struct {
 
 func (x *UnreachableServer) Reset() {
 	*x = UnreachableServer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[64]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6381,7 +6476,7 @@ func (x *UnreachableServer) String() string {
 func (*UnreachableServer) ProtoMessage() {}
 
 func (x *UnreachableServer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[64]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6394,7 +6489,7 @@ func (x *UnreachableServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnreachableServer.ProtoReflect.Descriptor instead.
 func (*UnreachableServer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{64}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *UnreachableServer) GetServer() string {
@@ -6430,7 +6525,7 @@ type RosterDelta struct {
 
 func (x *RosterDelta) Reset() {
 	*x = RosterDelta{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[65]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6442,7 +6537,7 @@ func (x *RosterDelta) String() string {
 func (*RosterDelta) ProtoMessage() {}
 
 func (x *RosterDelta) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[65]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6455,7 +6550,7 @@ func (x *RosterDelta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RosterDelta.ProtoReflect.Descriptor instead.
 func (*RosterDelta) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{65}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *RosterDelta) GetSequence() uint64 {
@@ -6495,7 +6590,7 @@ type ResendRoster struct {
 
 func (x *ResendRoster) Reset() {
 	*x = ResendRoster{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[66]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6507,7 +6602,7 @@ func (x *ResendRoster) String() string {
 func (*ResendRoster) ProtoMessage() {}
 
 func (x *ResendRoster) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[66]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6520,7 +6615,7 @@ func (x *ResendRoster) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResendRoster.ProtoReflect.Descriptor instead.
 func (*ResendRoster) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{66}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{67}
 }
 
 // LoginOrigins counts logins by their source address.
@@ -6538,7 +6633,7 @@ type LoginOrigins struct {
 
 func (x *LoginOrigins) Reset() {
 	*x = LoginOrigins{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[67]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6550,7 +6645,7 @@ func (x *LoginOrigins) String() string {
 func (*LoginOrigins) ProtoMessage() {}
 
 func (x *LoginOrigins) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[67]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6563,7 +6658,7 @@ func (x *LoginOrigins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LoginOrigins.ProtoReflect.Descriptor instead.
 func (*LoginOrigins) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{67}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *LoginOrigins) GetLogins() int32 {
@@ -6599,7 +6694,7 @@ type LuckPermsStatus struct {
 
 func (x *LuckPermsStatus) Reset() {
 	*x = LuckPermsStatus{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[68]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6611,7 +6706,7 @@ func (x *LuckPermsStatus) String() string {
 func (*LuckPermsStatus) ProtoMessage() {}
 
 func (x *LuckPermsStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[68]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6624,7 +6719,7 @@ func (x *LuckPermsStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LuckPermsStatus.ProtoReflect.Descriptor instead.
 func (*LuckPermsStatus) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{68}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *LuckPermsStatus) GetState() LuckPermsState {
@@ -6656,7 +6751,7 @@ type ConfigProblem struct {
 
 func (x *ConfigProblem) Reset() {
 	*x = ConfigProblem{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[69]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6668,7 +6763,7 @@ func (x *ConfigProblem) String() string {
 func (*ConfigProblem) ProtoMessage() {}
 
 func (x *ConfigProblem) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[69]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6681,7 +6776,7 @@ func (x *ConfigProblem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigProblem.ProtoReflect.Descriptor instead.
 func (*ConfigProblem) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{69}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *ConfigProblem) GetPart() ConfigPart {
@@ -6724,7 +6819,7 @@ type RosterEntry struct {
 
 func (x *RosterEntry) Reset() {
 	*x = RosterEntry{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[70]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6736,7 +6831,7 @@ func (x *RosterEntry) String() string {
 func (*RosterEntry) ProtoMessage() {}
 
 func (x *RosterEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[70]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6749,7 +6844,7 @@ func (x *RosterEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RosterEntry.ProtoReflect.Descriptor instead.
 func (*RosterEntry) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{70}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *RosterEntry) GetPlayer() *Player {
@@ -6810,7 +6905,7 @@ type QueueEntry struct {
 
 func (x *QueueEntry) Reset() {
 	*x = QueueEntry{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[71]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6822,7 +6917,7 @@ func (x *QueueEntry) String() string {
 func (*QueueEntry) ProtoMessage() {}
 
 func (x *QueueEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[71]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6835,7 +6930,7 @@ func (x *QueueEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueEntry.ProtoReflect.Descriptor instead.
 func (*QueueEntry) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{71}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *QueueEntry) GetId() uint64 {
@@ -6892,7 +6987,7 @@ type Queues struct {
 
 func (x *Queues) Reset() {
 	*x = Queues{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[72]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6904,7 +6999,7 @@ func (x *Queues) String() string {
 func (*Queues) ProtoMessage() {}
 
 func (x *Queues) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[72]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6917,7 +7012,7 @@ func (x *Queues) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Queues.ProtoReflect.Descriptor instead.
 func (*Queues) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{72}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *Queues) GetQueues() []*QueueState {
@@ -6944,7 +7039,7 @@ type QueueState struct {
 
 func (x *QueueState) Reset() {
 	*x = QueueState{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[73]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6956,7 +7051,7 @@ func (x *QueueState) String() string {
 func (*QueueState) ProtoMessage() {}
 
 func (x *QueueState) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[73]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6969,7 +7064,7 @@ func (x *QueueState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueState.ProtoReflect.Descriptor instead.
 func (*QueueState) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{73}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *QueueState) GetGroup() string {
@@ -7010,7 +7105,7 @@ type QueuePlace struct {
 
 func (x *QueuePlace) Reset() {
 	*x = QueuePlace{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[74]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7022,7 +7117,7 @@ func (x *QueuePlace) String() string {
 func (*QueuePlace) ProtoMessage() {}
 
 func (x *QueuePlace) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[74]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7035,7 +7130,7 @@ func (x *QueuePlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueuePlace.ProtoReflect.Descriptor instead.
 func (*QueuePlace) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{74}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *QueuePlace) GetId() uint64 {
@@ -7085,7 +7180,7 @@ type WaitingPlayers struct {
 
 func (x *WaitingPlayers) Reset() {
 	*x = WaitingPlayers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[75]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7097,7 +7192,7 @@ func (x *WaitingPlayers) String() string {
 func (*WaitingPlayers) ProtoMessage() {}
 
 func (x *WaitingPlayers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[75]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7110,7 +7205,7 @@ func (x *WaitingPlayers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WaitingPlayers.ProtoReflect.Descriptor instead.
 func (*WaitingPlayers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{75}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *WaitingPlayers) GetGroup() string {
@@ -7155,7 +7250,7 @@ type MoveProgress struct {
 
 func (x *MoveProgress) Reset() {
 	*x = MoveProgress{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[76]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7167,7 +7262,7 @@ func (x *MoveProgress) String() string {
 func (*MoveProgress) ProtoMessage() {}
 
 func (x *MoveProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[76]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7180,7 +7275,7 @@ func (x *MoveProgress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MoveProgress.ProtoReflect.Descriptor instead.
 func (*MoveProgress) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{76}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *MoveProgress) GetServer() string {
@@ -7217,7 +7312,7 @@ type ForwardingProblem struct {
 
 func (x *ForwardingProblem) Reset() {
 	*x = ForwardingProblem{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[77]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7229,7 +7324,7 @@ func (x *ForwardingProblem) String() string {
 func (*ForwardingProblem) ProtoMessage() {}
 
 func (x *ForwardingProblem) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[77]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7242,7 +7337,7 @@ func (x *ForwardingProblem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForwardingProblem.ProtoReflect.Descriptor instead.
 func (*ForwardingProblem) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{77}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *ForwardingProblem) GetServer() string {
@@ -7286,7 +7381,7 @@ type ProxyOrder struct {
 
 func (x *ProxyOrder) Reset() {
 	*x = ProxyOrder{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[78]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7298,7 +7393,7 @@ func (x *ProxyOrder) String() string {
 func (*ProxyOrder) ProtoMessage() {}
 
 func (x *ProxyOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[78]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7311,7 +7406,7 @@ func (x *ProxyOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxyOrder.ProtoReflect.Descriptor instead.
 func (*ProxyOrder) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{78}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *ProxyOrder) GetOrder() isProxyOrder_Order {
@@ -7585,7 +7680,7 @@ type ConnectOrder struct {
 
 func (x *ConnectOrder) Reset() {
 	*x = ConnectOrder{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[79]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7597,7 +7692,7 @@ func (x *ConnectOrder) String() string {
 func (*ConnectOrder) ProtoMessage() {}
 
 func (x *ConnectOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[79]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7610,7 +7705,7 @@ func (x *ConnectOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConnectOrder.ProtoReflect.Descriptor instead.
 func (*ConnectOrder) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{79}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *ConnectOrder) GetId() string {
@@ -7681,7 +7776,7 @@ type PartyOrder struct {
 
 func (x *PartyOrder) Reset() {
 	*x = PartyOrder{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[80]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7693,7 +7788,7 @@ func (x *PartyOrder) String() string {
 func (*PartyOrder) ProtoMessage() {}
 
 func (x *PartyOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[80]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7706,7 +7801,7 @@ func (x *PartyOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartyOrder.ProtoReflect.Descriptor instead.
 func (*PartyOrder) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{80}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *PartyOrder) GetStep() PartyStep {
@@ -7817,7 +7912,7 @@ type ProxySettings struct {
 
 func (x *ProxySettings) Reset() {
 	*x = ProxySettings{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[81]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7829,7 +7924,7 @@ func (x *ProxySettings) String() string {
 func (*ProxySettings) ProtoMessage() {}
 
 func (x *ProxySettings) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[81]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7842,7 +7937,7 @@ func (x *ProxySettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxySettings.ProtoReflect.Descriptor instead.
 func (*ProxySettings) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{81}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *ProxySettings) GetNetwork() string {
@@ -8033,7 +8128,7 @@ type Upstream struct {
 
 func (x *Upstream) Reset() {
 	*x = Upstream{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[82]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8045,7 +8140,7 @@ func (x *Upstream) String() string {
 func (*Upstream) ProtoMessage() {}
 
 func (x *Upstream) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[82]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8058,7 +8153,7 @@ func (x *Upstream) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Upstream.ProtoReflect.Descriptor instead.
 func (*Upstream) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{82}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Upstream) GetTrustedCidrs() []string {
@@ -8088,7 +8183,7 @@ type UpstreamEntry struct {
 
 func (x *UpstreamEntry) Reset() {
 	*x = UpstreamEntry{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[83]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8100,7 +8195,7 @@ func (x *UpstreamEntry) String() string {
 func (*UpstreamEntry) ProtoMessage() {}
 
 func (x *UpstreamEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[83]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8113,7 +8208,7 @@ func (x *UpstreamEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpstreamEntry.ProtoReflect.Descriptor instead.
 func (*UpstreamEntry) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{83}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *UpstreamEntry) GetName() string {
@@ -8150,7 +8245,7 @@ type SessionServerLimits struct {
 
 func (x *SessionServerLimits) Reset() {
 	*x = SessionServerLimits{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[84]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8162,7 +8257,7 @@ func (x *SessionServerLimits) String() string {
 func (*SessionServerLimits) ProtoMessage() {}
 
 func (x *SessionServerLimits) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[84]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8175,7 +8270,7 @@ func (x *SessionServerLimits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionServerLimits.ProtoReflect.Descriptor instead.
 func (*SessionServerLimits) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{84}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *SessionServerLimits) GetRequestsPerMinute() int32 {
@@ -8214,7 +8309,7 @@ type Transfer struct {
 
 func (x *Transfer) Reset() {
 	*x = Transfer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[85]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8226,7 +8321,7 @@ func (x *Transfer) String() string {
 func (*Transfer) ProtoMessage() {}
 
 func (x *Transfer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[85]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8239,7 +8334,7 @@ func (x *Transfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Transfer.ProtoReflect.Descriptor instead.
 func (*Transfer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{85}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *Transfer) GetAddress() string {
@@ -8288,7 +8383,7 @@ type RateLimits struct {
 
 func (x *RateLimits) Reset() {
 	*x = RateLimits{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[86]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8300,7 +8395,7 @@ func (x *RateLimits) String() string {
 func (*RateLimits) ProtoMessage() {}
 
 func (x *RateLimits) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[86]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8313,7 +8408,7 @@ func (x *RateLimits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RateLimits.ProtoReflect.Descriptor instead.
 func (*RateLimits) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{86}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *RateLimits) GetLoginsPerSecond() int32 {
@@ -8361,7 +8456,7 @@ type Commands struct {
 
 func (x *Commands) Reset() {
 	*x = Commands{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[87]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8373,7 +8468,7 @@ func (x *Commands) String() string {
 func (*Commands) ProtoMessage() {}
 
 func (x *Commands) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[87]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8386,7 +8481,7 @@ func (x *Commands) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Commands.ProtoReflect.Descriptor instead.
 func (*Commands) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{87}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *Commands) GetNames() []string {
@@ -8407,7 +8502,7 @@ type ProxyProtocol struct {
 
 func (x *ProxyProtocol) Reset() {
 	*x = ProxyProtocol{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[88]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8419,7 +8514,7 @@ func (x *ProxyProtocol) String() string {
 func (*ProxyProtocol) ProtoMessage() {}
 
 func (x *ProxyProtocol) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[88]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8432,7 +8527,7 @@ func (x *ProxyProtocol) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxyProtocol.ProtoReflect.Descriptor instead.
 func (*ProxyProtocol) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{88}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *ProxyProtocol) GetTrustedCidrs() []string {
@@ -8455,7 +8550,7 @@ type ForcedHost struct {
 
 func (x *ForcedHost) Reset() {
 	*x = ForcedHost{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[89]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8467,7 +8562,7 @@ func (x *ForcedHost) String() string {
 func (*ForcedHost) ProtoMessage() {}
 
 func (x *ForcedHost) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[89]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8480,7 +8575,7 @@ func (x *ForcedHost) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForcedHost.ProtoReflect.Descriptor instead.
 func (*ForcedHost) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{89}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *ForcedHost) GetHost() string {
@@ -8516,7 +8611,7 @@ type PermissionGroup struct {
 
 func (x *PermissionGroup) Reset() {
 	*x = PermissionGroup{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[90]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8528,7 +8623,7 @@ func (x *PermissionGroup) String() string {
 func (*PermissionGroup) ProtoMessage() {}
 
 func (x *PermissionGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[90]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8541,7 +8636,7 @@ func (x *PermissionGroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PermissionGroup.ProtoReflect.Descriptor instead.
 func (*PermissionGroup) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{90}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *PermissionGroup) GetName() string {
@@ -8603,7 +8698,7 @@ type Directory struct {
 
 func (x *Directory) Reset() {
 	*x = Directory{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[91]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8615,7 +8710,7 @@ func (x *Directory) String() string {
 func (*Directory) ProtoMessage() {}
 
 func (x *Directory) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[91]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8628,7 +8723,7 @@ func (x *Directory) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Directory.ProtoReflect.Descriptor instead.
 func (*Directory) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{91}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *Directory) GetRevision() uint64 {
@@ -8694,7 +8789,7 @@ type DirectoryProxies struct {
 
 func (x *DirectoryProxies) Reset() {
 	*x = DirectoryProxies{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[92]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8706,7 +8801,7 @@ func (x *DirectoryProxies) String() string {
 func (*DirectoryProxies) ProtoMessage() {}
 
 func (x *DirectoryProxies) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[92]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8719,7 +8814,7 @@ func (x *DirectoryProxies) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectoryProxies.ProtoReflect.Descriptor instead.
 func (*DirectoryProxies) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{92}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *DirectoryProxies) GetGroup() string {
@@ -8813,7 +8908,7 @@ type DirectoryGroup struct {
 
 func (x *DirectoryGroup) Reset() {
 	*x = DirectoryGroup{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[93]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8825,7 +8920,7 @@ func (x *DirectoryGroup) String() string {
 func (*DirectoryGroup) ProtoMessage() {}
 
 func (x *DirectoryGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[93]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8838,7 +8933,7 @@ func (x *DirectoryGroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectoryGroup.ProtoReflect.Descriptor instead.
 func (*DirectoryGroup) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{93}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *DirectoryGroup) GetName() string {
@@ -9034,7 +9129,7 @@ type DelayedWorld struct {
 
 func (x *DelayedWorld) Reset() {
 	*x = DelayedWorld{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[94]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9046,7 +9141,7 @@ func (x *DelayedWorld) String() string {
 func (*DelayedWorld) ProtoMessage() {}
 
 func (x *DelayedWorld) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[94]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9059,7 +9154,7 @@ func (x *DelayedWorld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelayedWorld.ProtoReflect.Descriptor instead.
 func (*DelayedWorld) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{94}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *DelayedWorld) GetOrdinal() int32 {
@@ -9089,7 +9184,7 @@ type JoinPermission struct {
 
 func (x *JoinPermission) Reset() {
 	*x = JoinPermission{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[95]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9101,7 +9196,7 @@ func (x *JoinPermission) String() string {
 func (*JoinPermission) ProtoMessage() {}
 
 func (x *JoinPermission) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[95]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9114,7 +9209,7 @@ func (x *JoinPermission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinPermission.ProtoReflect.Descriptor instead.
 func (*JoinPermission) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{95}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *JoinPermission) GetNode() string {
@@ -9167,7 +9262,7 @@ type DirectoryServer struct {
 
 func (x *DirectoryServer) Reset() {
 	*x = DirectoryServer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[96]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9179,7 +9274,7 @@ func (x *DirectoryServer) String() string {
 func (*DirectoryServer) ProtoMessage() {}
 
 func (x *DirectoryServer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[96]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9192,7 +9287,7 @@ func (x *DirectoryServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectoryServer.ProtoReflect.Descriptor instead.
 func (*DirectoryServer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{96}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *DirectoryServer) GetName() string {
@@ -9307,7 +9402,7 @@ type GameErrors struct {
 
 func (x *GameErrors) Reset() {
 	*x = GameErrors{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[97]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9319,7 +9414,7 @@ func (x *GameErrors) String() string {
 func (*GameErrors) ProtoMessage() {}
 
 func (x *GameErrors) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[97]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9332,7 +9427,7 @@ func (x *GameErrors) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GameErrors.ProtoReflect.Descriptor instead.
 func (*GameErrors) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{97}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *GameErrors) GetCrashReport() *GameError {
@@ -9367,7 +9462,7 @@ type GameError struct {
 
 func (x *GameError) Reset() {
 	*x = GameError{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[98]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9379,7 +9474,7 @@ func (x *GameError) String() string {
 func (*GameError) ProtoMessage() {}
 
 func (x *GameError) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[98]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9392,7 +9487,7 @@ func (x *GameError) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GameError.ProtoReflect.Descriptor instead.
 func (*GameError) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{98}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *GameError) GetWrittenAt() *timestamppb.Timestamp {
@@ -9440,7 +9535,7 @@ type GameActivity struct {
 
 func (x *GameActivity) Reset() {
 	*x = GameActivity{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[99]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9452,7 +9547,7 @@ func (x *GameActivity) String() string {
 func (*GameActivity) ProtoMessage() {}
 
 func (x *GameActivity) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[99]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9465,7 +9560,7 @@ func (x *GameActivity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GameActivity.ProtoReflect.Descriptor instead.
 func (*GameActivity) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{99}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *GameActivity) GetSaving() bool {
@@ -9515,7 +9610,7 @@ type WorldUpgrade struct {
 
 func (x *WorldUpgrade) Reset() {
 	*x = WorldUpgrade{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[100]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9527,7 +9622,7 @@ func (x *WorldUpgrade) String() string {
 func (*WorldUpgrade) ProtoMessage() {}
 
 func (x *WorldUpgrade) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[100]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9540,7 +9635,7 @@ func (x *WorldUpgrade) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WorldUpgrade.ProtoReflect.Descriptor instead.
 func (*WorldUpgrade) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{100}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *WorldUpgrade) GetProgressAt() *timestamppb.Timestamp {
@@ -9564,7 +9659,7 @@ type TickRate struct {
 
 func (x *TickRate) Reset() {
 	*x = TickRate{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[101]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9576,7 +9671,7 @@ func (x *TickRate) String() string {
 func (*TickRate) ProtoMessage() {}
 
 func (x *TickRate) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[101]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9589,7 +9684,7 @@ func (x *TickRate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TickRate.ProtoReflect.Descriptor instead.
 func (*TickRate) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{101}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *TickRate) GetState() TickState {
@@ -9692,7 +9787,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1a\n" +
 	"\breplicas\x18\x02 \x01(\x05R\breplicas\x129\n" +
 	"\n" +
-	"expires_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\"\xe7\r\n" +
+	"expires_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\"\xa9\x0e\n" +
 	"\fServerReport\x129\n" +
 	"\n" +
 	"sampled_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\tsampledAt\x12A\n" +
@@ -9729,7 +9824,8 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\freachability\x18\x96\x01 \x01(\x0e2%.spawnery.agent.v1alpha1.ReachabilityR\freachability\x12&\n" +
 	"\x0esecret_missing\x18\x97\x01 \x01(\bR\rsecretMissing\x128\n" +
 	"\x04game\x18\x12 \x01(\v2$.spawnery.agent.v1alpha1.GameVersionR\x04game\x127\n" +
-	"\x04disk\x18\xa0\x01 \x01(\v2\".spawnery.agent.v1alpha1.DiskUsageR\x04disk\x12E\n" +
+	"\x04disk\x18\xa0\x01 \x01(\v2\".spawnery.agent.v1alpha1.DiskUsageR\x04disk\x12@\n" +
+	"\acontent\x18\xa1\x01 \x01(\v2%.spawnery.agent.v1alpha1.WorldContentR\acontent\x12E\n" +
 	"\vgame_errors\x18\xaa\x01 \x01(\v2#.spawnery.agent.v1alpha1.GameErrorsR\n" +
 	"gameErrors\x12B\n" +
 	"\bactivity\x18\xab\x01 \x01(\v2%.spawnery.agent.v1alpha1.GameActivityR\bactivity\x12\"\n" +
@@ -9748,7 +9844,14 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\tDiskUsage\x12!\n" +
 	"\fused_percent\x18\x01 \x01(\x05R\vusedPercent\x12\x1d\n" +
 	"\n" +
-	"size_bytes\x18\x02 \x01(\x03R\tsizeBytes\"E\n" +
+	"size_bytes\x18\x02 \x01(\x03R\tsizeBytes\"\xae\x01\n" +
+	"\fWorldContent\x12#\n" +
+	"\rterrain_bytes\x18\x01 \x01(\x03R\fterrainBytes\x12\x16\n" +
+	"\x06folder\x18\x02 \x01(\tR\x06folder\x12\x0e\n" +
+	"\x02id\x18\x03 \x01(\tR\x02id\x12\x1a\n" +
+	"\bimported\x18\x04 \x01(\bR\bimported\x12\x12\n" +
+	"\x04edit\x18\x05 \x01(\tR\x04edit\x12!\n" +
+	"\fedited_bytes\x18\x06 \x01(\x03R\veditedBytes\"E\n" +
 	"\vGameVersion\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\tR\aversion\x12\x1c\n" +
 	"\tprotocols\x18\x02 \x03(\x05R\tprotocols\"2\n" +
@@ -10398,7 +10501,7 @@ func file_api_agent_v1alpha1_channel_proto_rawDescGZIP() []byte {
 }
 
 var file_api_agent_v1alpha1_channel_proto_enumTypes = make([]protoimpl.EnumInfo, 17)
-var file_api_agent_v1alpha1_channel_proto_msgTypes = make([]protoimpl.MessageInfo, 106)
+var file_api_agent_v1alpha1_channel_proto_msgTypes = make([]protoimpl.MessageInfo, 107)
 var file_api_agent_v1alpha1_channel_proto_goTypes = []any{
 	(Verdict)(0),                  // 0: spawnery.agent.v1alpha1.Verdict
 	(GameState)(0),                // 1: spawnery.agent.v1alpha1.GameState
@@ -10436,99 +10539,100 @@ var file_api_agent_v1alpha1_channel_proto_goTypes = []any{
 	(*OwnBoost)(nil),              // 33: spawnery.agent.v1alpha1.OwnBoost
 	(*ServerReport)(nil),          // 34: spawnery.agent.v1alpha1.ServerReport
 	(*DiskUsage)(nil),             // 35: spawnery.agent.v1alpha1.DiskUsage
-	(*GameVersion)(nil),           // 36: spawnery.agent.v1alpha1.GameVersion
-	(*SaveResult)(nil),            // 37: spawnery.agent.v1alpha1.SaveResult
-	(*ServerOrder)(nil),           // 38: spawnery.agent.v1alpha1.ServerOrder
-	(*ServerSettings)(nil),        // 39: spawnery.agent.v1alpha1.ServerSettings
-	(*Watchers)(nil),              // 40: spawnery.agent.v1alpha1.Watchers
-	(*SaveOrder)(nil),             // 41: spawnery.agent.v1alpha1.SaveOrder
-	(*ProxyMessage)(nil),          // 42: spawnery.agent.v1alpha1.ProxyMessage
-	(*Newcomer)(nil),              // 43: spawnery.agent.v1alpha1.Newcomer
-	(*UpstreamSwitch)(nil),        // 44: spawnery.agent.v1alpha1.UpstreamSwitch
-	(*NewcomerAnswer)(nil),        // 45: spawnery.agent.v1alpha1.NewcomerAnswer
-	(*MakeWay)(nil),               // 46: spawnery.agent.v1alpha1.MakeWay
-	(*MakeWayResult)(nil),         // 47: spawnery.agent.v1alpha1.MakeWayResult
-	(*TicketUse)(nil),             // 48: spawnery.agent.v1alpha1.TicketUse
-	(*TicketAnswer)(nil),          // 49: spawnery.agent.v1alpha1.TicketAnswer
-	(*Handover)(nil),              // 50: spawnery.agent.v1alpha1.Handover
-	(*PutHandover)(nil),           // 51: spawnery.agent.v1alpha1.PutHandover
-	(*TakeHandover)(nil),          // 52: spawnery.agent.v1alpha1.TakeHandover
-	(*HandoverAnswer)(nil),        // 53: spawnery.agent.v1alpha1.HandoverAnswer
-	(*Errand)(nil),                // 54: spawnery.agent.v1alpha1.Errand
-	(*ListPlayers)(nil),           // 55: spawnery.agent.v1alpha1.ListPlayers
-	(*FindPlayer)(nil),            // 56: spawnery.agent.v1alpha1.FindPlayer
-	(*SendPlayer)(nil),            // 57: spawnery.agent.v1alpha1.SendPlayer
-	(*TellPlayers)(nil),           // 58: spawnery.agent.v1alpha1.TellPlayers
-	(*DisconnectPlayer)(nil),      // 59: spawnery.agent.v1alpha1.DisconnectPlayer
-	(*PluginPayload)(nil),         // 60: spawnery.agent.v1alpha1.PluginPayload
-	(*ErrandResult)(nil),          // 61: spawnery.agent.v1alpha1.ErrandResult
-	(*CloudAsk)(nil),              // 62: spawnery.agent.v1alpha1.CloudAsk
-	(*RuleChange)(nil),            // 63: spawnery.agent.v1alpha1.RuleChange
-	(*JoinRules)(nil),             // 64: spawnery.agent.v1alpha1.JoinRules
-	(*JoinRulesDelta)(nil),        // 65: spawnery.agent.v1alpha1.JoinRulesDelta
-	(*ListEdit)(nil),              // 66: spawnery.agent.v1alpha1.ListEdit
-	(*JoinRule)(nil),              // 67: spawnery.agent.v1alpha1.JoinRule
-	(*ScaleGroup)(nil),            // 68: spawnery.agent.v1alpha1.ScaleGroup
-	(*GroupName)(nil),             // 69: spawnery.agent.v1alpha1.GroupName
-	(*ServerName)(nil),            // 70: spawnery.agent.v1alpha1.ServerName
-	(*MovePlayers)(nil),           // 71: spawnery.agent.v1alpha1.MovePlayers
-	(*Everybody)(nil),             // 72: spawnery.agent.v1alpha1.Everybody
-	(*NamePlayers)(nil),           // 73: spawnery.agent.v1alpha1.NamePlayers
-	(*CloudAnswer)(nil),           // 74: spawnery.agent.v1alpha1.CloudAnswer
-	(*ConnectResult)(nil),         // 75: spawnery.agent.v1alpha1.ConnectResult
-	(*PartySeats)(nil),            // 76: spawnery.agent.v1alpha1.PartySeats
-	(*ProxyReport)(nil),           // 77: spawnery.agent.v1alpha1.ProxyReport
-	(*LoginOutcomes)(nil),         // 78: spawnery.agent.v1alpha1.LoginOutcomes
-	(*RefusedLogin)(nil),          // 79: spawnery.agent.v1alpha1.RefusedLogin
-	(*PassedConnections)(nil),     // 80: spawnery.agent.v1alpha1.PassedConnections
-	(*UnreachableServer)(nil),     // 81: spawnery.agent.v1alpha1.UnreachableServer
-	(*RosterDelta)(nil),           // 82: spawnery.agent.v1alpha1.RosterDelta
-	(*ResendRoster)(nil),          // 83: spawnery.agent.v1alpha1.ResendRoster
-	(*LoginOrigins)(nil),          // 84: spawnery.agent.v1alpha1.LoginOrigins
-	(*LuckPermsStatus)(nil),       // 85: spawnery.agent.v1alpha1.LuckPermsStatus
-	(*ConfigProblem)(nil),         // 86: spawnery.agent.v1alpha1.ConfigProblem
-	(*RosterEntry)(nil),           // 87: spawnery.agent.v1alpha1.RosterEntry
-	(*QueueEntry)(nil),            // 88: spawnery.agent.v1alpha1.QueueEntry
-	(*Queues)(nil),                // 89: spawnery.agent.v1alpha1.Queues
-	(*QueueState)(nil),            // 90: spawnery.agent.v1alpha1.QueueState
-	(*QueuePlace)(nil),            // 91: spawnery.agent.v1alpha1.QueuePlace
-	(*WaitingPlayers)(nil),        // 92: spawnery.agent.v1alpha1.WaitingPlayers
-	(*MoveProgress)(nil),          // 93: spawnery.agent.v1alpha1.MoveProgress
-	(*ForwardingProblem)(nil),     // 94: spawnery.agent.v1alpha1.ForwardingProblem
-	(*ProxyOrder)(nil),            // 95: spawnery.agent.v1alpha1.ProxyOrder
-	(*ConnectOrder)(nil),          // 96: spawnery.agent.v1alpha1.ConnectOrder
-	(*PartyOrder)(nil),            // 97: spawnery.agent.v1alpha1.PartyOrder
-	(*ProxySettings)(nil),         // 98: spawnery.agent.v1alpha1.ProxySettings
-	(*Upstream)(nil),              // 99: spawnery.agent.v1alpha1.Upstream
-	(*UpstreamEntry)(nil),         // 100: spawnery.agent.v1alpha1.UpstreamEntry
-	(*SessionServerLimits)(nil),   // 101: spawnery.agent.v1alpha1.SessionServerLimits
-	(*Transfer)(nil),              // 102: spawnery.agent.v1alpha1.Transfer
-	(*RateLimits)(nil),            // 103: spawnery.agent.v1alpha1.RateLimits
-	(*Commands)(nil),              // 104: spawnery.agent.v1alpha1.Commands
-	(*ProxyProtocol)(nil),         // 105: spawnery.agent.v1alpha1.ProxyProtocol
-	(*ForcedHost)(nil),            // 106: spawnery.agent.v1alpha1.ForcedHost
-	(*PermissionGroup)(nil),       // 107: spawnery.agent.v1alpha1.PermissionGroup
-	(*Directory)(nil),             // 108: spawnery.agent.v1alpha1.Directory
-	(*DirectoryProxies)(nil),      // 109: spawnery.agent.v1alpha1.DirectoryProxies
-	(*DirectoryGroup)(nil),        // 110: spawnery.agent.v1alpha1.DirectoryGroup
-	(*DelayedWorld)(nil),          // 111: spawnery.agent.v1alpha1.DelayedWorld
-	(*JoinPermission)(nil),        // 112: spawnery.agent.v1alpha1.JoinPermission
-	(*DirectoryServer)(nil),       // 113: spawnery.agent.v1alpha1.DirectoryServer
-	(*GameErrors)(nil),            // 114: spawnery.agent.v1alpha1.GameErrors
-	(*GameError)(nil),             // 115: spawnery.agent.v1alpha1.GameError
-	(*GameActivity)(nil),          // 116: spawnery.agent.v1alpha1.GameActivity
-	(*WorldUpgrade)(nil),          // 117: spawnery.agent.v1alpha1.WorldUpgrade
-	(*TickRate)(nil),              // 118: spawnery.agent.v1alpha1.TickRate
-	nil,                           // 119: spawnery.agent.v1alpha1.Connect.LabelsEntry
-	nil,                           // 120: spawnery.agent.v1alpha1.ServerReport.LabelsEntry
-	nil,                           // 121: spawnery.agent.v1alpha1.ConnectOrder.LabelsEntry
-	nil,                           // 122: spawnery.agent.v1alpha1.DirectoryServer.LabelsEntry
-	(*timestamppb.Timestamp)(nil), // 123: google.protobuf.Timestamp
+	(*WorldContent)(nil),          // 36: spawnery.agent.v1alpha1.WorldContent
+	(*GameVersion)(nil),           // 37: spawnery.agent.v1alpha1.GameVersion
+	(*SaveResult)(nil),            // 38: spawnery.agent.v1alpha1.SaveResult
+	(*ServerOrder)(nil),           // 39: spawnery.agent.v1alpha1.ServerOrder
+	(*ServerSettings)(nil),        // 40: spawnery.agent.v1alpha1.ServerSettings
+	(*Watchers)(nil),              // 41: spawnery.agent.v1alpha1.Watchers
+	(*SaveOrder)(nil),             // 42: spawnery.agent.v1alpha1.SaveOrder
+	(*ProxyMessage)(nil),          // 43: spawnery.agent.v1alpha1.ProxyMessage
+	(*Newcomer)(nil),              // 44: spawnery.agent.v1alpha1.Newcomer
+	(*UpstreamSwitch)(nil),        // 45: spawnery.agent.v1alpha1.UpstreamSwitch
+	(*NewcomerAnswer)(nil),        // 46: spawnery.agent.v1alpha1.NewcomerAnswer
+	(*MakeWay)(nil),               // 47: spawnery.agent.v1alpha1.MakeWay
+	(*MakeWayResult)(nil),         // 48: spawnery.agent.v1alpha1.MakeWayResult
+	(*TicketUse)(nil),             // 49: spawnery.agent.v1alpha1.TicketUse
+	(*TicketAnswer)(nil),          // 50: spawnery.agent.v1alpha1.TicketAnswer
+	(*Handover)(nil),              // 51: spawnery.agent.v1alpha1.Handover
+	(*PutHandover)(nil),           // 52: spawnery.agent.v1alpha1.PutHandover
+	(*TakeHandover)(nil),          // 53: spawnery.agent.v1alpha1.TakeHandover
+	(*HandoverAnswer)(nil),        // 54: spawnery.agent.v1alpha1.HandoverAnswer
+	(*Errand)(nil),                // 55: spawnery.agent.v1alpha1.Errand
+	(*ListPlayers)(nil),           // 56: spawnery.agent.v1alpha1.ListPlayers
+	(*FindPlayer)(nil),            // 57: spawnery.agent.v1alpha1.FindPlayer
+	(*SendPlayer)(nil),            // 58: spawnery.agent.v1alpha1.SendPlayer
+	(*TellPlayers)(nil),           // 59: spawnery.agent.v1alpha1.TellPlayers
+	(*DisconnectPlayer)(nil),      // 60: spawnery.agent.v1alpha1.DisconnectPlayer
+	(*PluginPayload)(nil),         // 61: spawnery.agent.v1alpha1.PluginPayload
+	(*ErrandResult)(nil),          // 62: spawnery.agent.v1alpha1.ErrandResult
+	(*CloudAsk)(nil),              // 63: spawnery.agent.v1alpha1.CloudAsk
+	(*RuleChange)(nil),            // 64: spawnery.agent.v1alpha1.RuleChange
+	(*JoinRules)(nil),             // 65: spawnery.agent.v1alpha1.JoinRules
+	(*JoinRulesDelta)(nil),        // 66: spawnery.agent.v1alpha1.JoinRulesDelta
+	(*ListEdit)(nil),              // 67: spawnery.agent.v1alpha1.ListEdit
+	(*JoinRule)(nil),              // 68: spawnery.agent.v1alpha1.JoinRule
+	(*ScaleGroup)(nil),            // 69: spawnery.agent.v1alpha1.ScaleGroup
+	(*GroupName)(nil),             // 70: spawnery.agent.v1alpha1.GroupName
+	(*ServerName)(nil),            // 71: spawnery.agent.v1alpha1.ServerName
+	(*MovePlayers)(nil),           // 72: spawnery.agent.v1alpha1.MovePlayers
+	(*Everybody)(nil),             // 73: spawnery.agent.v1alpha1.Everybody
+	(*NamePlayers)(nil),           // 74: spawnery.agent.v1alpha1.NamePlayers
+	(*CloudAnswer)(nil),           // 75: spawnery.agent.v1alpha1.CloudAnswer
+	(*ConnectResult)(nil),         // 76: spawnery.agent.v1alpha1.ConnectResult
+	(*PartySeats)(nil),            // 77: spawnery.agent.v1alpha1.PartySeats
+	(*ProxyReport)(nil),           // 78: spawnery.agent.v1alpha1.ProxyReport
+	(*LoginOutcomes)(nil),         // 79: spawnery.agent.v1alpha1.LoginOutcomes
+	(*RefusedLogin)(nil),          // 80: spawnery.agent.v1alpha1.RefusedLogin
+	(*PassedConnections)(nil),     // 81: spawnery.agent.v1alpha1.PassedConnections
+	(*UnreachableServer)(nil),     // 82: spawnery.agent.v1alpha1.UnreachableServer
+	(*RosterDelta)(nil),           // 83: spawnery.agent.v1alpha1.RosterDelta
+	(*ResendRoster)(nil),          // 84: spawnery.agent.v1alpha1.ResendRoster
+	(*LoginOrigins)(nil),          // 85: spawnery.agent.v1alpha1.LoginOrigins
+	(*LuckPermsStatus)(nil),       // 86: spawnery.agent.v1alpha1.LuckPermsStatus
+	(*ConfigProblem)(nil),         // 87: spawnery.agent.v1alpha1.ConfigProblem
+	(*RosterEntry)(nil),           // 88: spawnery.agent.v1alpha1.RosterEntry
+	(*QueueEntry)(nil),            // 89: spawnery.agent.v1alpha1.QueueEntry
+	(*Queues)(nil),                // 90: spawnery.agent.v1alpha1.Queues
+	(*QueueState)(nil),            // 91: spawnery.agent.v1alpha1.QueueState
+	(*QueuePlace)(nil),            // 92: spawnery.agent.v1alpha1.QueuePlace
+	(*WaitingPlayers)(nil),        // 93: spawnery.agent.v1alpha1.WaitingPlayers
+	(*MoveProgress)(nil),          // 94: spawnery.agent.v1alpha1.MoveProgress
+	(*ForwardingProblem)(nil),     // 95: spawnery.agent.v1alpha1.ForwardingProblem
+	(*ProxyOrder)(nil),            // 96: spawnery.agent.v1alpha1.ProxyOrder
+	(*ConnectOrder)(nil),          // 97: spawnery.agent.v1alpha1.ConnectOrder
+	(*PartyOrder)(nil),            // 98: spawnery.agent.v1alpha1.PartyOrder
+	(*ProxySettings)(nil),         // 99: spawnery.agent.v1alpha1.ProxySettings
+	(*Upstream)(nil),              // 100: spawnery.agent.v1alpha1.Upstream
+	(*UpstreamEntry)(nil),         // 101: spawnery.agent.v1alpha1.UpstreamEntry
+	(*SessionServerLimits)(nil),   // 102: spawnery.agent.v1alpha1.SessionServerLimits
+	(*Transfer)(nil),              // 103: spawnery.agent.v1alpha1.Transfer
+	(*RateLimits)(nil),            // 104: spawnery.agent.v1alpha1.RateLimits
+	(*Commands)(nil),              // 105: spawnery.agent.v1alpha1.Commands
+	(*ProxyProtocol)(nil),         // 106: spawnery.agent.v1alpha1.ProxyProtocol
+	(*ForcedHost)(nil),            // 107: spawnery.agent.v1alpha1.ForcedHost
+	(*PermissionGroup)(nil),       // 108: spawnery.agent.v1alpha1.PermissionGroup
+	(*Directory)(nil),             // 109: spawnery.agent.v1alpha1.Directory
+	(*DirectoryProxies)(nil),      // 110: spawnery.agent.v1alpha1.DirectoryProxies
+	(*DirectoryGroup)(nil),        // 111: spawnery.agent.v1alpha1.DirectoryGroup
+	(*DelayedWorld)(nil),          // 112: spawnery.agent.v1alpha1.DelayedWorld
+	(*JoinPermission)(nil),        // 113: spawnery.agent.v1alpha1.JoinPermission
+	(*DirectoryServer)(nil),       // 114: spawnery.agent.v1alpha1.DirectoryServer
+	(*GameErrors)(nil),            // 115: spawnery.agent.v1alpha1.GameErrors
+	(*GameError)(nil),             // 116: spawnery.agent.v1alpha1.GameError
+	(*GameActivity)(nil),          // 117: spawnery.agent.v1alpha1.GameActivity
+	(*WorldUpgrade)(nil),          // 118: spawnery.agent.v1alpha1.WorldUpgrade
+	(*TickRate)(nil),              // 119: spawnery.agent.v1alpha1.TickRate
+	nil,                           // 120: spawnery.agent.v1alpha1.Connect.LabelsEntry
+	nil,                           // 121: spawnery.agent.v1alpha1.ServerReport.LabelsEntry
+	nil,                           // 122: spawnery.agent.v1alpha1.ConnectOrder.LabelsEntry
+	nil,                           // 123: spawnery.agent.v1alpha1.DirectoryServer.LabelsEntry
+	(*timestamppb.Timestamp)(nil), // 124: google.protobuf.Timestamp
 }
 var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
 	17,  // 0: spawnery.agent.v1alpha1.ServerMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
 	34,  // 1: spawnery.agent.v1alpha1.ServerMessage.report:type_name -> spawnery.agent.v1alpha1.ServerReport
-	37,  // 2: spawnery.agent.v1alpha1.ServerMessage.save_result:type_name -> spawnery.agent.v1alpha1.SaveResult
+	38,  // 2: spawnery.agent.v1alpha1.ServerMessage.save_result:type_name -> spawnery.agent.v1alpha1.SaveResult
 	21,  // 3: spawnery.agent.v1alpha1.ServerMessage.ask:type_name -> spawnery.agent.v1alpha1.Ask
 	22,  // 4: spawnery.agent.v1alpha1.Ask.add_boost:type_name -> spawnery.agent.v1alpha1.AddBoost
 	23,  // 5: spawnery.agent.v1alpha1.Ask.list_boosts:type_name -> spawnery.agent.v1alpha1.ListBoosts
@@ -10538,7 +10642,7 @@ var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
 	26,  // 9: spawnery.agent.v1alpha1.Ask.connect:type_name -> spawnery.agent.v1alpha1.Connect
 	19,  // 10: spawnery.agent.v1alpha1.Connect.player:type_name -> spawnery.agent.v1alpha1.Player
 	27,  // 11: spawnery.agent.v1alpha1.Connect.party:type_name -> spawnery.agent.v1alpha1.Party
-	119, // 12: spawnery.agent.v1alpha1.Connect.labels:type_name -> spawnery.agent.v1alpha1.Connect.LabelsEntry
+	120, // 12: spawnery.agent.v1alpha1.Connect.labels:type_name -> spawnery.agent.v1alpha1.Connect.LabelsEntry
 	19,  // 13: spawnery.agent.v1alpha1.Party.players:type_name -> spawnery.agent.v1alpha1.Player
 	29,  // 14: spawnery.agent.v1alpha1.PartyResult.members:type_name -> spawnery.agent.v1alpha1.PartyMember
 	19,  // 15: spawnery.agent.v1alpha1.PartyMember.player:type_name -> spawnery.agent.v1alpha1.Player
@@ -10547,184 +10651,185 @@ var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
 	33,  // 18: spawnery.agent.v1alpha1.Answer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
 	28,  // 19: spawnery.agent.v1alpha1.Answer.party:type_name -> spawnery.agent.v1alpha1.PartyResult
 	31,  // 20: spawnery.agent.v1alpha1.Answer.world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
-	123, // 21: spawnery.agent.v1alpha1.OwnBoost.expires_at:type_name -> google.protobuf.Timestamp
-	123, // 22: spawnery.agent.v1alpha1.ServerReport.sampled_at:type_name -> google.protobuf.Timestamp
+	124, // 21: spawnery.agent.v1alpha1.OwnBoost.expires_at:type_name -> google.protobuf.Timestamp
+	124, // 22: spawnery.agent.v1alpha1.ServerReport.sampled_at:type_name -> google.protobuf.Timestamp
 	1,   // 23: spawnery.agent.v1alpha1.ServerReport.game_state:type_name -> spawnery.agent.v1alpha1.GameState
 	2,   // 24: spawnery.agent.v1alpha1.ServerReport.forwarding:type_name -> spawnery.agent.v1alpha1.ForwardingState
 	19,  // 25: spawnery.agent.v1alpha1.ServerReport.players:type_name -> spawnery.agent.v1alpha1.Player
-	123, // 26: spawnery.agent.v1alpha1.ServerReport.sent_at:type_name -> google.protobuf.Timestamp
+	124, // 26: spawnery.agent.v1alpha1.ServerReport.sent_at:type_name -> google.protobuf.Timestamp
 	19,  // 27: spawnery.agent.v1alpha1.ServerReport.admitted:type_name -> spawnery.agent.v1alpha1.Player
-	120, // 28: spawnery.agent.v1alpha1.ServerReport.labels:type_name -> spawnery.agent.v1alpha1.ServerReport.LabelsEntry
-	123, // 29: spawnery.agent.v1alpha1.ServerReport.awake_until:type_name -> google.protobuf.Timestamp
+	121, // 28: spawnery.agent.v1alpha1.ServerReport.labels:type_name -> spawnery.agent.v1alpha1.ServerReport.LabelsEntry
+	124, // 29: spawnery.agent.v1alpha1.ServerReport.awake_until:type_name -> google.protobuf.Timestamp
 	3,   // 30: spawnery.agent.v1alpha1.ServerReport.reachability:type_name -> spawnery.agent.v1alpha1.Reachability
-	36,  // 31: spawnery.agent.v1alpha1.ServerReport.game:type_name -> spawnery.agent.v1alpha1.GameVersion
+	37,  // 31: spawnery.agent.v1alpha1.ServerReport.game:type_name -> spawnery.agent.v1alpha1.GameVersion
 	35,  // 32: spawnery.agent.v1alpha1.ServerReport.disk:type_name -> spawnery.agent.v1alpha1.DiskUsage
-	114, // 33: spawnery.agent.v1alpha1.ServerReport.game_errors:type_name -> spawnery.agent.v1alpha1.GameErrors
-	116, // 34: spawnery.agent.v1alpha1.ServerReport.activity:type_name -> spawnery.agent.v1alpha1.GameActivity
-	118, // 35: spawnery.agent.v1alpha1.ServerReport.tick_rate:type_name -> spawnery.agent.v1alpha1.TickRate
-	18,  // 36: spawnery.agent.v1alpha1.ServerOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
-	39,  // 37: spawnery.agent.v1alpha1.ServerOrder.settings:type_name -> spawnery.agent.v1alpha1.ServerSettings
-	41,  // 38: spawnery.agent.v1alpha1.ServerOrder.save:type_name -> spawnery.agent.v1alpha1.SaveOrder
-	40,  // 39: spawnery.agent.v1alpha1.ServerOrder.watchers:type_name -> spawnery.agent.v1alpha1.Watchers
-	108, // 40: spawnery.agent.v1alpha1.ServerOrder.network:type_name -> spawnery.agent.v1alpha1.Directory
-	32,  // 41: spawnery.agent.v1alpha1.ServerOrder.answer:type_name -> spawnery.agent.v1alpha1.Answer
-	31,  // 42: spawnery.agent.v1alpha1.ServerSettings.private_world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
-	123, // 43: spawnery.agent.v1alpha1.ServerSettings.drain_deadline:type_name -> google.protobuf.Timestamp
-	123, // 44: spawnery.agent.v1alpha1.ServerSettings.restart_time:type_name -> google.protobuf.Timestamp
-	19,  // 45: spawnery.agent.v1alpha1.Watchers.players:type_name -> spawnery.agent.v1alpha1.Player
-	17,  // 46: spawnery.agent.v1alpha1.ProxyMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
-	77,  // 47: spawnery.agent.v1alpha1.ProxyMessage.report:type_name -> spawnery.agent.v1alpha1.ProxyReport
-	75,  // 48: spawnery.agent.v1alpha1.ProxyMessage.connect_result:type_name -> spawnery.agent.v1alpha1.ConnectResult
-	62,  // 49: spawnery.agent.v1alpha1.ProxyMessage.cloud_ask:type_name -> spawnery.agent.v1alpha1.CloudAsk
-	43,  // 50: spawnery.agent.v1alpha1.ProxyMessage.newcomer:type_name -> spawnery.agent.v1alpha1.Newcomer
-	47,  // 51: spawnery.agent.v1alpha1.ProxyMessage.make_way_result:type_name -> spawnery.agent.v1alpha1.MakeWayResult
-	54,  // 52: spawnery.agent.v1alpha1.ProxyMessage.errand:type_name -> spawnery.agent.v1alpha1.Errand
-	61,  // 53: spawnery.agent.v1alpha1.ProxyMessage.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
-	48,  // 54: spawnery.agent.v1alpha1.ProxyMessage.ticket_use:type_name -> spawnery.agent.v1alpha1.TicketUse
-	51,  // 55: spawnery.agent.v1alpha1.ProxyMessage.put_handover:type_name -> spawnery.agent.v1alpha1.PutHandover
-	52,  // 56: spawnery.agent.v1alpha1.ProxyMessage.take_handover:type_name -> spawnery.agent.v1alpha1.TakeHandover
-	19,  // 57: spawnery.agent.v1alpha1.Newcomer.player:type_name -> spawnery.agent.v1alpha1.Player
-	4,   // 58: spawnery.agent.v1alpha1.Newcomer.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
-	44,  // 59: spawnery.agent.v1alpha1.Newcomer.upstream_switch:type_name -> spawnery.agent.v1alpha1.UpstreamSwitch
-	5,   // 60: spawnery.agent.v1alpha1.NewcomerAnswer.way:type_name -> spawnery.agent.v1alpha1.Way
-	50,  // 61: spawnery.agent.v1alpha1.NewcomerAnswer.handover:type_name -> spawnery.agent.v1alpha1.Handover
-	19,  // 62: spawnery.agent.v1alpha1.MakeWay.player:type_name -> spawnery.agent.v1alpha1.Player
-	4,   // 63: spawnery.agent.v1alpha1.MakeWay.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
-	44,  // 64: spawnery.agent.v1alpha1.MakeWay.upstream_switch:type_name -> spawnery.agent.v1alpha1.UpstreamSwitch
-	5,   // 65: spawnery.agent.v1alpha1.MakeWayResult.way:type_name -> spawnery.agent.v1alpha1.Way
-	50,  // 66: spawnery.agent.v1alpha1.MakeWayResult.handover:type_name -> spawnery.agent.v1alpha1.Handover
-	6,   // 67: spawnery.agent.v1alpha1.TicketAnswer.state:type_name -> spawnery.agent.v1alpha1.TicketState
-	50,  // 68: spawnery.agent.v1alpha1.PutHandover.handover:type_name -> spawnery.agent.v1alpha1.Handover
-	50,  // 69: spawnery.agent.v1alpha1.HandoverAnswer.handover:type_name -> spawnery.agent.v1alpha1.Handover
-	55,  // 70: spawnery.agent.v1alpha1.Errand.list_players:type_name -> spawnery.agent.v1alpha1.ListPlayers
-	56,  // 71: spawnery.agent.v1alpha1.Errand.find_player:type_name -> spawnery.agent.v1alpha1.FindPlayer
-	57,  // 72: spawnery.agent.v1alpha1.Errand.send_player:type_name -> spawnery.agent.v1alpha1.SendPlayer
-	58,  // 73: spawnery.agent.v1alpha1.Errand.tell_players:type_name -> spawnery.agent.v1alpha1.TellPlayers
-	59,  // 74: spawnery.agent.v1alpha1.Errand.disconnect_player:type_name -> spawnery.agent.v1alpha1.DisconnectPlayer
-	60,  // 75: spawnery.agent.v1alpha1.Errand.plugin_payload:type_name -> spawnery.agent.v1alpha1.PluginPayload
-	19,  // 76: spawnery.agent.v1alpha1.FindPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
-	19,  // 77: spawnery.agent.v1alpha1.SendPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
-	19,  // 78: spawnery.agent.v1alpha1.TellPlayers.player:type_name -> spawnery.agent.v1alpha1.Player
-	19,  // 79: spawnery.agent.v1alpha1.DisconnectPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
-	19,  // 80: spawnery.agent.v1alpha1.PluginPayload.player:type_name -> spawnery.agent.v1alpha1.Player
-	0,   // 81: spawnery.agent.v1alpha1.ErrandResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	87,  // 82: spawnery.agent.v1alpha1.ErrandResult.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	19,  // 83: spawnery.agent.v1alpha1.CloudAsk.by:type_name -> spawnery.agent.v1alpha1.Player
-	68,  // 84: spawnery.agent.v1alpha1.CloudAsk.scale_group:type_name -> spawnery.agent.v1alpha1.ScaleGroup
-	68,  // 85: spawnery.agent.v1alpha1.CloudAsk.start_servers:type_name -> spawnery.agent.v1alpha1.ScaleGroup
-	69,  // 86: spawnery.agent.v1alpha1.CloudAsk.reset_group:type_name -> spawnery.agent.v1alpha1.GroupName
-	69,  // 87: spawnery.agent.v1alpha1.CloudAsk.stop_boosts:type_name -> spawnery.agent.v1alpha1.GroupName
-	70,  // 88: spawnery.agent.v1alpha1.CloudAsk.retire_server:type_name -> spawnery.agent.v1alpha1.ServerName
-	70,  // 89: spawnery.agent.v1alpha1.CloudAsk.unretire_server:type_name -> spawnery.agent.v1alpha1.ServerName
-	71,  // 90: spawnery.agent.v1alpha1.CloudAsk.move_players:type_name -> spawnery.agent.v1alpha1.MovePlayers
-	73,  // 91: spawnery.agent.v1alpha1.CloudAsk.name_players:type_name -> spawnery.agent.v1alpha1.NamePlayers
-	30,  // 92: spawnery.agent.v1alpha1.CloudAsk.assign_world:type_name -> spawnery.agent.v1alpha1.AssignWorld
-	63,  // 93: spawnery.agent.v1alpha1.CloudAsk.add_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
-	63,  // 94: spawnery.agent.v1alpha1.CloudAsk.remove_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
-	7,   // 95: spawnery.agent.v1alpha1.RuleChange.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
-	67,  // 96: spawnery.agent.v1alpha1.JoinRules.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
-	31,  // 97: spawnery.agent.v1alpha1.JoinRules.private_worlds:type_name -> spawnery.agent.v1alpha1.PrivateWorld
-	66,  // 98: spawnery.agent.v1alpha1.JoinRulesDelta.rules_edit:type_name -> spawnery.agent.v1alpha1.ListEdit
-	67,  // 99: spawnery.agent.v1alpha1.JoinRulesDelta.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
-	66,  // 100: spawnery.agent.v1alpha1.JoinRulesDelta.private_worlds_edit:type_name -> spawnery.agent.v1alpha1.ListEdit
-	31,  // 101: spawnery.agent.v1alpha1.JoinRulesDelta.private_worlds:type_name -> spawnery.agent.v1alpha1.PrivateWorld
-	7,   // 102: spawnery.agent.v1alpha1.JoinRule.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
-	123, // 103: spawnery.agent.v1alpha1.JoinRule.expires_at:type_name -> google.protobuf.Timestamp
-	19,  // 104: spawnery.agent.v1alpha1.MovePlayers.player:type_name -> spawnery.agent.v1alpha1.Player
-	72,  // 105: spawnery.agent.v1alpha1.MovePlayers.everybody:type_name -> spawnery.agent.v1alpha1.Everybody
-	27,  // 106: spawnery.agent.v1alpha1.MovePlayers.party:type_name -> spawnery.agent.v1alpha1.Party
-	0,   // 107: spawnery.agent.v1alpha1.CloudAnswer.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	33,  // 108: spawnery.agent.v1alpha1.CloudAnswer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
-	87,  // 109: spawnery.agent.v1alpha1.CloudAnswer.players:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	31,  // 110: spawnery.agent.v1alpha1.CloudAnswer.world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
-	67,  // 111: spawnery.agent.v1alpha1.CloudAnswer.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
-	28,  // 112: spawnery.agent.v1alpha1.CloudAnswer.party:type_name -> spawnery.agent.v1alpha1.PartyResult
-	0,   // 113: spawnery.agent.v1alpha1.ConnectResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	76,  // 114: spawnery.agent.v1alpha1.ConnectResult.party:type_name -> spawnery.agent.v1alpha1.PartySeats
-	123, // 115: spawnery.agent.v1alpha1.ProxyReport.sampled_at:type_name -> google.protobuf.Timestamp
-	87,  // 116: spawnery.agent.v1alpha1.ProxyReport.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	92,  // 117: spawnery.agent.v1alpha1.ProxyReport.waiting:type_name -> spawnery.agent.v1alpha1.WaitingPlayers
-	93,  // 118: spawnery.agent.v1alpha1.ProxyReport.moves:type_name -> spawnery.agent.v1alpha1.MoveProgress
-	94,  // 119: spawnery.agent.v1alpha1.ProxyReport.forwarding_problems:type_name -> spawnery.agent.v1alpha1.ForwardingProblem
-	123, // 120: spawnery.agent.v1alpha1.ProxyReport.sent_at:type_name -> google.protobuf.Timestamp
-	86,  // 121: spawnery.agent.v1alpha1.ProxyReport.config_problems:type_name -> spawnery.agent.v1alpha1.ConfigProblem
-	85,  // 122: spawnery.agent.v1alpha1.ProxyReport.luck_perms:type_name -> spawnery.agent.v1alpha1.LuckPermsStatus
-	84,  // 123: spawnery.agent.v1alpha1.ProxyReport.login_origins:type_name -> spawnery.agent.v1alpha1.LoginOrigins
-	82,  // 124: spawnery.agent.v1alpha1.ProxyReport.roster_delta:type_name -> spawnery.agent.v1alpha1.RosterDelta
-	81,  // 125: spawnery.agent.v1alpha1.ProxyReport.unreachable:type_name -> spawnery.agent.v1alpha1.UnreachableServer
-	80,  // 126: spawnery.agent.v1alpha1.ProxyReport.passed:type_name -> spawnery.agent.v1alpha1.PassedConnections
-	78,  // 127: spawnery.agent.v1alpha1.ProxyReport.login_outcomes:type_name -> spawnery.agent.v1alpha1.LoginOutcomes
-	123, // 128: spawnery.agent.v1alpha1.LoginOutcomes.played_at:type_name -> google.protobuf.Timestamp
-	79,  // 129: spawnery.agent.v1alpha1.LoginOutcomes.refused:type_name -> spawnery.agent.v1alpha1.RefusedLogin
-	123, // 130: spawnery.agent.v1alpha1.RefusedLogin.refused_at:type_name -> google.protobuf.Timestamp
-	8,   // 131: spawnery.agent.v1alpha1.RefusedLogin.cause:type_name -> spawnery.agent.v1alpha1.RefusalCause
-	87,  // 132: spawnery.agent.v1alpha1.RosterDelta.changed:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	10,  // 133: spawnery.agent.v1alpha1.LuckPermsStatus.state:type_name -> spawnery.agent.v1alpha1.LuckPermsState
-	9,   // 134: spawnery.agent.v1alpha1.ConfigProblem.part:type_name -> spawnery.agent.v1alpha1.ConfigPart
-	19,  // 135: spawnery.agent.v1alpha1.RosterEntry.player:type_name -> spawnery.agent.v1alpha1.Player
-	88,  // 136: spawnery.agent.v1alpha1.RosterEntry.queue:type_name -> spawnery.agent.v1alpha1.QueueEntry
-	90,  // 137: spawnery.agent.v1alpha1.Queues.queues:type_name -> spawnery.agent.v1alpha1.QueueState
-	91,  // 138: spawnery.agent.v1alpha1.QueueState.places:type_name -> spawnery.agent.v1alpha1.QueuePlace
-	2,   // 139: spawnery.agent.v1alpha1.ForwardingProblem.state:type_name -> spawnery.agent.v1alpha1.ForwardingState
-	18,  // 140: spawnery.agent.v1alpha1.ProxyOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
-	98,  // 141: spawnery.agent.v1alpha1.ProxyOrder.settings:type_name -> spawnery.agent.v1alpha1.ProxySettings
-	108, // 142: spawnery.agent.v1alpha1.ProxyOrder.directory:type_name -> spawnery.agent.v1alpha1.Directory
-	96,  // 143: spawnery.agent.v1alpha1.ProxyOrder.connect:type_name -> spawnery.agent.v1alpha1.ConnectOrder
-	74,  // 144: spawnery.agent.v1alpha1.ProxyOrder.cloud_answer:type_name -> spawnery.agent.v1alpha1.CloudAnswer
-	45,  // 145: spawnery.agent.v1alpha1.ProxyOrder.newcomer_answer:type_name -> spawnery.agent.v1alpha1.NewcomerAnswer
-	46,  // 146: spawnery.agent.v1alpha1.ProxyOrder.make_way:type_name -> spawnery.agent.v1alpha1.MakeWay
-	54,  // 147: spawnery.agent.v1alpha1.ProxyOrder.errand:type_name -> spawnery.agent.v1alpha1.Errand
-	61,  // 148: spawnery.agent.v1alpha1.ProxyOrder.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
-	49,  // 149: spawnery.agent.v1alpha1.ProxyOrder.ticket_answer:type_name -> spawnery.agent.v1alpha1.TicketAnswer
-	64,  // 150: spawnery.agent.v1alpha1.ProxyOrder.join_rules:type_name -> spawnery.agent.v1alpha1.JoinRules
-	65,  // 151: spawnery.agent.v1alpha1.ProxyOrder.join_rules_delta:type_name -> spawnery.agent.v1alpha1.JoinRulesDelta
-	53,  // 152: spawnery.agent.v1alpha1.ProxyOrder.handover_answer:type_name -> spawnery.agent.v1alpha1.HandoverAnswer
-	83,  // 153: spawnery.agent.v1alpha1.ProxyOrder.resend_roster:type_name -> spawnery.agent.v1alpha1.ResendRoster
-	89,  // 154: spawnery.agent.v1alpha1.ProxyOrder.queues:type_name -> spawnery.agent.v1alpha1.Queues
-	19,  // 155: spawnery.agent.v1alpha1.ConnectOrder.player:type_name -> spawnery.agent.v1alpha1.Player
-	121, // 156: spawnery.agent.v1alpha1.ConnectOrder.labels:type_name -> spawnery.agent.v1alpha1.ConnectOrder.LabelsEntry
-	97,  // 157: spawnery.agent.v1alpha1.ConnectOrder.party:type_name -> spawnery.agent.v1alpha1.PartyOrder
-	11,  // 158: spawnery.agent.v1alpha1.PartyOrder.step:type_name -> spawnery.agent.v1alpha1.PartyStep
-	87,  // 159: spawnery.agent.v1alpha1.PartyOrder.members:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	12,  // 160: spawnery.agent.v1alpha1.ProxySettings.strategy:type_name -> spawnery.agent.v1alpha1.RoutingStrategy
-	107, // 161: spawnery.agent.v1alpha1.ProxySettings.permissions:type_name -> spawnery.agent.v1alpha1.PermissionGroup
-	106, // 162: spawnery.agent.v1alpha1.ProxySettings.forced_hosts:type_name -> spawnery.agent.v1alpha1.ForcedHost
-	105, // 163: spawnery.agent.v1alpha1.ProxySettings.proxy_protocol:type_name -> spawnery.agent.v1alpha1.ProxyProtocol
-	103, // 164: spawnery.agent.v1alpha1.ProxySettings.rate_limits:type_name -> spawnery.agent.v1alpha1.RateLimits
-	104, // 165: spawnery.agent.v1alpha1.ProxySettings.commands:type_name -> spawnery.agent.v1alpha1.Commands
-	102, // 166: spawnery.agent.v1alpha1.ProxySettings.transfer:type_name -> spawnery.agent.v1alpha1.Transfer
-	101, // 167: spawnery.agent.v1alpha1.ProxySettings.session_server_limits:type_name -> spawnery.agent.v1alpha1.SessionServerLimits
-	99,  // 168: spawnery.agent.v1alpha1.ProxySettings.upstream:type_name -> spawnery.agent.v1alpha1.Upstream
-	100, // 169: spawnery.agent.v1alpha1.Upstream.entries:type_name -> spawnery.agent.v1alpha1.UpstreamEntry
-	113, // 170: spawnery.agent.v1alpha1.Directory.servers:type_name -> spawnery.agent.v1alpha1.DirectoryServer
-	110, // 171: spawnery.agent.v1alpha1.Directory.groups:type_name -> spawnery.agent.v1alpha1.DirectoryGroup
-	109, // 172: spawnery.agent.v1alpha1.Directory.proxies:type_name -> spawnery.agent.v1alpha1.DirectoryProxies
-	112, // 173: spawnery.agent.v1alpha1.DirectoryGroup.join_permission:type_name -> spawnery.agent.v1alpha1.JoinPermission
-	123, // 174: spawnery.agent.v1alpha1.DirectoryGroup.pinned_until:type_name -> google.protobuf.Timestamp
-	123, // 175: spawnery.agent.v1alpha1.DirectoryGroup.restart_time:type_name -> google.protobuf.Timestamp
-	111, // 176: spawnery.agent.v1alpha1.DirectoryGroup.delayed_worlds:type_name -> spawnery.agent.v1alpha1.DelayedWorld
-	36,  // 177: spawnery.agent.v1alpha1.DirectoryGroup.game:type_name -> spawnery.agent.v1alpha1.GameVersion
-	13,  // 178: spawnery.agent.v1alpha1.DelayedWorld.delay:type_name -> spawnery.agent.v1alpha1.WakeDelay
-	14,  // 179: spawnery.agent.v1alpha1.JoinPermission.mode:type_name -> spawnery.agent.v1alpha1.JoinMode
-	15,  // 180: spawnery.agent.v1alpha1.DirectoryServer.door:type_name -> spawnery.agent.v1alpha1.DoorState
-	122, // 181: spawnery.agent.v1alpha1.DirectoryServer.labels:type_name -> spawnery.agent.v1alpha1.DirectoryServer.LabelsEntry
-	123, // 182: spawnery.agent.v1alpha1.DirectoryServer.drain_deadline:type_name -> google.protobuf.Timestamp
-	115, // 183: spawnery.agent.v1alpha1.GameErrors.crash_report:type_name -> spawnery.agent.v1alpha1.GameError
-	115, // 184: spawnery.agent.v1alpha1.GameErrors.log:type_name -> spawnery.agent.v1alpha1.GameError
-	123, // 185: spawnery.agent.v1alpha1.GameError.written_at:type_name -> google.protobuf.Timestamp
-	123, // 186: spawnery.agent.v1alpha1.GameError.restarted_at:type_name -> google.protobuf.Timestamp
-	117, // 187: spawnery.agent.v1alpha1.GameActivity.upgrade:type_name -> spawnery.agent.v1alpha1.WorldUpgrade
-	123, // 188: spawnery.agent.v1alpha1.WorldUpgrade.progress_at:type_name -> google.protobuf.Timestamp
-	16,  // 189: spawnery.agent.v1alpha1.TickRate.state:type_name -> spawnery.agent.v1alpha1.TickState
-	20,  // 190: spawnery.agent.v1alpha1.Channel.ServerSession:input_type -> spawnery.agent.v1alpha1.ServerMessage
-	42,  // 191: spawnery.agent.v1alpha1.Channel.ProxySession:input_type -> spawnery.agent.v1alpha1.ProxyMessage
-	38,  // 192: spawnery.agent.v1alpha1.Channel.ServerSession:output_type -> spawnery.agent.v1alpha1.ServerOrder
-	95,  // 193: spawnery.agent.v1alpha1.Channel.ProxySession:output_type -> spawnery.agent.v1alpha1.ProxyOrder
-	192, // [192:194] is the sub-list for method output_type
-	190, // [190:192] is the sub-list for method input_type
-	190, // [190:190] is the sub-list for extension type_name
-	190, // [190:190] is the sub-list for extension extendee
-	0,   // [0:190] is the sub-list for field type_name
+	36,  // 33: spawnery.agent.v1alpha1.ServerReport.content:type_name -> spawnery.agent.v1alpha1.WorldContent
+	115, // 34: spawnery.agent.v1alpha1.ServerReport.game_errors:type_name -> spawnery.agent.v1alpha1.GameErrors
+	117, // 35: spawnery.agent.v1alpha1.ServerReport.activity:type_name -> spawnery.agent.v1alpha1.GameActivity
+	119, // 36: spawnery.agent.v1alpha1.ServerReport.tick_rate:type_name -> spawnery.agent.v1alpha1.TickRate
+	18,  // 37: spawnery.agent.v1alpha1.ServerOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
+	40,  // 38: spawnery.agent.v1alpha1.ServerOrder.settings:type_name -> spawnery.agent.v1alpha1.ServerSettings
+	42,  // 39: spawnery.agent.v1alpha1.ServerOrder.save:type_name -> spawnery.agent.v1alpha1.SaveOrder
+	41,  // 40: spawnery.agent.v1alpha1.ServerOrder.watchers:type_name -> spawnery.agent.v1alpha1.Watchers
+	109, // 41: spawnery.agent.v1alpha1.ServerOrder.network:type_name -> spawnery.agent.v1alpha1.Directory
+	32,  // 42: spawnery.agent.v1alpha1.ServerOrder.answer:type_name -> spawnery.agent.v1alpha1.Answer
+	31,  // 43: spawnery.agent.v1alpha1.ServerSettings.private_world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
+	124, // 44: spawnery.agent.v1alpha1.ServerSettings.drain_deadline:type_name -> google.protobuf.Timestamp
+	124, // 45: spawnery.agent.v1alpha1.ServerSettings.restart_time:type_name -> google.protobuf.Timestamp
+	19,  // 46: spawnery.agent.v1alpha1.Watchers.players:type_name -> spawnery.agent.v1alpha1.Player
+	17,  // 47: spawnery.agent.v1alpha1.ProxyMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
+	78,  // 48: spawnery.agent.v1alpha1.ProxyMessage.report:type_name -> spawnery.agent.v1alpha1.ProxyReport
+	76,  // 49: spawnery.agent.v1alpha1.ProxyMessage.connect_result:type_name -> spawnery.agent.v1alpha1.ConnectResult
+	63,  // 50: spawnery.agent.v1alpha1.ProxyMessage.cloud_ask:type_name -> spawnery.agent.v1alpha1.CloudAsk
+	44,  // 51: spawnery.agent.v1alpha1.ProxyMessage.newcomer:type_name -> spawnery.agent.v1alpha1.Newcomer
+	48,  // 52: spawnery.agent.v1alpha1.ProxyMessage.make_way_result:type_name -> spawnery.agent.v1alpha1.MakeWayResult
+	55,  // 53: spawnery.agent.v1alpha1.ProxyMessage.errand:type_name -> spawnery.agent.v1alpha1.Errand
+	62,  // 54: spawnery.agent.v1alpha1.ProxyMessage.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
+	49,  // 55: spawnery.agent.v1alpha1.ProxyMessage.ticket_use:type_name -> spawnery.agent.v1alpha1.TicketUse
+	52,  // 56: spawnery.agent.v1alpha1.ProxyMessage.put_handover:type_name -> spawnery.agent.v1alpha1.PutHandover
+	53,  // 57: spawnery.agent.v1alpha1.ProxyMessage.take_handover:type_name -> spawnery.agent.v1alpha1.TakeHandover
+	19,  // 58: spawnery.agent.v1alpha1.Newcomer.player:type_name -> spawnery.agent.v1alpha1.Player
+	4,   // 59: spawnery.agent.v1alpha1.Newcomer.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
+	45,  // 60: spawnery.agent.v1alpha1.Newcomer.upstream_switch:type_name -> spawnery.agent.v1alpha1.UpstreamSwitch
+	5,   // 61: spawnery.agent.v1alpha1.NewcomerAnswer.way:type_name -> spawnery.agent.v1alpha1.Way
+	51,  // 62: spawnery.agent.v1alpha1.NewcomerAnswer.handover:type_name -> spawnery.agent.v1alpha1.Handover
+	19,  // 63: spawnery.agent.v1alpha1.MakeWay.player:type_name -> spawnery.agent.v1alpha1.Player
+	4,   // 64: spawnery.agent.v1alpha1.MakeWay.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
+	45,  // 65: spawnery.agent.v1alpha1.MakeWay.upstream_switch:type_name -> spawnery.agent.v1alpha1.UpstreamSwitch
+	5,   // 66: spawnery.agent.v1alpha1.MakeWayResult.way:type_name -> spawnery.agent.v1alpha1.Way
+	51,  // 67: spawnery.agent.v1alpha1.MakeWayResult.handover:type_name -> spawnery.agent.v1alpha1.Handover
+	6,   // 68: spawnery.agent.v1alpha1.TicketAnswer.state:type_name -> spawnery.agent.v1alpha1.TicketState
+	51,  // 69: spawnery.agent.v1alpha1.PutHandover.handover:type_name -> spawnery.agent.v1alpha1.Handover
+	51,  // 70: spawnery.agent.v1alpha1.HandoverAnswer.handover:type_name -> spawnery.agent.v1alpha1.Handover
+	56,  // 71: spawnery.agent.v1alpha1.Errand.list_players:type_name -> spawnery.agent.v1alpha1.ListPlayers
+	57,  // 72: spawnery.agent.v1alpha1.Errand.find_player:type_name -> spawnery.agent.v1alpha1.FindPlayer
+	58,  // 73: spawnery.agent.v1alpha1.Errand.send_player:type_name -> spawnery.agent.v1alpha1.SendPlayer
+	59,  // 74: spawnery.agent.v1alpha1.Errand.tell_players:type_name -> spawnery.agent.v1alpha1.TellPlayers
+	60,  // 75: spawnery.agent.v1alpha1.Errand.disconnect_player:type_name -> spawnery.agent.v1alpha1.DisconnectPlayer
+	61,  // 76: spawnery.agent.v1alpha1.Errand.plugin_payload:type_name -> spawnery.agent.v1alpha1.PluginPayload
+	19,  // 77: spawnery.agent.v1alpha1.FindPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
+	19,  // 78: spawnery.agent.v1alpha1.SendPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
+	19,  // 79: spawnery.agent.v1alpha1.TellPlayers.player:type_name -> spawnery.agent.v1alpha1.Player
+	19,  // 80: spawnery.agent.v1alpha1.DisconnectPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
+	19,  // 81: spawnery.agent.v1alpha1.PluginPayload.player:type_name -> spawnery.agent.v1alpha1.Player
+	0,   // 82: spawnery.agent.v1alpha1.ErrandResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
+	88,  // 83: spawnery.agent.v1alpha1.ErrandResult.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	19,  // 84: spawnery.agent.v1alpha1.CloudAsk.by:type_name -> spawnery.agent.v1alpha1.Player
+	69,  // 85: spawnery.agent.v1alpha1.CloudAsk.scale_group:type_name -> spawnery.agent.v1alpha1.ScaleGroup
+	69,  // 86: spawnery.agent.v1alpha1.CloudAsk.start_servers:type_name -> spawnery.agent.v1alpha1.ScaleGroup
+	70,  // 87: spawnery.agent.v1alpha1.CloudAsk.reset_group:type_name -> spawnery.agent.v1alpha1.GroupName
+	70,  // 88: spawnery.agent.v1alpha1.CloudAsk.stop_boosts:type_name -> spawnery.agent.v1alpha1.GroupName
+	71,  // 89: spawnery.agent.v1alpha1.CloudAsk.retire_server:type_name -> spawnery.agent.v1alpha1.ServerName
+	71,  // 90: spawnery.agent.v1alpha1.CloudAsk.unretire_server:type_name -> spawnery.agent.v1alpha1.ServerName
+	72,  // 91: spawnery.agent.v1alpha1.CloudAsk.move_players:type_name -> spawnery.agent.v1alpha1.MovePlayers
+	74,  // 92: spawnery.agent.v1alpha1.CloudAsk.name_players:type_name -> spawnery.agent.v1alpha1.NamePlayers
+	30,  // 93: spawnery.agent.v1alpha1.CloudAsk.assign_world:type_name -> spawnery.agent.v1alpha1.AssignWorld
+	64,  // 94: spawnery.agent.v1alpha1.CloudAsk.add_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
+	64,  // 95: spawnery.agent.v1alpha1.CloudAsk.remove_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
+	7,   // 96: spawnery.agent.v1alpha1.RuleChange.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
+	68,  // 97: spawnery.agent.v1alpha1.JoinRules.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
+	31,  // 98: spawnery.agent.v1alpha1.JoinRules.private_worlds:type_name -> spawnery.agent.v1alpha1.PrivateWorld
+	67,  // 99: spawnery.agent.v1alpha1.JoinRulesDelta.rules_edit:type_name -> spawnery.agent.v1alpha1.ListEdit
+	68,  // 100: spawnery.agent.v1alpha1.JoinRulesDelta.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
+	67,  // 101: spawnery.agent.v1alpha1.JoinRulesDelta.private_worlds_edit:type_name -> spawnery.agent.v1alpha1.ListEdit
+	31,  // 102: spawnery.agent.v1alpha1.JoinRulesDelta.private_worlds:type_name -> spawnery.agent.v1alpha1.PrivateWorld
+	7,   // 103: spawnery.agent.v1alpha1.JoinRule.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
+	124, // 104: spawnery.agent.v1alpha1.JoinRule.expires_at:type_name -> google.protobuf.Timestamp
+	19,  // 105: spawnery.agent.v1alpha1.MovePlayers.player:type_name -> spawnery.agent.v1alpha1.Player
+	73,  // 106: spawnery.agent.v1alpha1.MovePlayers.everybody:type_name -> spawnery.agent.v1alpha1.Everybody
+	27,  // 107: spawnery.agent.v1alpha1.MovePlayers.party:type_name -> spawnery.agent.v1alpha1.Party
+	0,   // 108: spawnery.agent.v1alpha1.CloudAnswer.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
+	33,  // 109: spawnery.agent.v1alpha1.CloudAnswer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
+	88,  // 110: spawnery.agent.v1alpha1.CloudAnswer.players:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	31,  // 111: spawnery.agent.v1alpha1.CloudAnswer.world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
+	68,  // 112: spawnery.agent.v1alpha1.CloudAnswer.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
+	28,  // 113: spawnery.agent.v1alpha1.CloudAnswer.party:type_name -> spawnery.agent.v1alpha1.PartyResult
+	0,   // 114: spawnery.agent.v1alpha1.ConnectResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
+	77,  // 115: spawnery.agent.v1alpha1.ConnectResult.party:type_name -> spawnery.agent.v1alpha1.PartySeats
+	124, // 116: spawnery.agent.v1alpha1.ProxyReport.sampled_at:type_name -> google.protobuf.Timestamp
+	88,  // 117: spawnery.agent.v1alpha1.ProxyReport.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	93,  // 118: spawnery.agent.v1alpha1.ProxyReport.waiting:type_name -> spawnery.agent.v1alpha1.WaitingPlayers
+	94,  // 119: spawnery.agent.v1alpha1.ProxyReport.moves:type_name -> spawnery.agent.v1alpha1.MoveProgress
+	95,  // 120: spawnery.agent.v1alpha1.ProxyReport.forwarding_problems:type_name -> spawnery.agent.v1alpha1.ForwardingProblem
+	124, // 121: spawnery.agent.v1alpha1.ProxyReport.sent_at:type_name -> google.protobuf.Timestamp
+	87,  // 122: spawnery.agent.v1alpha1.ProxyReport.config_problems:type_name -> spawnery.agent.v1alpha1.ConfigProblem
+	86,  // 123: spawnery.agent.v1alpha1.ProxyReport.luck_perms:type_name -> spawnery.agent.v1alpha1.LuckPermsStatus
+	85,  // 124: spawnery.agent.v1alpha1.ProxyReport.login_origins:type_name -> spawnery.agent.v1alpha1.LoginOrigins
+	83,  // 125: spawnery.agent.v1alpha1.ProxyReport.roster_delta:type_name -> spawnery.agent.v1alpha1.RosterDelta
+	82,  // 126: spawnery.agent.v1alpha1.ProxyReport.unreachable:type_name -> spawnery.agent.v1alpha1.UnreachableServer
+	81,  // 127: spawnery.agent.v1alpha1.ProxyReport.passed:type_name -> spawnery.agent.v1alpha1.PassedConnections
+	79,  // 128: spawnery.agent.v1alpha1.ProxyReport.login_outcomes:type_name -> spawnery.agent.v1alpha1.LoginOutcomes
+	124, // 129: spawnery.agent.v1alpha1.LoginOutcomes.played_at:type_name -> google.protobuf.Timestamp
+	80,  // 130: spawnery.agent.v1alpha1.LoginOutcomes.refused:type_name -> spawnery.agent.v1alpha1.RefusedLogin
+	124, // 131: spawnery.agent.v1alpha1.RefusedLogin.refused_at:type_name -> google.protobuf.Timestamp
+	8,   // 132: spawnery.agent.v1alpha1.RefusedLogin.cause:type_name -> spawnery.agent.v1alpha1.RefusalCause
+	88,  // 133: spawnery.agent.v1alpha1.RosterDelta.changed:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	10,  // 134: spawnery.agent.v1alpha1.LuckPermsStatus.state:type_name -> spawnery.agent.v1alpha1.LuckPermsState
+	9,   // 135: spawnery.agent.v1alpha1.ConfigProblem.part:type_name -> spawnery.agent.v1alpha1.ConfigPart
+	19,  // 136: spawnery.agent.v1alpha1.RosterEntry.player:type_name -> spawnery.agent.v1alpha1.Player
+	89,  // 137: spawnery.agent.v1alpha1.RosterEntry.queue:type_name -> spawnery.agent.v1alpha1.QueueEntry
+	91,  // 138: spawnery.agent.v1alpha1.Queues.queues:type_name -> spawnery.agent.v1alpha1.QueueState
+	92,  // 139: spawnery.agent.v1alpha1.QueueState.places:type_name -> spawnery.agent.v1alpha1.QueuePlace
+	2,   // 140: spawnery.agent.v1alpha1.ForwardingProblem.state:type_name -> spawnery.agent.v1alpha1.ForwardingState
+	18,  // 141: spawnery.agent.v1alpha1.ProxyOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
+	99,  // 142: spawnery.agent.v1alpha1.ProxyOrder.settings:type_name -> spawnery.agent.v1alpha1.ProxySettings
+	109, // 143: spawnery.agent.v1alpha1.ProxyOrder.directory:type_name -> spawnery.agent.v1alpha1.Directory
+	97,  // 144: spawnery.agent.v1alpha1.ProxyOrder.connect:type_name -> spawnery.agent.v1alpha1.ConnectOrder
+	75,  // 145: spawnery.agent.v1alpha1.ProxyOrder.cloud_answer:type_name -> spawnery.agent.v1alpha1.CloudAnswer
+	46,  // 146: spawnery.agent.v1alpha1.ProxyOrder.newcomer_answer:type_name -> spawnery.agent.v1alpha1.NewcomerAnswer
+	47,  // 147: spawnery.agent.v1alpha1.ProxyOrder.make_way:type_name -> spawnery.agent.v1alpha1.MakeWay
+	55,  // 148: spawnery.agent.v1alpha1.ProxyOrder.errand:type_name -> spawnery.agent.v1alpha1.Errand
+	62,  // 149: spawnery.agent.v1alpha1.ProxyOrder.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
+	50,  // 150: spawnery.agent.v1alpha1.ProxyOrder.ticket_answer:type_name -> spawnery.agent.v1alpha1.TicketAnswer
+	65,  // 151: spawnery.agent.v1alpha1.ProxyOrder.join_rules:type_name -> spawnery.agent.v1alpha1.JoinRules
+	66,  // 152: spawnery.agent.v1alpha1.ProxyOrder.join_rules_delta:type_name -> spawnery.agent.v1alpha1.JoinRulesDelta
+	54,  // 153: spawnery.agent.v1alpha1.ProxyOrder.handover_answer:type_name -> spawnery.agent.v1alpha1.HandoverAnswer
+	84,  // 154: spawnery.agent.v1alpha1.ProxyOrder.resend_roster:type_name -> spawnery.agent.v1alpha1.ResendRoster
+	90,  // 155: spawnery.agent.v1alpha1.ProxyOrder.queues:type_name -> spawnery.agent.v1alpha1.Queues
+	19,  // 156: spawnery.agent.v1alpha1.ConnectOrder.player:type_name -> spawnery.agent.v1alpha1.Player
+	122, // 157: spawnery.agent.v1alpha1.ConnectOrder.labels:type_name -> spawnery.agent.v1alpha1.ConnectOrder.LabelsEntry
+	98,  // 158: spawnery.agent.v1alpha1.ConnectOrder.party:type_name -> spawnery.agent.v1alpha1.PartyOrder
+	11,  // 159: spawnery.agent.v1alpha1.PartyOrder.step:type_name -> spawnery.agent.v1alpha1.PartyStep
+	88,  // 160: spawnery.agent.v1alpha1.PartyOrder.members:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	12,  // 161: spawnery.agent.v1alpha1.ProxySettings.strategy:type_name -> spawnery.agent.v1alpha1.RoutingStrategy
+	108, // 162: spawnery.agent.v1alpha1.ProxySettings.permissions:type_name -> spawnery.agent.v1alpha1.PermissionGroup
+	107, // 163: spawnery.agent.v1alpha1.ProxySettings.forced_hosts:type_name -> spawnery.agent.v1alpha1.ForcedHost
+	106, // 164: spawnery.agent.v1alpha1.ProxySettings.proxy_protocol:type_name -> spawnery.agent.v1alpha1.ProxyProtocol
+	104, // 165: spawnery.agent.v1alpha1.ProxySettings.rate_limits:type_name -> spawnery.agent.v1alpha1.RateLimits
+	105, // 166: spawnery.agent.v1alpha1.ProxySettings.commands:type_name -> spawnery.agent.v1alpha1.Commands
+	103, // 167: spawnery.agent.v1alpha1.ProxySettings.transfer:type_name -> spawnery.agent.v1alpha1.Transfer
+	102, // 168: spawnery.agent.v1alpha1.ProxySettings.session_server_limits:type_name -> spawnery.agent.v1alpha1.SessionServerLimits
+	100, // 169: spawnery.agent.v1alpha1.ProxySettings.upstream:type_name -> spawnery.agent.v1alpha1.Upstream
+	101, // 170: spawnery.agent.v1alpha1.Upstream.entries:type_name -> spawnery.agent.v1alpha1.UpstreamEntry
+	114, // 171: spawnery.agent.v1alpha1.Directory.servers:type_name -> spawnery.agent.v1alpha1.DirectoryServer
+	111, // 172: spawnery.agent.v1alpha1.Directory.groups:type_name -> spawnery.agent.v1alpha1.DirectoryGroup
+	110, // 173: spawnery.agent.v1alpha1.Directory.proxies:type_name -> spawnery.agent.v1alpha1.DirectoryProxies
+	113, // 174: spawnery.agent.v1alpha1.DirectoryGroup.join_permission:type_name -> spawnery.agent.v1alpha1.JoinPermission
+	124, // 175: spawnery.agent.v1alpha1.DirectoryGroup.pinned_until:type_name -> google.protobuf.Timestamp
+	124, // 176: spawnery.agent.v1alpha1.DirectoryGroup.restart_time:type_name -> google.protobuf.Timestamp
+	112, // 177: spawnery.agent.v1alpha1.DirectoryGroup.delayed_worlds:type_name -> spawnery.agent.v1alpha1.DelayedWorld
+	37,  // 178: spawnery.agent.v1alpha1.DirectoryGroup.game:type_name -> spawnery.agent.v1alpha1.GameVersion
+	13,  // 179: spawnery.agent.v1alpha1.DelayedWorld.delay:type_name -> spawnery.agent.v1alpha1.WakeDelay
+	14,  // 180: spawnery.agent.v1alpha1.JoinPermission.mode:type_name -> spawnery.agent.v1alpha1.JoinMode
+	15,  // 181: spawnery.agent.v1alpha1.DirectoryServer.door:type_name -> spawnery.agent.v1alpha1.DoorState
+	123, // 182: spawnery.agent.v1alpha1.DirectoryServer.labels:type_name -> spawnery.agent.v1alpha1.DirectoryServer.LabelsEntry
+	124, // 183: spawnery.agent.v1alpha1.DirectoryServer.drain_deadline:type_name -> google.protobuf.Timestamp
+	116, // 184: spawnery.agent.v1alpha1.GameErrors.crash_report:type_name -> spawnery.agent.v1alpha1.GameError
+	116, // 185: spawnery.agent.v1alpha1.GameErrors.log:type_name -> spawnery.agent.v1alpha1.GameError
+	124, // 186: spawnery.agent.v1alpha1.GameError.written_at:type_name -> google.protobuf.Timestamp
+	124, // 187: spawnery.agent.v1alpha1.GameError.restarted_at:type_name -> google.protobuf.Timestamp
+	118, // 188: spawnery.agent.v1alpha1.GameActivity.upgrade:type_name -> spawnery.agent.v1alpha1.WorldUpgrade
+	124, // 189: spawnery.agent.v1alpha1.WorldUpgrade.progress_at:type_name -> google.protobuf.Timestamp
+	16,  // 190: spawnery.agent.v1alpha1.TickRate.state:type_name -> spawnery.agent.v1alpha1.TickState
+	20,  // 191: spawnery.agent.v1alpha1.Channel.ServerSession:input_type -> spawnery.agent.v1alpha1.ServerMessage
+	43,  // 192: spawnery.agent.v1alpha1.Channel.ProxySession:input_type -> spawnery.agent.v1alpha1.ProxyMessage
+	39,  // 193: spawnery.agent.v1alpha1.Channel.ServerSession:output_type -> spawnery.agent.v1alpha1.ServerOrder
+	96,  // 194: spawnery.agent.v1alpha1.Channel.ProxySession:output_type -> spawnery.agent.v1alpha1.ProxyOrder
+	193, // [193:195] is the sub-list for method output_type
+	191, // [191:193] is the sub-list for method input_type
+	191, // [191:191] is the sub-list for extension type_name
+	191, // [191:191] is the sub-list for extension extendee
+	0,   // [0:191] is the sub-list for field type_name
 }
 
 func init() { file_api_agent_v1alpha1_channel_proto_init() }
@@ -10747,7 +10852,7 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*Ask_Connect)(nil),
 	}
 	file_api_agent_v1alpha1_channel_proto_msgTypes[17].OneofWrappers = []any{}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[21].OneofWrappers = []any{
+	file_api_agent_v1alpha1_channel_proto_msgTypes[22].OneofWrappers = []any{
 		(*ServerOrder_Welcome)(nil),
 		(*ServerOrder_Settings)(nil),
 		(*ServerOrder_Save)(nil),
@@ -10755,8 +10860,8 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*ServerOrder_Network)(nil),
 		(*ServerOrder_Answer)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[22].OneofWrappers = []any{}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[25].OneofWrappers = []any{
+	file_api_agent_v1alpha1_channel_proto_msgTypes[23].OneofWrappers = []any{}
+	file_api_agent_v1alpha1_channel_proto_msgTypes[26].OneofWrappers = []any{
 		(*ProxyMessage_Hello)(nil),
 		(*ProxyMessage_Report)(nil),
 		(*ProxyMessage_ConnectResult)(nil),
@@ -10769,7 +10874,7 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*ProxyMessage_PutHandover)(nil),
 		(*ProxyMessage_TakeHandover)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[37].OneofWrappers = []any{
+	file_api_agent_v1alpha1_channel_proto_msgTypes[38].OneofWrappers = []any{
 		(*Errand_ListPlayers)(nil),
 		(*Errand_FindPlayer)(nil),
 		(*Errand_SendPlayer)(nil),
@@ -10777,7 +10882,7 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*Errand_DisconnectPlayer)(nil),
 		(*Errand_PluginPayload)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[45].OneofWrappers = []any{
+	file_api_agent_v1alpha1_channel_proto_msgTypes[46].OneofWrappers = []any{
 		(*CloudAsk_ScaleGroup)(nil),
 		(*CloudAsk_StartServers)(nil),
 		(*CloudAsk_ResetGroup)(nil),
@@ -10790,13 +10895,13 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*CloudAsk_AddRule)(nil),
 		(*CloudAsk_RemoveRule)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[54].OneofWrappers = []any{
+	file_api_agent_v1alpha1_channel_proto_msgTypes[55].OneofWrappers = []any{
 		(*MovePlayers_Player)(nil),
 		(*MovePlayers_Server)(nil),
 		(*MovePlayers_Everybody)(nil),
 		(*MovePlayers_Party)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[78].OneofWrappers = []any{
+	file_api_agent_v1alpha1_channel_proto_msgTypes[79].OneofWrappers = []any{
 		(*ProxyOrder_Welcome)(nil),
 		(*ProxyOrder_Settings)(nil),
 		(*ProxyOrder_Directory)(nil),
@@ -10813,16 +10918,16 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*ProxyOrder_ResendRoster)(nil),
 		(*ProxyOrder_Queues)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[81].OneofWrappers = []any{}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[93].OneofWrappers = []any{}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[96].OneofWrappers = []any{}
+	file_api_agent_v1alpha1_channel_proto_msgTypes[82].OneofWrappers = []any{}
+	file_api_agent_v1alpha1_channel_proto_msgTypes[94].OneofWrappers = []any{}
+	file_api_agent_v1alpha1_channel_proto_msgTypes[97].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_agent_v1alpha1_channel_proto_rawDesc), len(file_api_agent_v1alpha1_channel_proto_rawDesc)),
 			NumEnums:      17,
-			NumMessages:   106,
+			NumMessages:   107,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -240,8 +240,14 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.WorldAssignmentSpecApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("WorldBackupStatus"):
 		return &apiv1alpha1.WorldBackupStatusApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("WorldContent"):
+		return &apiv1alpha1.WorldContentApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("WorldDrillStatus"):
 		return &apiv1alpha1.WorldDrillStatusApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("WorldIntegrity"):
+		return &apiv1alpha1.WorldIntegrityApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("WorldLoss"):
+		return &apiv1alpha1.WorldLossApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("WorldSoftware"):
 		return &apiv1alpha1.WorldSoftwareApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("WorldStatus"):

@@ -3916,6 +3916,60 @@ spec:
                 - Game
                 - OfflineNetwork
                 type: string
+              integrity:
+                description: integrity lists the worlds of a Persistent group that
+                  were lost.
+                properties:
+                  groupUID:
+                    description: |-
+                      groupUID is the UID of the group that the other fields describe. A status that was copied from
+                      another group, for example by a backup tool, is discarded.
+                    maxLength: 64
+                    minLength: 1
+                    type: string
+                  losses:
+                    description: losses lists the worlds that were lost, until they
+                      are restored or their loss is acknowledged.
+                    items:
+                      description: WorldLoss describes a world that was lost.
+                      properties:
+                        ordinal:
+                          description: ordinal is the number of the world.
+                          format: int32
+                          maximum: 999
+                          minimum: 0
+                          type: integer
+                        reason:
+                          description: reason is ClaimLost or WorldShrunk. Later versions
+                            may add values.
+                          maxLength: 64
+                          minLength: 1
+                          type: string
+                        time:
+                          description: time is when the loss was noticed.
+                          format: date-time
+                          type: string
+                      required:
+                      - ordinal
+                      - reason
+                      - time
+                      type: object
+                    maxItems: 1000
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  records:
+                    description: |-
+                      records identifies the claim of each ordinal, and holds the size of its terrain. The entries are
+                      packed, so that 1,000 worlds fit into one object. Only the operator reads them.
+                    items:
+                      maxLength: 256
+                      type: string
+                    maxItems: 1000
+                    type: array
+                    x-kubernetes-list-type: atomic
+                required:
+                - groupUID
+                type: object
               lastDecision:
                 description: |-
                   lastDecision describes the latest scaling decision, with its reason and the numbers that it

@@ -198,6 +198,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementRelationship: associative
           keys:
           - type
+    - name: content
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.WorldContent
     - name: files
       type:
         scalar: numeric
@@ -2011,6 +2014,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: identitySource
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.IdentitySource
+    - name: integrity
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.WorldIntegrity
     - name: lastDecision
       type:
         scalar: string
@@ -2174,6 +2180,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementRelationship: associative
           keys:
           - type
+    - name: content
+      type:
+        namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.WorldContent
     - name: disk
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.DiskUsage
@@ -2620,6 +2629,27 @@ var schemaYAML = typed.YAMLObject(`types:
         scalar: string
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.WorldClaimState
   scalar: string
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.WorldContent
+  map:
+    fields:
+    - name: edit
+      type:
+        scalar: string
+    - name: editedBytes
+      type:
+        scalar: numeric
+    - name: folder
+      type:
+        scalar: string
+    - name: id
+      type:
+        scalar: string
+    - name: imported
+      type:
+        scalar: boolean
+    - name: terrainBytes
+      type:
+        scalar: numeric
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.WorldDrillStatus
   map:
     fields:
@@ -2641,6 +2671,36 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: result
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.DrillResult
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.WorldIntegrity
+  map:
+    fields:
+    - name: groupUID
+      type:
+        scalar: string
+    - name: losses
+      type:
+        list:
+          elementType:
+            namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.WorldLoss
+          elementRelationship: atomic
+    - name: records
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
+- name: com.github.spawnery.spawnery-operator.api.v1alpha1.WorldLoss
+  map:
+    fields:
+    - name: ordinal
+      type:
+        scalar: numeric
+    - name: reason
+      type:
+        scalar: string
+    - name: time
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.WorldSoftware
   map:
     fields:

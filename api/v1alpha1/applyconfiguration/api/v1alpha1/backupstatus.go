@@ -37,6 +37,8 @@ type BackupStatusApplyConfiguration struct {
 	SnapshotTime *metav1.Time `json:"snapshotTime,omitempty"`
 	// software describes the server software that last ran the world in the snapshot, if known.
 	Software *WorldSoftwareApplyConfiguration `json:"software,omitempty"`
+	// content describes the world on the claim at the time of the backup.
+	Content *WorldContentApplyConfiguration `json:"content,omitempty"`
 	// sizeBytes is the total size of the snapshot's files.
 	SizeBytes *int64 `json:"sizeBytes,omitempty"`
 	// files is the number of files in the snapshot.
@@ -141,6 +143,14 @@ func (b *BackupStatusApplyConfiguration) WithSnapshotTime(value metav1.Time) *Ba
 // If called multiple times, the Software field is set to the value of the last call.
 func (b *BackupStatusApplyConfiguration) WithSoftware(value *WorldSoftwareApplyConfiguration) *BackupStatusApplyConfiguration {
 	b.Software = value
+	return b
+}
+
+// WithContent sets the Content field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Content field is set to the value of the last call.
+func (b *BackupStatusApplyConfiguration) WithContent(value *WorldContentApplyConfiguration) *BackupStatusApplyConfiguration {
+	b.Content = value
 	return b
 }
 

@@ -96,6 +96,8 @@ type ServerGroupStatusApplyConfiguration struct {
 	// worlds has the state of each ordinal below spec.replicas, in order. It is unset unless spec.sleep,
 	// spec.privateWorlds or spec.stoppedOrdinals is set.
 	Worlds []WorldStatusApplyConfiguration `json:"worlds,omitempty"`
+	// integrity lists the worlds of a Persistent group that were lost.
+	Integrity *WorldIntegrityApplyConfiguration `json:"integrity,omitempty"`
 	// boostSchedules has the state of each entry of spec.scaling.schedules.
 	BoostSchedules []BoostScheduleStatusApplyConfiguration `json:"boostSchedules,omitempty"`
 	// updateDeferredSince is the time from which spec.deferUpdate.maxDelaySeconds is measured. It is
@@ -376,6 +378,14 @@ func (b *ServerGroupStatusApplyConfiguration) WithWorlds(values ...*WorldStatusA
 		}
 		b.Worlds = append(b.Worlds, *values[i])
 	}
+	return b
+}
+
+// WithIntegrity sets the Integrity field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Integrity field is set to the value of the last call.
+func (b *ServerGroupStatusApplyConfiguration) WithIntegrity(value *WorldIntegrityApplyConfiguration) *ServerGroupStatusApplyConfiguration {
+	b.Integrity = value
 	return b
 }
 

@@ -87,6 +87,9 @@ type ServerStatusApplyConfiguration struct {
 	// disk describes the file system that holds a persistent world. It is unset until the agent has
 	// reported it. Older agents do not report it.
 	Disk *DiskUsageApplyConfiguration `json:"disk,omitempty"`
+	// content describes a persistent world. It is unset until the agent has reported it. Agents before
+	// 0.7.0 do not report it.
+	Content *WorldContentApplyConfiguration `json:"content,omitempty"`
 	// tickRate describes how fast the game runs. It is unset while the game or its agent does not
 	// answer. Agents before 0.7.0 do not report it. Like the player count, it can be updated with a delay.
 	TickRate *TickRateApplyConfiguration `json:"tickRate,omitempty"`
@@ -328,6 +331,14 @@ func (b *ServerStatusApplyConfiguration) WithLastRun(value *GameRunApplyConfigur
 // If called multiple times, the Disk field is set to the value of the last call.
 func (b *ServerStatusApplyConfiguration) WithDisk(value *DiskUsageApplyConfiguration) *ServerStatusApplyConfiguration {
 	b.Disk = value
+	return b
+}
+
+// WithContent sets the Content field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Content field is set to the value of the last call.
+func (b *ServerStatusApplyConfiguration) WithContent(value *WorldContentApplyConfiguration) *ServerStatusApplyConfiguration {
+	b.Content = value
 	return b
 }
 
