@@ -15,14 +15,16 @@ import (
 // diskPollInterval is the time between two measurements of the world's file system.
 const diskPollInterval = 30 * time.Second
 
-// watchDisk keeps the use of a persistent world's file system up to date, until ctx is cancelled.
+// watchDisk measures a persistent world and the use of its file system, until ctx is cancelled.
 func (a *Agent) watchDisk(ctx context.Context) {
 	if a.cfg.Spec.Ordinal == nil {
 		return
 	}
 	a.measureDisk(ctx)
+	a.measureContent(ctx)
 	for range waiting.Ticks(ctx.Done(), a.clock, diskPollInterval) {
 		a.measureDisk(ctx)
+		a.measureContent(ctx)
 	}
 }
 

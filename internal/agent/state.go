@@ -15,6 +15,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/channel/countdown"
 	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/worldmark"
 )
 
 // state is the data from which readiness, seat limits and reports are derived.
@@ -37,6 +38,8 @@ type state struct {
 	found findings
 	speed vitals.Speed
 	saves saveCount
+	// content is zero unless a persistent world has been measured.
+	content worldmark.Content
 	// stopping is set by the preStop hook and never cleared.
 	stopping bool
 	// maxPlayers and playable come from the manager's latest settings. They are 0 if unset.
@@ -239,6 +242,7 @@ func (s *state) report(pending int, admitted []seatrequest.Player) *agentv1alpha
 		GameErrors:   s.found.errors,
 		Activity:     s.found.activity,
 		Disk:         s.disk,
+		Content:      contentToProto(s.content),
 		Panics:       s.panics,
 	}
 	report.SilentSeconds = int32(s.game.Silence.Seconds())

@@ -94,6 +94,7 @@ func (s *server) serve(ctx context.Context) error {
 			return err
 		}
 	}
+	defer s.markEdit()()
 	return operation(ctx)
 }
 

@@ -89,6 +89,7 @@ func Run(ctx context.Context, cfg Config) error {
 		return err
 	}
 	dir.recordSoftware(log)
+	dir.markWorld(log)
 	return dir.checkWorld()
 }
 

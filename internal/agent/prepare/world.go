@@ -15,6 +15,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/lastrun"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/worldmark"
 )
 
 // checkWorld refuses an existing world that the game could not lock or save, such as one that root
@@ -50,5 +51,15 @@ func (d dataDir) tryOpen(name string) error {
 func (d dataDir) recordSoftware(log logr.Logger) {
 	if err := lastrun.Start(d.root, d.spec.Software); err != nil {
 		log.Error(err, "could not record the software of the world")
+	}
+}
+
+// markWorld lets the manager recognize a copy of a persistent world. A failure does not keep the game from starting.
+func (d dataDir) markWorld(log logr.Logger) {
+	if d.spec.Ordinal == nil {
+		return
+	}
+	if err := worldmark.Ensure(d.root); err != nil {
+		log.Error(err, "could not record the ID of the world")
 	}
 }

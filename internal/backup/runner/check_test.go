@@ -16,6 +16,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/worldmark"
 )
 
 // expectBackup backs up an ordinal, and lets later drills look for its snapshot.
@@ -91,9 +92,19 @@ func TestLargestResultOfABackupFits(t *testing.T) {
 	result, err := json.Marshal(job.Result{
 		Message: strings.Repeat("a", maxMessageBytes), RepositoryID: id, SnapshotID: id, SnapshotTime: time.Now(), SizeBytes: 1 << 50, AddedBytes: 1 << 50, Files: 1 << 30,
 		Software: serverspec.Software{Image: strings.Repeat("a", serverspec.MaxSoftwareBytes)}, Removed: ids[:maxRemovedCopies], RemovedIncomplete: 1 << 20, Lost: catalog{}.findLost(ids),
+		Content: worldmark.Content{TerrainBytes: 1 << 50, Folder: "abcdef", ID: "abcdef", Imported: true, Edit: "abcdef", EditedBytes: 1 << 50},
 	})
 	if err != nil || len(result) >= 4096 {
 		t.Errorf("the result has %d bytes (%v)", len(result), err)
+	}
+}
+
+func TestBackupMeasuresTheTerrain(t *testing.T) {
+	f := newFixture(t)
+	must(t, os.MkdirAll(f.WorldDir+"/world/region", 0o755))
+	must(t, os.WriteFile(f.WorldDir+"/world/region/r.5.5.mca", make([]byte, 1<<16), 0o600))
+	if got := f.backUp().Content; got.TerrainBytes < 1<<16 || got != worldmark.Measure(os.DirFS(f.WorldDir)) {
+		t.Errorf("content = %+v, want what the agent measures", got)
 	}
 }
 

@@ -16,7 +16,7 @@ import (
 
 // maxMessageBytes is the limit of a message as JSON. It leaves room for the rest of the result in a
 // termination message.
-const maxMessageBytes = 1800
+const maxMessageBytes = 1750
 
 // runError is a failure with a message for the owner.
 type runError struct {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/worldmark"
 )
 
 // mainWorld lists what a snapshot needs in order to contain the main world.
@@ -38,6 +39,14 @@ func (b *backup) findMainWorld() mainWorld {
 		found.parts = append(found.parts, names)
 	}
 	return found
+}
+
+// measureContent returns zero if the main world is not on the claim.
+func (b *backup) measureContent() worldmark.Content {
+	if _, exit := b.layout.trace(b.layout.levelName()); exit != "" {
+		return worldmark.Content{}
+	}
+	return worldmark.Measure(b.layout)
 }
 
 // checkSnapshot compares restic's listing of a pass with the main world from before that pass. It fails

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/channel/calendar"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/worldmark"
 )
 
 // Subcommands of the agent's program. Each reads a Spec from Variable, and writes a Result to the
@@ -168,6 +169,8 @@ type Result struct {
 	Files        int64     `json:"files,omitempty"`
 	// Software is what last ran the world. With Worlds, it is that of the group's newest snapshot.
 	Software serverspec.Software `json:"software,omitzero"`
+	// Content is what a backup has found on the claim.
+	Content worldmark.Content `json:"content,omitzero"`
 	// Removed lists the good snapshots that a backup has removed, by the first ShortID digits of their IDs.
 	Removed []string `json:"removed,omitempty"`
 	// RemovedIncomplete counts the other snapshots of the world that it has removed.

@@ -63,6 +63,8 @@ const (
 	SoftwareFile = InternalFileMarker + "software"
 	// SettingsFile in the data directory of a world records the values that the spec has replaced.
 	SettingsFile = InternalFileMarker + "settings"
+	// WorldMarkFile in the data directory of a world identifies it, and records deliberate changes of its terrain.
+	WorldMarkFile = InternalFileMarker + "world"
 	// UploadMarkPrefix begins the name of a file that records an unfinished SFTP upload.
 	UploadMarkPrefix = InternalFileMarker + "upload-"
 	// ImageEnvFile is the itzg.EnvFile in the data directory.

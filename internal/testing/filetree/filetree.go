@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 )
 
 // LinkTo begins the content of a symbolic link.
@@ -42,12 +44,12 @@ func (tree Tree) Write(t T, folder string) string {
 	return folder
 }
 
-// Read returns all files of a folder or an archive.
+// Read returns all files of a folder or an archive, except the mark of a world, whose content is random.
 func Read(t T, files fs.FS) Tree {
 	t.Helper()
 	tree := Tree{}
 	err := fs.WalkDir(files, ".", func(name string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() {
+		if err != nil || entry.IsDir() || entry.Name() == serverspec.WorldMarkFile {
 			return err
 		}
 		if entry.Type() == fs.ModeSymlink {
