@@ -3,8 +3,12 @@
 package server
 
 import (
+	"cmp"
+
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/worldmark"
 )
 
 // diskStep is the change of a disk's use, in percent, that is worth a status write.
@@ -30,4 +34,11 @@ func nextDiskUsage(disk v1alpha1.DiskUsage, report *agentv1alpha1.DiskUsage, cla
 		disk.Shared = nil
 	}
 	return disk
+}
+
+// nextContent returns status.content. It keeps the last measurement while the agent reports none.
+func nextContent(last v1alpha1.WorldContent, c *agentv1alpha1.WorldContent) v1alpha1.WorldContent {
+	return cmp.Or(claims.ContentOf(worldmark.Content{
+		TerrainBytes: c.GetTerrainBytes(), Folder: c.GetFolder(), ID: c.GetId(), Imported: c.GetImported(), Edit: c.GetEdit(), EditedBytes: c.GetEditedBytes(),
+	}), last)
 }

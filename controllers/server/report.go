@@ -86,6 +86,7 @@ func buildStatus(rs *reconcileState) v1alpha1.ServerStatus {
 	}
 	status.TickRate = tickRateOf(rs, status.Players)
 	status.Disk = nextDiskUsage(rs.server.Status.Disk, rs.observed.agent.Report.GetDisk(), rs.claimBytes)
+	status.Content = nextContent(rs.server.Status.Content, rs.observed.agent.Report.GetContent())
 	status.StorageResizeError = rs.resizeError
 	if rs.resizePending {
 		status.StorageResizePending = new(true)

@@ -58,6 +58,7 @@ func (p *persistent) decide(in plan.Input) plan.Plan {
 	decided := decidePossible(in, *p.observed)
 	recordProtocols(decided.Worlds.Status, p.group, *p.observed)
 	p.worlds.RecordClaims(decided.Worlds.Status)
+	p.worlds.DecideLosses(p.backups.LastMeasured())
 	return decided
 }
 

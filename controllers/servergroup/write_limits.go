@@ -82,13 +82,13 @@ func isZero(n *int32) bool { return ptr.Deref(n, 0) == 0 }
 
 // onlyProgressChanged is like onlyCountsChanged, but also permits changes in the numbers of servers
 // and in the messages of conditions, which repeat those numbers. It also permits changes in why and
-// until when a world is awake, which a plugin can cause at any rate.
+// until when a world is awake, which a plugin can cause at any rate, and in the measurements of worlds.
 func onlyProgressChanged(previous, current v1alpha1.ServerGroupStatus) bool {
 	sameConditions := slices.EqualFunc(previous.Conditions, current.Conditions, func(a, b metav1.Condition) bool {
 		return a.Type == b.Type && a.Status == b.Status && a.Reason == b.Reason
 	})
 	previous.Replicas, previous.ReadyReplicas, previous.UpdatedReplicas = current.Replicas, current.ReadyReplicas, current.UpdatedReplicas
-	previous.Conditions = current.Conditions
+	previous.Conditions, previous.Integrity.Records = current.Conditions, current.Integrity.Records
 	if slices.EqualFunc(previous.Worlds, current.Worlds, sameButForReason) {
 		previous.Worlds, previous.SleepingReplicas = current.Worlds, current.SleepingReplicas
 	}

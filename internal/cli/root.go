@@ -98,6 +98,7 @@ func addCommands(root *cobra.Command, connection *cluster.Connection) {
 		backup.NewListCommand(connection),
 		backup.NewRestoreCommand(connection),
 		backup.NewRecoverCommand(connection),
+		lifecycle.NewAcknowledgeLossCommand(connection),
 		backup.NewDrillCommand(connection),
 	)
 	addGroup(root, "Work with players and servers:",

@@ -24,7 +24,7 @@ func UserRoles() []UserRole {
 	read := spawneryRules([]string{"get", "list", "watch"}, "Every command reads the network's objects.",
 		"networks", "proxygroups", "servergroups", "servers", "externalservers", "scaleboosts", "joinrules", "worldassignments", "backups", "restores")
 	edit := slices.Concat(
-		spawneryRules([]string{"create", "update", "patch", "delete", "deletecollection"}, "Users own these objects. `restart` and `wake` annotate a group, `stop` and `start` edit it, and `ban`, `unban`, `maintenance` and `import` write JoinRules.",
+		spawneryRules([]string{"create", "update", "patch", "delete", "deletecollection"}, "Users own these objects. `restart`, `wake` and `acknowledge-loss` annotate a group, `stop` and `start` edit it, and `ban`, `unban`, `maintenance` and `import` write JoinRules.",
 			"networks", "proxygroups", "servergroups", "scaleboosts", "joinrules", "worldassignments"),
 		spawneryRules([]string{"create", "update", "patch", "delete", "deletecollection"}, "`backup` and `restore` create these objects.",
 			"backups", "restores"),

@@ -18,9 +18,9 @@ const (
 	// warnFrom leaves room for the conditions, and for the metadata that other programs add.
 	warnFrom = objectLimit * 9 / 10
 
-	// bytesPerWorld is what a world with a title, backups and drills takes in status.worlds, status.backup.worlds
-	// and managedFields, without the names of its group, its repository and its image.
-	bytesPerWorld = 1185
+	// bytesPerWorld is what a world with a title, backups and drills takes in status.worlds, status.backup.worlds,
+	// status.integrity and managedFields, without the names of its group, its repository and its image.
+	bytesPerWorld = 1245
 	// specCopies counts the spec, its managedFields, and the annotation of kubectl apply.
 	specCopies = 3
 	// manyWorlds is the number of worlds below which the longest names leave half of the limit free.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package worlds observes the worlds of a Persistent ServerGroup once in each reconcile, and reports on
-// their claims, assignments, sleep and restarts.
+// their claims, losses, assignments, sleep and restarts.
 package worlds
 
 import (
@@ -21,6 +21,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/cron"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/losses"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
@@ -75,6 +76,9 @@ type State struct {
 
 	claims ordinals.Claims
 	pool   claims.Pool
+	// records has an entry for each ordinal below replicas. liveClaims is nil unless a claim seems to be gone.
+	records    []losses.Record
+	liveClaims map[string]*corev1.PersistentVolumeClaim
 	// assignmentsKnown is false while the manager cannot read that kind.
 	assignmentsKnown bool
 	sleep            plan.Sleep
@@ -95,7 +99,7 @@ func (r Observer) Observe(ctx context.Context, members Members) (*State, error) 
 	if restart := &s.Group.Spec.ScheduledRestart; restart.Schedule != "" {
 		s.restarts, s.invalidRestarts = cron.Parse(restart.Schedule, restart.TimeZone)
 	}
-	return s, errors.Join(r.observeClaims(ctx, s), r.observeSleep(ctx, s))
+	return s, errors.Join(r.observeClaims(ctx, s), r.observeSleep(ctx, s), r.observeRecords(ctx, s))
 }
 
 // Fill adds the worlds to the input of the plan.
@@ -111,6 +115,7 @@ func (s *State) Report(conditions *status.Conditions, built *v1alpha1.ServerGrou
 	s.reportRestarts(conditions, decided)
 	s.reportSleep(conditions, decided)
 	s.reportPool(conditions)
+	built.Integrity = s.reportLosses(conditions)
 	built.ScheduledRestart = s.restartStatus(decided, outcome)
 	s.recordDeferral(built, decided)
 	built.Worlds, built.SleepingReplicas = decided.Worlds.Status, decided.Worlds.Sleeping

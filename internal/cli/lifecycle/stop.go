@@ -160,6 +160,7 @@ func (o *operation) start(ctx context.Context, argument string) error {
 	if err != nil {
 		return err
 	}
+	o.warnOfLosses(worlds.Selection{Group: world.Group, Ordinal: &world.Ordinal})
 	changed, err := worlds.Start(ctx, o.Client, world)
 	if err != nil {
 		return err

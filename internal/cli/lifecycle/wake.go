@@ -69,6 +69,7 @@ func (o *wakeOptions) run(ctx context.Context, argument string) error {
 	if err := request.Check(selection); err != nil {
 		return err
 	}
+	o.warnOfLosses(selection)
 	if err := o.confirm(ctx, wakeRisk(selection)); err != nil {
 		return err
 	}

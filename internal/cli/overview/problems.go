@@ -61,9 +61,9 @@ func (p *Problem) IsStale() bool {
 	return slices.Contains([]string{ReasonManagerSilent, ReasonNoStatus, reasonStatusOutdated, ReasonDeletionPending, health.ReasonBackupMissed}, p.Reason)
 }
 
-// ConcernsBackups reports whether the problem is with a group's backups or drills.
+// ConcernsBackups reports whether the problem is with a group's backups or drills, or is a lost world.
 func (p *Problem) ConcernsBackups() bool {
-	return p.condition == v1alpha1.ConditionBackedUp || p.condition == v1alpha1.ConditionRestorable
+	return p.condition == v1alpha1.ConditionBackedUp || p.condition == v1alpha1.ConditionRestorable || p.condition == v1alpha1.ConditionWorldsIntact
 }
 
 // Condition returns the type of the condition that reports the problem, or "".

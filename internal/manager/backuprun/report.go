@@ -17,6 +17,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
 	"github.com/spawnery/spawnery-operator/internal/decoding"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
@@ -115,7 +116,7 @@ func (o *Observation) recordResult(next *Status, snapshot job.Result) {
 		next.SnapshotTime = timeOf(snapshot.SnapshotTime)
 	}
 	if o.Run.Kind == podspec.KindBackup {
-		next.AddedBytes = new(max(0, snapshot.AddedBytes))
+		next.AddedBytes, next.Content = new(max(0, snapshot.AddedBytes)), claims.ContentOf(snapshot.Content)
 	} else {
 		next.Warning = clean(snapshot.Message)
 	}

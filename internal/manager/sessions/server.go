@@ -285,7 +285,8 @@ func (s *Store) triggerForChanges(srv *server, before *agentv1alpha1.ServerRepor
 func changesOnlyTheServer(before, after *agentv1alpha1.ServerReport) bool {
 	return before.GetDisk().GetUsedPercent() != after.GetDisk().GetUsedPercent() || before.GetSilentSeconds() != after.GetSilentSeconds() ||
 		!proto.Equal(before.GetGameErrors(), after.GetGameErrors()) || !proto.Equal(before.GetActivity(), after.GetActivity()) ||
-		before.GetLagging() != after.GetLagging() || !proto.Equal(before.GetTickRate(), after.GetTickRate())
+		before.GetLagging() != after.GetLagging() || !proto.Equal(before.GetTickRate(), after.GetTickRate()) ||
+		!proto.Equal(before.GetContent(), after.GetContent())
 }
 
 func changesDecisions(before, after *agentv1alpha1.ServerReport) bool {

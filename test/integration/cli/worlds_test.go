@@ -99,6 +99,38 @@ var _ = Describe("wake, stop and start", func() {
 		Expect(n.survival(ctx).Annotations).To(BeEmpty())
 	})
 
+	It("warn of a lost world and continue, and acknowledge-loss ends with the loss", func(ctx SpecContext) {
+		setLosses := func(ordinals ...int32) {
+			group := n.survival(ctx)
+			group.Status.Integrity = v1alpha1.WorldIntegrity{GroupUID: string(group.UID)}
+			for _, ordinal := range ordinals {
+				group.Status.Integrity.Losses = append(group.Status.Integrity.Losses, v1alpha1.WorldLoss{Ordinal: &ordinal, Reason: v1alpha1.ReasonClaimLost, Time: metav1.Unix(100, 0)})
+			}
+			Expect(env.Client.Status().Update(ctx, group)).To(Succeed())
+		}
+		acknowledged := func() string { return n.survival(ctx).Annotations[v1alpha1.AnnotationAcknowledgeLoss] }
+		setLosses(1, 2)
+		var said bytes.Buffer
+		args := []string{"start", "survival-2", "--wait=false", "--kubeconfig", kubeconfig, "-n", n.namespace}
+		Expect(plugin.Run(ctx, args, genericiooptions.IOStreams{Out: &said, ErrOut: &said})).To(Succeed())
+		Expect(said.String()).To(MatchRegexp("Warning: the world of survival-2 is lost.* restore.* acknowledge-loss.*\nsurvival-2 is no longer stopped"))
+		n.observeWorlds(ctx, asleep, asleep, asleep)
+		setLosses(1, 2)
+
+		Expect(n.refusal(ctx, "booster", "acknowledge-loss", "survival-1")).To(ContainSubstring("ClusterRole spawnery-admin"))
+		Expect(n.as(ctx, "admin", "acknowledge-loss", "survival-0")).To(HavePrefix("No loss is reported for survival-0"))
+		Expect(n.as(ctx, "admin", "acknowledge-loss", "survival-1", "--wait=false")).To(HavePrefix("Acknowledged the loss of survival-1."))
+		Expect(acknowledged()).To(Equal("1@100"))
+		var command errgroup.Group
+		command.Go(func() error {
+			_, err := spawnery(ctx, n.namespace, "acknowledge-loss", "survival")
+			return err
+		})
+		Eventually(acknowledged, actionTimeout).Should(Equal("1@100,2@100"))
+		setLosses()
+		Expect(command.Wait()).To(Succeed())
+	})
+
 	It("let the other commands name a world without a Server", func(ctx SpecContext) {
 		Expect(spawnery(ctx, n.namespace, "__complete", "stop", "surv")).To(HavePrefix("survival-0\nsurvival-1\nsurvival-2\n:"))
 		Expect(n.as(ctx, "viewer", "why", "survival-0")).To(HavePrefix("World survival-0: Asleep"))

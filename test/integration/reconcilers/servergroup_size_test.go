@@ -7,6 +7,7 @@ package reconcilers
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -18,6 +19,7 @@ import (
 	"github.com/spawnery/spawnery-operator/controllers/servergroup/worldbackups"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backups"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/losses"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
@@ -39,6 +41,9 @@ func fullStatus(group *v1alpha1.ServerGroup) v1alpha1.ServerGroupStatus {
 	status, now := group.Status, new(metav1.NewTime(f.clock.Now()))
 	status.Worlds, status.Backup.Worlds = nil, nil
 	software := backups.SoftwareOf(&group.Spec)
+	const digest = "abcdef"
+	record := losses.Record{Title: digest, Place: digest, Claim: digest, ID: digest, Folder: digest, Edit: digest, Terrain: 10 << 30, MeasuredAt: now.Time}
+	status.Integrity = losses.Status(slices.Repeat([]losses.Record{record}, int(*group.Spec.Replicas)), string(group.UID))
 	for ordinal := range *group.Spec.Replicas {
 		title := fmt.Sprintf("%040d", ordinal)
 		status.Worlds = append(status.Worlds, v1alpha1.WorldStatus{

@@ -43,7 +43,8 @@ func Conditions() []Entry {
 	for _, part := range [][]Entry{
 		networkConditions(), referencesResolved("Network"), health("Network"),
 		proxyGroupConditions(), logins("ProxyGroup"), proxyProtocol("ProxyGroup"), startBlocked("ProxyGroup"), synced("ProxyGroup"), health("ProxyGroup"),
-		serverGroupConditions(), joinable("ServerGroup"), serverStartBlocked("ServerGroup"), schedules("ServerGroup"), sleep("ServerGroup"), assignments("ServerGroup"), synced("ServerGroup"), health("ServerGroup"),
+		serverGroupConditions(), joinable("ServerGroup"), serverStartBlocked("ServerGroup"), schedules("ServerGroup"), sleep("ServerGroup"),
+		worldsIntact("ServerGroup"), assignments("ServerGroup"), synced("ServerGroup"), health("ServerGroup"),
 		serverConditions(), synced("Server"),
 		externalServerConditions(), joinable("ExternalServer"), synced("ExternalServer"), health("ExternalServer"),
 		backupConditions(), health("Backup"), restoreConditions(), health("Restore"),

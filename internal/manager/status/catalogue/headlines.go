@@ -44,6 +44,8 @@ var headlines = map[string]string{
 	v1alpha1.ReasonClaimNotFound:       "The world's volume does not exist.",
 	v1alpha1.ReasonClaimNotOurs:        "The world's volume does not belong to this group.",
 	v1alpha1.ReasonClaimOfAnotherWorld: "The volume holds a different world.",
+	v1alpha1.ReasonClaimLost:           "A world is lost, because its volume was deleted or replaced.",
+	v1alpha1.ReasonWorldShrunk:         "A world has lost more than half of its terrain.",
 	v1alpha1.ReasonClaimTerminating:    "The world's volume is being deleted.",
 	v1alpha1.ReasonClaimNotRetained:    "The world's volume is not protected from deletion.",
 	v1alpha1.ReasonClaimNotUsable:      "The world's volume cannot be used.",

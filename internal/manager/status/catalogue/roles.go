@@ -42,6 +42,7 @@ var roles = map[string]role{
 
 	v1alpha1.ConditionBackedUp:                 {blocks: Never},
 	v1alpha1.ConditionRestorable:               {blocks: Never},
+	v1alpha1.ConditionWorldsIntact:             {blocks: Never},
 	v1alpha1.ConditionJoinRulesEnforced:        {blocks: Never},
 	v1alpha1.ConditionForwardingSecretRotating: {blocks: Never},
 }

@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package worlds
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"path"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/losses"
+	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/worldmark"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/shorten"
+)
+
+// unknownClaim stands for the UID of a claim that was lost before the group had records.
+const unknownClaim = "-"
+
+// observeRecords reads status.integrity. Before a claim counts as gone, it asks the API server, because the
+// cache also lacks a claim that has only lost its label.
+func (r Observer) observeRecords(ctx context.Context, s *State) error {
+	s.records = losses.Load(s.Group.Status.Integrity, string(s.Group.UID), int(ptr.Deref(s.Group.Spec.Replicas, 0)))
+	suspect := false
+	for i := range s.records {
+		world, record := &s.Worlds[i], &s.records[i]
+		if s.Group.Status.Integrity.GroupUID == "" && claims.WorldStatus(s.Group, world.Ordinal).Claim == v1alpha1.WorldClaimLost && s.isLost(world) {
+			*record = losses.Record{Title: titleOf(world), Place: placeOf(world), Claim: unknownClaim}
+		}
+		suspect = suspect || world.Wanted && world.Claim == nil && record.Claim != "" && record.Loss != v1alpha1.ReasonClaimLost &&
+			slices.Contains([]string{"", record.Place}, placeOf(world))
+	}
+	if !suspect {
+		return nil
+	}
+	var list corev1.PersistentVolumeClaimList
+	if err := r.Live.List(ctx, &list, client.InNamespace(s.Group.Namespace)); err != nil {
+		return fmt.Errorf("list the claims of namespace %s: %w", s.Group.Namespace, err)
+	}
+	s.liveClaims = make(map[string]*corev1.PersistentVolumeClaim, len(list.Items))
+	for i := range list.Items {
+		s.liveClaims[list.Items[i].Name] = &list.Items[i]
+	}
+	return nil
+}
+
+// DecideLosses updates the records. backups has the last Backup that has measured each claim, by its name.
+func (s *State) DecideLosses(backups map[string]*v1alpha1.Backup) {
+	if s.Group.HasPrivateWorlds() && !s.assignmentsKnown {
+		return
+	}
+	open := map[int32]bool{}
+	for _, loss := range losses.Open(s.Group) {
+		open[*loss.Ordinal] = true
+	}
+	for i, record := range s.records {
+		s.records[i] = losses.Record{}
+		if world := &s.Worlds[i]; world.Wanted {
+			seen := s.describeForLosses(world, backups)
+			seen.Acknowledged = record.Loss != "" && !open[world.Ordinal]
+			s.records[i] = losses.Next(record, seen, s.Now.Truncate(time.Second))
+		}
+	}
+}
+
+func titleOf(world *claims.World) string {
+	if world.Assignment == nil {
+		return ""
+	}
+	return worldmark.Digest(world.Assignment.Spec.Title)
+}
+
+func placeOf(world *claims.World) string {
+	if world.Moves() {
+		return ""
+	}
+	return worldmark.Digest(path.Join(world.Next.Claim, world.Next.SubPath))
+}
+
+func (s *State) describeForLosses(world *claims.World, backups map[string]*v1alpha1.Backup) losses.World {
+	seen := losses.World{Title: titleOf(world), Place: placeOf(world), Chosen: world.Next.Existing}
+	claim := cmp.Or(world.Claim, s.liveClaims[cmp.Or(world.Mounted, world.Next.Claim)])
+	if claim == nil {
+		return seen
+	}
+	seen.State, seen.Claim, seen.CreatedAt = stateOf(claim, world), worldmark.Digest(string(claim.UID)), claim.CreationTimestamp.Time
+	// Without its pod, a Server may describe a claim that has since been replaced.
+	if object, server := s.Find(world.Name); object != nil && s.Pods[types.UID(object.Status.PodUID)] != nil {
+		seen.Running, seen.Outdated = object.Status.Content, world.Next.Existing && server.Spec == model.SpecOld
+		if seen.State == losses.Blank && object.Status.Phase == v1alpha1.ServerReady {
+			seen.State = losses.InUse
+		}
+	}
+	if backup := backups[claim.Name]; backup != nil && !backup.Status.StartedAt.Before(&claim.CreationTimestamp) {
+		seen.BackedUp, seen.BackupAt = backup.Status.Content, backup.Status.StartedAt.Time
+	}
+	return seen
+}
+
+func stateOf(claim *corev1.PersistentVolumeClaim, world *claims.World) losses.ClaimState {
+	switch {
+	case claim.Status.Phase == corev1.ClaimLost, claim.DeletionTimestamp != nil && world.Mounted == "":
+		return losses.Gone
+	case claims.IsRestoring(claim):
+		return losses.Blank
+	case claims.IsFromRestore(claim):
+		return losses.Restored
+	case claim.Status.Phase == corev1.ClaimBound:
+		return losses.InUse
+	}
+	return losses.Blank
+}
+
+// reportLosses sets the condition WorldsIntact, and returns status.integrity.
+func (s *State) reportLosses(conditions *status.Conditions) v1alpha1.WorldIntegrity {
+	integrity := losses.Status(s.records, string(s.Group.UID))
+	if len(integrity.Losses) == 0 {
+		return integrity
+	}
+	// The oldest loss gives the reason, so that a further one does not look like its end.
+	first := slices.MinFunc(integrity.Losses, func(a, b v1alpha1.WorldLoss) int { return a.Time.Compare(b.Time.Time) })
+	message := claims.DescribeLoss(s.Group, first)
+	if len(integrity.Losses) > 1 {
+		names := make([]string, len(integrity.Losses))
+		for i, loss := range integrity.Losses {
+			names[i] = naming.PersistentServerName(s.Group.Name, *loss.Ordinal)
+		}
+		message = fmt.Sprintf("%d worlds are lost (%s). First, %s", len(names), shorten.Join(names, maxListedServers), message)
+	}
+	conditions.False(v1alpha1.ConditionWorldsIntact, first.Reason, message)
+	return integrity
+}

@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package losses decides whether a world was lost, and when that loss ends.
+//
+//	a loss begins if                         and ends if
+//	the claim is gone, or has another UID    the same claim, or a copy of its directory, is back
+//	the terrain has more than halved         the terrain returns at once
+//
+// A restored claim, another claim that the owner chooses, an import and an acknowledgement end either loss.
+// A world that grows again, a start and a backup end neither.
+package losses
+
+import (
+	"time"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+)
+
+// regionHeaderBytes is the size of a region file without chunks. A smaller world has no terrain to lose.
+const regionHeaderBytes = 8 << 10
+
+// ClaimState describes the claim of an ordinal.
+type ClaimState int
+
+const (
+	// Gone means that the claim or its volume does not exist, or that it is deleted and no pod keeps it.
+	Gone ClaimState = iota
+	// Blank means that the claim has no volume yet, or that a Restore is still filling it.
+	Blank
+	// InUse means that the claim may hold a world.
+	InUse
+	// Restored means that a Restore has filled the claim.
+	Restored
+)
+
+// World is what is known about one wanted ordinal now. Its texts are digests.
+type World struct {
+	// Title is empty unless the world is private.
+	Title string
+	// Place stands for the name of the claim and the subPath. It is empty while the world changes its claim.
+	Place string
+	// Chosen is true for a claim of storage.existingClaims.
+	Chosen bool
+
+	State ClaimState
+	// Claim stands for the UID of the claim.
+	Claim     string
+	CreatedAt time.Time
+
+	// Running is the measurement of the world's Server, and BackedUp that of its last backup, which began at
+	// BackupAt. Both may be zero.
+	Running, BackedUp v1alpha1.WorldContent
+	BackupAt          time.Time
+	// Outdated is true if a pod may still use an earlier subPath.
+	Outdated bool
+	// Acknowledged is true if the owner has accepted the loss in the record.
+	Acknowledged bool
+}
+
+// Next returns the new record of a world. now must be in whole seconds.
+func Next(r Record, w World, now time.Time) Record {
+	if w.Acknowledged || r.isReplacedBy(w) {
+		r = Record{}
+	}
+	if r.Claim == "" {
+		if w.State < InUse || w.Place == "" {
+			return Record{}
+		}
+		r = Record{Place: w.Place, Claim: w.Claim}
+	}
+	if r.Title = w.Title; w.Place != "" && w.Place != r.Place {
+		// The other claim holds no world yet, and its name may be mistyped.
+		return r
+	}
+	r.followClaim(w, now)
+	content, at := r.takeMeasurement(w, now)
+	if content.Folder != "" && w.State >= InUse && (r.Folder != "" || !w.Outdated) {
+		r.followContent(content, w.Claim, at)
+	}
+	return r
+}
+
+// isReplacedBy reports whether the owner has given the ordinal another world.
+func (r *Record) isReplacedBy(w World) bool {
+	switch {
+	case w.Title != r.Title && w.Claim != r.Claim:
+		return true
+	case w.State < InUse || w.Place == "":
+		return false
+	case w.Place != r.Place:
+		// The empty claim that follows the removal of an entry from existingClaims repairs nothing.
+		return r.Loss == "" || w.Chosen || w.State == Restored || w.CreatedAt.Before(r.LostAt)
+	}
+	return w.State == Restored && w.Claim != r.Claim
+}
+
+func (r *Record) followClaim(w World, now time.Time) {
+	switch {
+	case w.State == Gone || w.Claim != r.Claim:
+		r.lose(v1alpha1.ReasonClaimLost, now)
+	case r.Loss == v1alpha1.ReasonClaimLost:
+		r.endLoss(w.Claim)
+	}
+}
+
+// takeMeasurement returns the newest measurement and its time. A backup counts only once, and only if it began
+// after the last report of a Server.
+func (r *Record) takeMeasurement(w World, now time.Time) (v1alpha1.WorldContent, time.Time) {
+	switch {
+	case w.Running.Folder != "":
+		r.MeasuredAt = time.Time{}
+		return w.Running, now
+	case r.MeasuredAt.IsZero():
+		r.MeasuredAt = now
+	case w.BackupAt.After(r.MeasuredAt):
+		r.MeasuredAt = w.BackupAt
+		return w.BackedUp, w.BackupAt
+	}
+	return v1alpha1.WorldContent{}, now
+}
+
+func (r *Record) followContent(c v1alpha1.WorldContent, claim string, at time.Time) {
+	if r.Loss != "" && !r.isBack(c) {
+		r.Regrown = r.Loss == v1alpha1.ReasonWorldShrunk && 2*c.TerrainBytes >= r.Terrain
+		return
+	}
+	r.endLoss(claim)
+	switch {
+	case r.Folder == "":
+		// The last edit may be years old.
+	case r.isImport(c), r.isEdit(c):
+		r.Terrain = c.EditedBytes
+	case c.Folder != r.Folder && (r.ID == "" || c.ID == r.ID):
+		// level-name has changed, and the old world is still there. On an emptied volume, the ID changes too.
+		r.Terrain = 0
+	}
+	r.ID, r.Folder, r.Edit, r.Terrain = c.ID, c.Folder, c.Edit, max(r.Terrain, c.TerrainBytes)
+	if r.Terrain > max(2*c.TerrainBytes, regionHeaderBytes) {
+		r.lose(v1alpha1.ReasonWorldShrunk, at)
+	}
+}
+
+func (r *Record) isImport(c v1alpha1.WorldContent) bool {
+	return c.Imported != nil && *c.Imported && c.ID != r.ID
+}
+
+func (r *Record) isEdit(c v1alpha1.WorldContent) bool { return c.Edit != "" && c.Edit != r.Edit }
+
+// isBack reports whether a measurement ends the loss. A template can give a new world the size of the old
+// one, so size alone does not end the loss of a claim.
+func (r *Record) isBack(c v1alpha1.WorldContent) bool {
+	switch {
+	case r.isImport(c), r.isEdit(c) && r.Terrain > regionHeaderBytes && 2*c.EditedBytes >= r.Terrain:
+		return true
+	case r.Loss == v1alpha1.ReasonClaimLost:
+		return c.ID != "" && c.ID == r.ID
+	}
+	// A copy may be a little older than the last measurement.
+	return !r.Regrown && c.TerrainBytes >= r.Terrain-r.Terrain/10
+}
+
+// lose keeps the time of an earlier loss, because later snapshots do not have the world either.
+func (r *Record) lose(reason string, at time.Time) {
+	if r.Loss == "" {
+		r.LostAt = at
+	}
+	r.Loss = reason
+}
+
+func (r *Record) endLoss(claim string) {
+	r.Claim, r.Loss, r.LostAt, r.Regrown = claim, "", time.Time{}, false
+}

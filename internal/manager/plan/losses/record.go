@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package losses
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+)
+
+// Record is what is remembered about a world. During a loss, it describes the world that was lost. It is
+// zero until the ordinal has had a world.
+type Record struct {
+	// Title, Place and Claim are those of World.
+	Title, Place, Claim string
+	// ID, Folder and Edit are those of the last measurement. Folder is empty before the first.
+	ID, Folder, Edit string
+	// Terrain is the largest size since the owner's last change.
+	Terrain int64
+	// MeasuredAt is zero while a Server reports. Only a later backup has newer information.
+	MeasuredAt time.Time
+
+	// Loss is a reason of the condition WorldsIntact, or empty.
+	Loss   string
+	LostAt time.Time
+	// Regrown is true once a new world has half the size of the lost one, so that size proves nothing any more.
+	Regrown bool
+}
+
+// The fields of a packed record are in the order of Record. A later release may only append fields.
+const (
+	separator    = "."
+	packedFields = 9
+	numberBase   = 36
+	regrownFlag  = "r"
+)
+
+func (r *Record) pack() string {
+	if r.Claim == "" {
+		return ""
+	}
+	var measuredAt, flags string
+	if !r.MeasuredAt.IsZero() {
+		measuredAt = strconv.FormatInt(r.MeasuredAt.Unix(), numberBase)
+	}
+	if r.Regrown {
+		flags = regrownFlag
+	}
+	return strings.Join([]string{r.Title, r.Place, r.Claim, r.ID, r.Folder, r.Edit, strconv.FormatInt(r.Terrain, numberBase), measuredAt, flags}, separator)
+}
+
+// unpack returns zero for a record that it cannot read.
+func unpack(packed string) Record {
+	f := strings.Split(packed, separator)
+	if len(f) < packedFields {
+		return Record{}
+	}
+	r := Record{Title: f[0], Place: f[1], Claim: f[2], ID: f[3], Folder: f[4], Edit: f[5], Regrown: strings.Contains(f[8], regrownFlag)}
+	r.Terrain, _ = strconv.ParseInt(f[6], numberBase, 64)
+	if seconds, err := strconv.ParseInt(f[7], numberBase, 64); err == nil {
+		r.MeasuredAt = time.Unix(seconds, 0)
+	}
+	return r
+}
+
+// Load returns a record for each of a number of ordinals. It discards the status of another group.
+func Load(status v1alpha1.WorldIntegrity, groupUID string, ordinals int) []Record {
+	records := make([]Record, ordinals)
+	if status.GroupUID != groupUID {
+		return records
+	}
+	for i := range min(ordinals, len(status.Records)) {
+		records[i] = unpack(status.Records[i])
+	}
+	for _, loss := range status.Losses {
+		if loss.Ordinal != nil && int(*loss.Ordinal) < ordinals {
+			records[*loss.Ordinal].Loss, records[*loss.Ordinal].LostAt = loss.Reason, loss.Time.Time
+		}
+	}
+	return records
+}
+
+// Status is the reverse of Load.
+func Status(records []Record, groupUID string) v1alpha1.WorldIntegrity {
+	status := v1alpha1.WorldIntegrity{GroupUID: groupUID}
+	for i := range records {
+		if packed := records[i].pack(); packed != "" {
+			status.Records = append(append(status.Records, make([]string, i-len(status.Records))...), packed)
+		}
+		if records[i].Loss != "" {
+			status.Losses = append(status.Losses, records[i].loss(i))
+		}
+	}
+	return status
+}
+
+func (r *Record) loss(ordinal int) v1alpha1.WorldLoss {
+	return v1alpha1.WorldLoss{Ordinal: new(int32(ordinal)), Reason: r.Loss, Time: metav1.NewTime(r.LostAt)}
+}
+
+// IsAcknowledged reports whether a group's annotations accept a loss.
+func IsAcknowledged(annotations map[string]string, loss v1alpha1.WorldLoss) bool {
+	return slices.Contains(strings.Split(annotations[v1alpha1.AnnotationAcknowledgeLoss], ","), loss.ID())
+}
+
+// Open returns the losses of a group that its owner has not acknowledged.
+func Open(group *v1alpha1.ServerGroup) []v1alpha1.WorldLoss {
+	return slices.DeleteFunc(slices.Clone(group.Status.Integrity.Losses), func(loss v1alpha1.WorldLoss) bool {
+		return loss.Ordinal == nil || IsAcknowledged(group.Annotations, loss)
+	})
+}
