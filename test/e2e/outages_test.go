@@ -208,7 +208,7 @@ var plannedChanges = []trialPlan{{
 	namespace: "planned-maintenance", game: trialLobby, proxy: trialProxy, planned: true,
 	cause:  []trialStep{creates("JoinRule", "networkRef: {name: production}, type: Maintenance")},
 	repair: []trialStep{runs("kubectl delete joinrule planned")},
-}}
+}, plannedImport}
 
 // This spec needs the cluster of `make e2e-outages`. Only the bot decides whether a network is down,
 // and no row expects a particular reason.
