@@ -22,13 +22,15 @@ const (
 // from reporting an outage as healthy. It does not excuse a group that is down during maintenance.
 type Group func(now time.Time) []Problem
 
-// OfServerGroup assesses a group with its Servers.
+// OfServerGroup assesses a group with its Servers. It leaves out one without a status, because its only
+// time is from the API server's clock, and its first status triggers a reconcile.
 func OfServerGroup(group *v1alpha1.ServerGroup, servers []v1alpha1.Server) Group {
 	return func(now time.Time) []Problem {
 		members, report := serverGroup{ServerGroup: group, now: now}, Report{}
 		for i := range servers {
-			server := &servers[i]
-			members.servers, report[server] = append(members.servers, server), ofServer(server)
+			if server := &servers[i]; server.Status.Phase != "" {
+				members.servers, report[server] = append(members.servers, server), ofServer(server)
+			}
 		}
 		return members.assess(report)
 	}

@@ -18,6 +18,7 @@ func TestAControllerFindsTheOutageOfItsGroup(t *testing.T) {
 	}{
 		"a Ready world":       {ofHub(world().has(9, atMinimum).server("Ready", 9)), "", 0},
 		"a sleeping world":    {ofHub(world().has(9, atMinimum)), "", 0},
+		"a new Server":        {ofHub(world().has(9, atMinimum).server("", 99)), "", 0},
 		"a short freeze":      {ofHub(world().has(1, unavailable).server("Starting", 1).after(v1alpha1.RunUnready)), "", recheckInterval},
 		"a long freeze":       {ofHub(world().has(2, unavailable).server("Starting", 2).after(v1alpha1.RunUnready)), ReasonUnavailable, 0},
 		"a ready proxy":       {OfProxyGroup(lobby().edge, map[string]bool{"hub": true}), "", 0},
