@@ -38,8 +38,7 @@ func (r Observer) observeRecords(ctx context.Context, s *State) error {
 		if s.Group.Status.Integrity.GroupUID == "" && claims.WorldStatus(s.Group, world.Ordinal).Claim == v1alpha1.WorldClaimLost && s.isLost(world) {
 			*record = losses.Record{Title: titleOf(world), Place: placeOf(world), Claim: unknownClaim}
 		}
-		suspect = suspect || world.Wanted && world.Claim == nil && record.Claim != "" && record.Loss != v1alpha1.ReasonClaimLost &&
-			slices.Contains([]string{"", record.Place}, placeOf(world))
+		suspect = suspect || seemsNewlyGone(world, record)
 	}
 	if !suspect {
 		return nil
@@ -53,6 +52,12 @@ func (r Observer) observeRecords(ctx context.Context, s *State) error {
 		s.liveClaims[list.Items[i].Name] = &list.Items[i]
 	}
 	return nil
+}
+
+// seemsNewlyGone reports whether the cache lacks the claim that a record describes.
+func seemsNewlyGone(world *claims.World, record *losses.Record) bool {
+	return world.Wanted && world.Claim == nil && record.Claim != "" && record.Loss != v1alpha1.ReasonClaimLost &&
+		(world.Moves() || placeOf(world) == record.Place)
 }
 
 // DecideLosses updates the records. backups has the last Backup that has measured each claim, by its name.
