@@ -303,7 +303,7 @@ func (s *Server) beginSession(ctx context.Context, in *incoming) (func(), error)
 	profile := p.Profile()
 	s.recordLogin(in, profile.Name)
 	s.Log.Info("player connected", "player", profile.Name, "uuid", profile.ID.String(), "from", p.Address().String(),
-		"host", in.handshake.CleanHost(), "protocol", in.handshake.Protocol)
+		"host", refusals.Printable(in.handshake.CleanHost()), "protocol", in.handshake.Protocol)
 	described := in.describe()
 	return func() {
 		s.runSession(ctx, p)

@@ -68,12 +68,12 @@ func (l *Log) Write(client Client, cause string) {
 	if omitted := l.omitted.Swap(0); omitted > 0 {
 		log = log.WithValues("omitted", omitted)
 	}
-	log.Info(string(client.Attempt)+" refused", "cause", printable(cause), "host", printable(client.Host),
-		"peer", client.Peer.String(), "from", client.From.String(), "player", printable(client.Name))
+	log.Info(string(client.Attempt)+" refused", "cause", Printable(cause), "host", Printable(client.Host),
+		"peer", client.Peer.String(), "from", client.From.String(), "player", Printable(client.Name))
 }
 
-// printable replaces control characters with spaces. The logger would escape them in a way that is not JSON.
-func printable(text string) string {
+// Printable replaces control characters with spaces. The logger would escape them in a way that is not JSON.
+func Printable(text string) string {
 	return shorten.Bytes(strings.Map(func(r rune) rune {
 		if !unicode.IsPrint(r) {
 			return ' '
