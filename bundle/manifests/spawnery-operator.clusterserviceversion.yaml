@@ -361,7 +361,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.7.0
-    createdAt: "2027-01-03T14:25:08Z"
+    createdAt: "2027-01-04T01:57:21Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -440,6 +440,9 @@ spec:
         path: conditions
         x-descriptors:
         - urn:alm:descriptor:io.kubernetes.conditions
+      - description: content describes the world on the claim at the time of the backup.
+        displayName: Content of the world
+        path: content
       - description: files is the number of files in the snapshot.
         displayName: Files
         path: files
@@ -1453,6 +1456,9 @@ spec:
           confirm a change to or from Name.
         displayName: Source of UUIDs
         path: identitySource
+      - description: integrity lists the worlds of a Persistent group that were lost.
+        displayName: Integrity of the worlds
+        path: integrity
       - description: |-
           lastDecision describes the latest scaling decision, with its reason and the numbers that it
           is based on. It is updated when the decision changes.
@@ -1527,6 +1533,11 @@ spec:
           is set and valid.
         displayName: Scheduled restarts
         path: scheduledRestart
+      - description: |-
+          shortRuns counts the consecutive runs of the game that ended soon after it became Ready. A
+          Persistent group has an entry for each such world, and an Ephemeral group has at most one.
+        displayName: Short runs
+        path: shortRuns
       - description: sleepingReplicas is the number of worlds that are asleep. It
           is unset unless spec.sleep is set.
         displayName: Sleeping worlds
@@ -1617,12 +1628,17 @@ spec:
         path: authentication
       - description: |-
           conditions describe the state of the server. The types are Accepted, Ready, ForwardingActive,
-          ForwardingSecretCurrent, ConfigMapsCurrent, TemplateCopied, CountsAgree, Lagging, DrainProgressing
-          and SidecarsRunning.
+          ForwardingSecretCurrent, ConfigMapsCurrent, TemplateCopied, SettingsRestored, CountsAgree, Lagging,
+          DrainProgressing, FoldersWritable and SidecarsRunning.
         displayName: Conditions
         path: conditions
         x-descriptors:
         - urn:alm:descriptor:io.kubernetes.conditions
+      - description: |-
+          content describes a persistent world. It is unset until the agent has reported it. Agents before
+          0.7.0 do not report it.
+        displayName: Content of the world
+        path: content
       - description: |-
           disk describes the file system that holds a persistent world. It is unset until the agent has
           reported it. Older agents do not report it.

@@ -245,6 +245,47 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              content:
+                description: content describes the world on the claim at the time
+                  of the backup.
+                properties:
+                  edit:
+                    description: edit identifies the last change of the terrain by
+                      kubectl spawnery files.
+                    maxLength: 16
+                    minLength: 1
+                    type: string
+                  editedBytes:
+                    description: editedBytes is the size of the terrain after that
+                      change.
+                    format: int64
+                    minimum: 1
+                    type: integer
+                  folder:
+                    description: folder is a digest of the name of the main world's
+                      folder.
+                    maxLength: 16
+                    minLength: 1
+                    type: string
+                  id:
+                    description: id identifies the data directory. A copy of the directory
+                      has the same ID.
+                    maxLength: 16
+                    minLength: 1
+                    type: string
+                  imported:
+                    description: imported is true if kubectl spawnery files has replaced
+                      the main world, and has changed the ID.
+                    type: boolean
+                  terrainBytes:
+                    description: terrainBytes is the size of the overworld's region
+                      files.
+                    format: int64
+                    minimum: 1
+                    type: integer
+                required:
+                - folder
+                type: object
               files:
                 description: files is the number of files in the snapshot.
                 format: int64

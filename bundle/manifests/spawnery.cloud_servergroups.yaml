@@ -2217,8 +2217,9 @@ spec:
                   properties:
                     additionalProperties:
                       type: string
-                    description: properties are merged into server.properties. Keys
-                      that the operator manages are rejected.
+                    description: |-
+                      properties are merged into server.properties. Keys that the operator manages are rejected.
+                      In a persistent world, a key that you remove gets its earlier value back.
                     maxProperties: 64
                     type: object
                     x-kubernetes-validations:
@@ -3417,6 +3418,13 @@ spec:
                   is set.
                 minProperties: 1
                 properties:
+                  failureReason:
+                    description: |-
+                      failureReason is the reason of the failed Backup that the BackedUp condition reports, such as
+                      WrongPassword.
+                    maxLength: 1024
+                    minLength: 1
+                    type: string
                   lastDrillScheduleTime:
                     description: lastDrillScheduleTime is the last time at which scheduled
                       drills were due.
@@ -3431,6 +3439,22 @@ spec:
                     description: |-
                       lastSuccessfulTime is the oldest lastSuccessfulTime of all worlds that spec.replicas includes. It
                       is unset while any of these worlds has no backup.
+                    format: date-time
+                    type: string
+                  missedOrdinals:
+                    description: |-
+                      missedOrdinals lists the worlds that have missed two scheduled backups in a row, which is an Error.
+                      A world stays listed until it has a successful backup from after missedSince.
+                    items:
+                      format: int32
+                      type: integer
+                    maxItems: 1000
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  missedSince:
+                    description: |-
+                      missedSince is a scheduled time since which none of the worlds in missedOrdinals has had a
+                      successful backup.
                     format: date-time
                     type: string
                   nextDrillScheduleTime:
@@ -3462,7 +3486,7 @@ spec:
                       description: |-
                         WorldBackupStatus summarizes the backups of one world in the group's repository. It remains when
                         the Backup objects are deleted, and is reset when the claim, the repository or a private world's
-                        title changes.
+                        title changes. A failed drill outlasts a change of the claim or the repository.
                       properties:
                         claimName:
                           description: claimName is the claim that holds the world.
@@ -3891,6 +3915,60 @@ spec:
                 - Game
                 - OfflineNetwork
                 type: string
+              integrity:
+                description: integrity lists the worlds of a Persistent group that
+                  were lost.
+                properties:
+                  groupUID:
+                    description: |-
+                      groupUID is the UID of the group that the other fields describe. A status that was copied from
+                      another group, for example by a backup tool, is discarded.
+                    maxLength: 64
+                    minLength: 1
+                    type: string
+                  losses:
+                    description: losses lists the worlds that were lost, until they
+                      are restored or their loss is acknowledged.
+                    items:
+                      description: WorldLoss describes a world that was lost.
+                      properties:
+                        ordinal:
+                          description: ordinal is the number of the world.
+                          format: int32
+                          maximum: 999
+                          minimum: 0
+                          type: integer
+                        reason:
+                          description: reason is ClaimLost or WorldShrunk. Later versions
+                            may add values.
+                          maxLength: 64
+                          minLength: 1
+                          type: string
+                        time:
+                          description: time is when the loss was noticed.
+                          format: date-time
+                          type: string
+                      required:
+                      - ordinal
+                      - reason
+                      - time
+                      type: object
+                    maxItems: 1000
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  records:
+                    description: |-
+                      records identifies the claim of each ordinal, and holds the size of its terrain. The entries are
+                      packed, so that 1,000 worlds fit into one object. Only the operator reads them.
+                    items:
+                      maxLength: 256
+                      type: string
+                    maxItems: 1000
+                    type: array
+                    x-kubernetes-list-type: atomic
+                required:
+                - groupUID
+                type: object
               lastDecision:
                 description: |-
                   lastDecision describes the latest scaling decision, with its reason and the numbers that it
@@ -4080,12 +4158,51 @@ spec:
                     format: date-time
                     type: string
                 type: object
+              shortRuns:
+                description: |-
+                  shortRuns counts the consecutive runs of the game that ended soon after it became Ready. A
+                  Persistent group has an entry for each such world, and an Ephemeral group has at most one.
+                items:
+                  description: |-
+                    ShortRuns counts the runs of a game that followed each other, and stopped or crashed soon after the
+                    game became Ready. A finished round is not counted, and neither is a stop that deletes the pod.
+                  properties:
+                    count:
+                      description: count is the number of runs. It is cleared when
+                        the game stays up.
+                      format: int32
+                      minimum: 1
+                      type: integer
+                    lastEndedAt:
+                      description: lastEndedAt is the time at which the latest of
+                        them ended.
+                      format: date-time
+                      type: string
+                    ordinal:
+                      description: ordinal is the ordinal of the world. It is unset
+                        in an Ephemeral group.
+                      format: int32
+                      minimum: 0
+                      type: integer
+                  required:
+                  - lastEndedAt
+                  type: object
+                maxItems: 16
+                type: array
+                x-kubernetes-list-type: atomic
               sleepingReplicas:
                 description: sleepingReplicas is the number of worlds that are asleep.
                   It is unset unless spec.sleep is set.
                 format: int32
                 minimum: 0
                 type: integer
+              startProblem:
+                description: |-
+                  startProblem explains why a Persistent group could not start a world again: its spec is invalid, or
+                  the API server has refused the next pod in a dry run. While it is set, running worlds are not replaced.
+                maxLength: 1024
+                minLength: 1
+                type: string
               updateDeferredSince:
                 description: |-
                   updateDeferredSince is the time from which spec.deferUpdate.maxDelaySeconds is measured. It is

@@ -160,8 +160,8 @@ spec:
               conditions:
                 description: |-
                   conditions describe the state of the server. The types are Accepted, Ready, ForwardingActive,
-                  ForwardingSecretCurrent, ConfigMapsCurrent, TemplateCopied, CountsAgree, Lagging, DrainProgressing
-                  and SidecarsRunning.
+                  ForwardingSecretCurrent, ConfigMapsCurrent, TemplateCopied, SettingsRestored, CountsAgree, Lagging,
+                  DrainProgressing, FoldersWritable and SidecarsRunning.
                 items:
                   properties:
                     lastTransitionTime:
@@ -201,6 +201,48 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              content:
+                description: |-
+                  content describes a persistent world. It is unset until the agent has reported it. Agents before
+                  0.7.0 do not report it.
+                properties:
+                  edit:
+                    description: edit identifies the last change of the terrain by
+                      kubectl spawnery files.
+                    maxLength: 16
+                    minLength: 1
+                    type: string
+                  editedBytes:
+                    description: editedBytes is the size of the terrain after that
+                      change.
+                    format: int64
+                    minimum: 1
+                    type: integer
+                  folder:
+                    description: folder is a digest of the name of the main world's
+                      folder.
+                    maxLength: 16
+                    minLength: 1
+                    type: string
+                  id:
+                    description: id identifies the data directory. A copy of the directory
+                      has the same ID.
+                    maxLength: 16
+                    minLength: 1
+                    type: string
+                  imported:
+                    description: imported is true if kubectl spawnery files has replaced
+                      the main world, and has changed the ID.
+                    type: boolean
+                  terrainBytes:
+                    description: terrainBytes is the size of the overworld's region
+                      files.
+                    format: int64
+                    minimum: 1
+                    type: integer
+                required:
+                - folder
+                type: object
               disk:
                 description: |-
                   disk describes the file system that holds a persistent world. It is unset until the agent has

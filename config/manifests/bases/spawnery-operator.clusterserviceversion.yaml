@@ -83,6 +83,9 @@ spec:
         path: conditions
         x-descriptors:
         - urn:alm:descriptor:io.kubernetes.conditions
+      - description: content describes the world on the claim at the time of the backup.
+        displayName: Content of the world
+        path: content
       - description: files is the number of files in the snapshot.
         displayName: Files
         path: files
@@ -1096,6 +1099,9 @@ spec:
           confirm a change to or from Name.
         displayName: Source of UUIDs
         path: identitySource
+      - description: integrity lists the worlds of a Persistent group that were lost.
+        displayName: Integrity of the worlds
+        path: integrity
       - description: |-
           lastDecision describes the latest scaling decision, with its reason and the numbers that it
           is based on. It is updated when the decision changes.
@@ -1170,6 +1176,11 @@ spec:
           is set and valid.
         displayName: Scheduled restarts
         path: scheduledRestart
+      - description: |-
+          shortRuns counts the consecutive runs of the game that ended soon after it became Ready. A
+          Persistent group has an entry for each such world, and an Ephemeral group has at most one.
+        displayName: Short runs
+        path: shortRuns
       - description: sleepingReplicas is the number of worlds that are asleep. It
           is unset unless spec.sleep is set.
         displayName: Sleeping worlds
@@ -1260,12 +1271,17 @@ spec:
         path: authentication
       - description: |-
           conditions describe the state of the server. The types are Accepted, Ready, ForwardingActive,
-          ForwardingSecretCurrent, ConfigMapsCurrent, TemplateCopied, CountsAgree, Lagging, DrainProgressing
-          and SidecarsRunning.
+          ForwardingSecretCurrent, ConfigMapsCurrent, TemplateCopied, SettingsRestored, CountsAgree, Lagging,
+          DrainProgressing, FoldersWritable and SidecarsRunning.
         displayName: Conditions
         path: conditions
         x-descriptors:
         - urn:alm:descriptor:io.kubernetes.conditions
+      - description: |-
+          content describes a persistent world. It is unset until the agent has reported it. Agents before
+          0.7.0 do not report it.
+        displayName: Content of the world
+        path: content
       - description: |-
           disk describes the file system that holds a persistent world. It is unset until the agent has
           reported it. Older agents do not report it.
