@@ -19,10 +19,15 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
-// protect keeps autoscalers and deschedulers from evicting a pod that relays players.
+// protect keeps autoscalers and deschedulers from evicting a pod that relays players. It also lowers the
+// budget while a new pod is refused.
 func (r *Reconciler) protect(ctx context.Context, observed observation) result.Outcome {
 	external, pod := observed.external, observed.pod
-	if pod == nil || !observed.owns(pod) {
+	var pods []pdb.Pod
+	switch {
+	case pod != nil && observed.owns(pod):
+		pods = []pdb.Pod{{Pod: pod, Occupancy: observed.occupancy()}}
+	case pod != nil, observed.Network == nil, observed.rival.Holds:
 		return result.Continue()
 	}
 	if adoption := r.adoptBudget(ctx, external); adoption.Stops() {
@@ -30,7 +35,7 @@ func (r *Reconciler) protect(ctx context.Context, observed observation) result.O
 	}
 	due, err := r.budgets.Reconcile(ctx, r.clients(), pdb.Group{
 		UID:  external.UID,
-		Pods: []pdb.Pod{{Pod: pod, Occupancy: observed.occupancy()}},
+		Pods: pods,
 		Budget: func(occupied int32) *policyv1.PodDisruptionBudget {
 			return podspec.BuildExternalBudget(external, occupied)
 		},

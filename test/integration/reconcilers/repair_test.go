@@ -121,6 +121,15 @@ var _ = Describe("The repair of a PodDisruptionBudget", Label("budget"), func() 
 		Expect(budget()).To(BeZero())
 	})
 
+	It("lowers an ExternalServer's budget while its new pod is refused", func() {
+		startExternal()
+		Expect(get[policyv1.PodDisruptionBudget](moddedPod).Spec.MinAvailable.IntValue()).To(Equal(1))
+		f.admission.exhaustPodQuota()
+		Expect(f.Client.Delete(f.ctx, get[corev1.Pod](moddedPod), client.GracePeriodSeconds(0))).To(Succeed())
+		f.reconcileAfter(pdb.LowerDelay, externalKind, modded)
+		Expect(get[policyv1.PodDisruptionBudget](moddedPod).Spec.MinAvailable.IntValue()).To(BeZero())
+	})
+
 	It("gives an ExternalServer its budget back after it lost its owner", func() {
 		f.createNetwork()
 		createExternal(modded)
