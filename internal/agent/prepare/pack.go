@@ -17,7 +17,7 @@ import (
 // withEnvFile adds the file with which itzg's image sets the user's properties again after a modpack.
 func (d dataDir) withEnvFile(files []gameconfig.File, overlays gameconfig.Overlays) []gameconfig.File {
 	if !d.spec.Itzg.EnvFile {
-		return files
+		return d.withoutEnvFile(files)
 	}
 	file := itzg.EnvFile{Setup: d.spec.Itzg, Properties: gameconfig.ChosenProperties(d.spec, overlays), Persistent: d.spec.Ordinal != nil}
 	wanted := file.Properties["level-name"]
@@ -37,6 +37,14 @@ func (d dataDir) withEnvFile(files []gameconfig.File, overlays gameconfig.Overla
 	}
 	content := append([]byte(file.Render()), levelRecord(wanted)...)
 	return append(files, gameconfig.File{Path: serverspec.ImageEnvFile, Merge: func([]byte) ([]byte, error) { return content, nil }})
+}
+
+// withoutEnvFile removes the file of an earlier spec, because it has that spec's properties, which may be passwords.
+func (d dataDir) withoutEnvFile(files []gameconfig.File) []gameconfig.File {
+	if _, err := d.root.Lstat(serverspec.ImageEnvFile); err != nil {
+		return files
+	}
+	return append(files, gameconfig.File{Path: serverspec.ImageEnvFile, Optional: true, Merge: func([]byte) ([]byte, error) { return nil, nil }})
 }
 
 // levelRecord is the file's last line. It lets the next pod see whether the user has changed level-name.

@@ -112,6 +112,7 @@ func TestAnEditAndItsUndoGiveTheSameFiles(t *testing.T) {
 		"the port and the players": func(s *serverspec.Spec) { s.Port, s.MaxPlayers = 25585, 3 },
 		"offline mode":             func(s *serverspec.Spec) { s.OnlineMode = false },
 		"authentication":           func(s *serverspec.Spec) { s.Forwarding = serverspec.ForwardingGame },
+		"a modpack":                func(s *serverspec.Spec) { s.Itzg.Pack, s.Itzg.EnvFile = true, true },
 		"the management server":    func(s *serverspec.Spec) { s.ManagementDisabled = true },
 	} {
 		t.Run(name, func(t *testing.T) {
