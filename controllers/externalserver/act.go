@@ -11,11 +11,29 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/dryrun"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/owned"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
+
+// tryNextPod keeps an outdated pod, and so its players, unless the next pod passes a dry run.
+func (r *Reconciler) tryNextPod(ctx context.Context, observed observation, decided plan) (plan, result.Outcome) {
+	if !decided.update {
+		return decided, result.Continue()
+	}
+	pod, err := podspec.BuildExternalPod(observed.Network, observed.external, r.Image)
+	if err == nil {
+		err = dryrun.AfterStop(dryrun.Create(ctx, r.Client, pod), observed.pod)
+	}
+	if err == nil {
+		return decided, result.Continue()
+	}
+	decided.pod = keep
+	err = fmt.Errorf("pod %s is kept, because a dry run of the next pod has failed: %w", observed.pod.Name, err)
+	return decided, kube.OutcomeOfWrite(err, v1alpha1.ReasonPodRefused)
+}
 
 // act applies the plan. A policy that cannot be written is reported and does not block the pod.
 func (r *Reconciler) act(ctx context.Context, observed observation, decided plan) result.Outcome {

@@ -84,8 +84,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	decided := decide(observed)
-	outcome := result.Join(r.act(ctx, observed, decided), r.protect(ctx, observed))
+	decided, trial := r.tryNextPod(ctx, observed, decide(observed))
+	outcome := result.Join(trial, r.act(ctx, observed, decided), r.protect(ctx, observed))
 	recheck := result.Until(decided.recheck, observed.now)
 	if observed.external != nil {
 		due, err := r.report(ctx, observed, decided, outcome)

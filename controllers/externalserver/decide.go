@@ -29,6 +29,8 @@ const (
 // plan holds the changes of one reconcile.
 type plan struct {
 	pod, policy step
+	// update is true if only a changed spec removes the pod. The next pod must then pass a dry run.
+	update bool
 	// recheck is the time at which the plan changes by itself, or zero.
 	recheck time.Time
 }
@@ -40,6 +42,8 @@ func decide(observed observation) plan {
 		if !observed.now.Before(decided.recheck) {
 			decided.pod = abandon
 		}
+	} else if decided.pod == keep && isOutdated(observed) {
+		decided.pod, decided.update = remove, true
 	}
 	return decided
 }
@@ -56,10 +60,13 @@ func decidePod(observed observation) step {
 		return remove
 	case accepted && observed.node == nodeLeaving:
 		return remove
-	case accepted && pod.Annotations[naming.AnnotationPodHash] != podspec.ExternalDigest(observed.Network, observed.external):
-		return remove
 	}
 	return keep
+}
+
+func isOutdated(observed observation) bool {
+	return observed.pod != nil && observed.Network != nil &&
+		observed.pod.Annotations[naming.AnnotationPodHash] != podspec.ExternalDigest(observed.Network, observed.external)
 }
 
 func decidePolicy(observed observation) step {
