@@ -154,6 +154,10 @@ test-restic: test-tools ## Run the tests of backups with the restic version of t
 test-env: test-tools kube-api-programs ## Run the integration tests against a real API server (FROM=source: the newest).
 	@hack/run-tests.sh envtest
 
+.PHONY: test-edits
+test-edits: test-tools kube-api-programs ## Edit and undo every spec field, and compare the network. make test-env runs a sample.
+	@hack/run-tests.sh edits
+
 # The numbers of fault, owner and crash trials of `make test-worlds`, and their seed. With 0, fault trials
 # get a random seed, and the others a fixed one.
 TRIALS ?= 50

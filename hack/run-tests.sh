@@ -6,7 +6,7 @@
 #
 #   hack/run-tests.sh KIND...
 #
-# A kind is unit, rules, race, race-manager, crowd, soak, mkimage, retention, or the build tag of a suite.
+# A kind is unit, rules, edits, race, race-manager, crowd, soak, mkimage, retention, or the build tag of a suite.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 bin=$PWD/${BIN:-bin}
@@ -61,7 +61,7 @@ run_with_ginkgo() {
 
 case $kind in
 unit | race | crowd | soak | mkimage) ;;
-rules | race-manager) flags+=(-tags envtest) ;;
+rules | edits | race-manager) flags+=(-tags envtest) ;;
 retention) flags+=(-tags restic) ;;
 *)
 	flags+=(-tags "$kind")
@@ -70,7 +70,7 @@ retention) flags+=(-tags restic) ;;
 esac
 
 case $kind in
-envtest | rules | race-manager | worlds | olm | install | browser)
+envtest | rules | edits | race-manager | worlds | olm | install | browser)
 	# API servers make much garbage and keep little.
 	export GOGC=300 KUBEBUILDER_ASSETS=$bin/kube
 	;;&
@@ -93,6 +93,10 @@ unit)
 rules)
 	flags+=(-count=1)
 	packages=(./test/integration/reconcilers -ginkgo.label-filter=rules -ginkgo.fail-on-empty)
+	;;
+edits)
+	flags+=(-count=1)
+	packages=(./test/integration/reconcilers -all-edits -ginkgo.label-filter=comparison -ginkgo.fail-on-empty)
 	;;
 race)
 	# make race runs all packages.

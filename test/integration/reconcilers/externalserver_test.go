@@ -340,17 +340,6 @@ var _ = Describe("An ExternalServer", Label("network"), func() {
 		Expect(f.isGone(&networkingv1.NetworkPolicy{}, moddedPod)).To(BeTrue())
 	})
 
-	It("reverts an edit of its NetworkPolicy", func() {
-		startExternal()
-		built := get[networkingv1.NetworkPolicy](moddedPod).Spec
-		edit(moddedPod, func(policy *networkingv1.NetworkPolicy) {
-			policy.Spec.Ingress = []networkingv1.NetworkPolicyIngressRule{{}}
-			policy.Spec.PodSelector.MatchLabels["selects"] = "no-pod"
-		})
-		expect("Ready", "True")
-		Expect(get[networkingv1.NetworkPolicy](moddedPod).Spec).To(Equal(built))
-	})
-
 	It("can be put under maintenance in the game, but not be scaled", func() {
 		startExternal()
 		proxy := f.proxies.open("front", "front", &agentv1alpha1.Hello{})

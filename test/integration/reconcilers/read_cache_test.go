@@ -26,6 +26,8 @@ type readCache struct {
 	mu sync.Mutex
 	// answers holds the answers by resource, such as pods, and by request.
 	answers map[string]map[string]answer
+	// writes lists the successful writes since the last call of takeWrites, without dry runs.
+	writes []string
 }
 
 type answer struct {
@@ -53,6 +55,15 @@ func (c *readCache) clear() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	clear(c.answers)
+	c.writes = nil
+}
+
+func (c *readCache) takeWrites() []string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	writes := c.writes
+	c.writes = nil
+	return writes
 }
 
 type roundTripFunc func(*http.Request) (*http.Response, error)
@@ -62,11 +73,10 @@ func (f roundTripFunc) RoundTrip(request *http.Request) (*http.Response, error) 
 func (c *readCache) send(next http.RoundTripper, request *http.Request) (*http.Response, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	resource, name := parsePath(request.URL.Path)
 	if request.Method != http.MethodGet {
-		c.dropOutdated(request.Method, resource, name)
-		return next.RoundTrip(request)
+		return c.write(next, request)
 	}
+	resource, name := parsePath(request.URL.Path)
 	if !isCacheable(request, resource) {
 		return next.RoundTrip(request)
 	}
@@ -88,6 +98,16 @@ func (c *readCache) send(next http.RoundTripper, request *http.Request) (*http.R
 	}
 	c.answers[resource][key] = answer{name, *response, body}
 	return c.answers[resource][key].replay(), nil
+}
+
+func (c *readCache) write(next http.RoundTripper, request *http.Request) (*http.Response, error) {
+	resource, name := parsePath(request.URL.Path)
+	c.dropOutdated(request.Method, resource, name)
+	response, err := next.RoundTrip(request)
+	if err == nil && response.StatusCode < http.StatusMultipleChoices && !request.URL.Query().Has("dryRun") {
+		c.writes = append(c.writes, request.Method+" "+request.URL.Path)
+	}
+	return response, err
 }
 
 // dropOutdated drops the answers that a write can change. A write without a name creates an object or

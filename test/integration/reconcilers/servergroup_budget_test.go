@@ -100,21 +100,6 @@ var _ = Describe("The PodDisruptionBudget of a ServerGroup", Label("servergroup"
 		Expect(f.get.groupCondition("hub", "Accepted")).To(HavePrefix("True"))
 	})
 
-	It("is restored after an edit or a deletion", func() {
-		names := f.startEmptyHub(1)
-		f.agents.report(names[0], 1)
-		f.reconcile(serverGroupKind, "hub")
-		before := hubBudget()
-		edit("hub-server", func(b *policyv1.PodDisruptionBudget) {
-			b.Spec.MinAvailable, b.Spec.Selector.MatchLabels = new(intstr.FromInt32(0)), map[string]string{"app": "other"}
-		})
-		f.reconcile(serverGroupKind, "hub")
-		Expect(hubBudget().Spec).To(Equal(before.Spec))
-		f.delete(before)
-		f.reconcile(serverGroupKind, "hub")
-		Expect(minAvailable()).To(Equal(1))
-	})
-
 	It("is maintained without a Network", func() {
 		names := f.startEmptyHub(1)
 		f.delete(get[v1alpha1.Network]("production"))

@@ -91,19 +91,6 @@ var _ = Describe("The NetworkPolicy of a ServerGroup", Label("servergroup", "net
 		Expect(ports()).To(ConsistOf("25565", "25570", "9357"))
 	})
 
-	It("is restored after an edit or a deletion", func() {
-		f.startEmptyHub(1)
-		want := hubPolicy().Spec
-		edit("hub-server", func(p *networkingv1.NetworkPolicy) {
-			p.Spec.Ingress = append(p.Spec.Ingress, networkingv1.NetworkPolicyIngressRule{})
-		})
-		f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(hubPolicy().Spec).To(Equal(want))
-		f.delete(hubPolicy())
-		f.reconcileUntilStable(serverGroupKind, "hub")
-		Expect(hubPolicy().Spec).To(Equal(want))
-	})
-
 	It("is deleted when the Network disables policies", func() {
 		f.startEmptyHub(1)
 		setPolicyMode(v1alpha1.PolicyDisabled)
