@@ -4,6 +4,8 @@ package cli
 
 import (
 	"bytes"
+	"os"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -23,8 +25,34 @@ func TestConvertKeepsTheStepsOutOfTheManifest(t *testing.T) {
 			t.Errorf("want %q and no step in:\n%s", want, &manifest)
 		}
 	}
-	if want := "kubectl apply -f spawnery.yaml --context=home"; !strings.Contains(steps.String(), want) || strings.Contains(steps.String(), "\x1b") {
+	if want := "migrate compose.yaml --online-mode=false --expose=nodeport --size=2Gi --yes -n games --context=home"; !strings.Contains(steps.String(), want) || strings.Contains(steps.String(), "\x1b") {
 		t.Errorf("want %q and no control character in:\n%s", want, &steps)
+	}
+}
+
+func TestTheStepsAreFewPlainCommandsThatMigrateAccepts(t *testing.T) {
+	t.Chdir("convert/translate/testdata")
+	release, err := os.ReadFile("release.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	commands := regexp.MustCompile(`(?m)^     (.*)`)
+	for file, want := range map[string]int{"router/compose.yaml": 1, "release.yaml": 1, "statefulset.yaml": 1, "-": 2} {
+		printed, err := runCommand(t, "convert "+file, string(release))
+		_, steps, _ := strings.Cut(printed, "To move in")
+		move, _, _ := strings.Cut(steps, "To go back")
+		if err != nil || len(commands.FindAllString(move, -1)) != want || regexp.MustCompile(`[|&]|\$\(|; (do|then) `).MatchString(steps) {
+			t.Errorf("%s: want %d plain commands to move in, got %v:\n%s", file, want, err, steps)
+		}
+		for _, command := range commands.FindAllStringSubmatch(steps, -1) {
+			if file == "-" {
+				break
+			}
+			_, err := runCommand(t, strings.TrimPrefix(command[1], "kubectl spawnery ")+" --kubeconfig=/dev/null", "")
+			if err == nil || !strings.Contains(err.Error(), "no cluster is configured") {
+				t.Errorf("%s: %v", command[1], err)
+			}
+		}
 	}
 }
 

@@ -69,6 +69,7 @@ func addCommands(root *cobra.Command, connection *cluster.Connection) {
 	addGroup(root, "Set up:",
 		scaffold.NewCommand(),
 		convert.NewCommand(),
+		convert.NewMigrateCommand(connection),
 		playerlists.NewCommand(connection),
 		velocity.NewCommand(connection),
 		simulate.NewCommand(),

@@ -42,7 +42,13 @@ func (p Packer) Close() error {
 
 // Add adds a folder, a link, or a file with the next entry.Size bytes of content.
 func (p Packer) Add(entry Entry, content io.Reader) error {
-	header := &tar.Header{Name: entry.Name, Mode: int64(entry.Mode.Perm()), ModTime: entry.Modified.Truncate(time.Second)}
+	entry.Modified = entry.Modified.Truncate(time.Second)
+	return p.Copy(HeaderOf(entry), content)
+}
+
+// HeaderOf returns the header of a folder, a link or a file.
+func HeaderOf(entry Entry) *tar.Header {
+	header := &tar.Header{Name: entry.Name, Mode: int64(entry.Mode.Perm()), ModTime: entry.Modified}
 	switch {
 	case entry.Mode.IsDir():
 		header.Typeflag = tar.TypeDir
@@ -51,7 +57,7 @@ func (p Packer) Add(entry Entry, content io.Reader) error {
 	default:
 		header.Typeflag, header.Size = tar.TypeReg, entry.Size
 	}
-	return p.Copy(header, content)
+	return header
 }
 
 // Copy adds an entry of another tar stream.

@@ -81,7 +81,7 @@ type move struct {
 	folder, namespace string
 	// instructions is what convert has printed on stderr.
 	instructions string
-	// commit carries out a step that begins with "In Git".
+	// commit carries out a task that begins with "In Git".
 	commit func(step string)
 }
 
@@ -107,6 +107,13 @@ func (m *move) write(name, content string) {
 
 func (m *move) run(ctx context.Context, line string) string {
 	GinkgoHelper()
+	out, err := m.try(ctx, line)
+	Expect(err).NotTo(HaveOccurred(), "%s\n%s", line, out)
+	return out
+}
+
+func (m *move) try(ctx context.Context, line string) (string, error) {
+	GinkgoHelper()
 	config, err := filepath.Abs(*kubeconfig)
 	Expect(err).NotTo(HaveOccurred())
 	programs, err := filepath.Abs(filepath.Dir(*kubectlPath))
@@ -116,24 +123,37 @@ func (m *move) run(ctx context.Context, line string) string {
 	command.Env = append(os.Environ(), "KUBECONFIG="+config, "PATH="+m.folder+":"+programs+":"+filepath.Dir(programs)+":"+os.Getenv("PATH"))
 	out, err := command.CombinedOutput()
 	GinkgoWriter.Printf("$ %s\n%s", line, out)
-	Expect(err).NotTo(HaveOccurred(), "%s\n%s", line, out)
-	return string(out)
+	return string(out), err
 }
 
-// follow runs the printed commands below a title. A spec waits less long.
+// follow runs the printed commands below a title, and makes the commits that they ask for. A spec waits less long.
 func (m *move) follow(ctx context.Context, title string) {
 	GinkgoHelper()
 	By("following the steps: " + title)
 	_, part, found := strings.Cut(m.instructions, title)
 	Expect(found).To(BeTrue(), m.instructions)
 	part, _, _ = strings.Cut(part, "\n\n")
-	for line := range strings.Lines(strings.ReplaceAll(part, "seq 30", "seq 4")) {
-		if command, isCommand := strings.CutPrefix(line, "     "); isCommand {
-			m.run(ctx, command)
-		} else if _, step, inGit := strings.Cut(line, ". In Git, "); inGit {
-			m.commit(step)
+	for line := range strings.Lines(strings.ReplaceAll(part, " --yes -n", " --yes --timeout=3m -n")) {
+		command, isCommand := strings.CutPrefix(line, "     ")
+		if !isCommand {
+			continue
 		}
+		out, err := m.try(ctx, command)
+		if err != nil {
+			Expect(m.commitAll(out)).To(BeTrue(), "%s\n%s", command, out)
+			out = m.run(ctx, command)
+		}
+		m.commitAll(out)
 	}
+}
+
+// commitAll reports whether migrate has asked for a commit.
+func (m *move) commitAll(out string) bool {
+	tasks := regexp.MustCompile(`(?m)^  - In Git, (.*)`).FindAllStringSubmatch(out, -1)
+	for _, task := range tasks {
+		m.commit(task[1])
+	}
+	return len(tasks) > 0
 }
 
 // nodeAddress returns the address of a node port on the node of the game.
@@ -192,7 +212,7 @@ var _ = Describe("The steps of kubectl spawnery convert", Label("import", slowLa
 		Expect(visit(ctx, address)).To(Equal(2))
 		Expect(kubectl(ctx, "get", "pod", "old-0", "-n", m.namespace, "-o",
 			"jsonpath={.metadata.ownerReferences[0].kind} {.spec.securityContext.runAsUser}")).To(Equal("Server 1234"))
-		Expect(m.run(ctx, "tar -tf old-backup-*.tar")).To(ContainSubstring("island/"))
+		Expect(m.run(ctx, "tar -tf old-backup.*.tar")).To(ContainSubstring("island/"))
 
 		By("converting again, which replaces the steps")
 		manifest := m.run(ctx, "cat spawnery.yaml")
@@ -219,12 +239,12 @@ var _ = Describe("The steps of kubectl spawnery convert", Label("import", slowLa
 
 		m.instructions = m.run(ctx, "kubectl spawnery convert compose.yaml -n from-compose --only old --online-mode=false "+
 			"--expose NodePort --size 16Mi > spawnery.yaml")
-		By("giving up after the copy, and playing on the old server")
-		attempt := *m
-		attempt.instructions, _, _ = strings.Cut(m.instructions, "Hand the claim over")
+		By("giving up before the new server starts, and changing the old server's files")
 		m.write("my world/island/removed.txt", "")
 		m.write("my world/arena/level.dat", "")
-		attempt.follow(ctx, "To move in")
+		const migrate = "kubectl spawnery migrate compose.yaml -n from-compose --only old --online-mode=false --expose NodePort --size 16Mi --yes"
+		Expect(m.run(ctx, "sed s/double:dev/double:missing/ spawnery.yaml > broken.yaml && ! "+migrate+" -f broken.yaml --timeout 15s")).
+			To(SatisfyAll(ContainSubstring("Wait for the new server"), ContainSubstring("To go back: ")))
 		m.run(ctx, "rm 'my world/island/removed.txt'")
 
 		m.follow(ctx, "To move in")
@@ -235,11 +255,14 @@ var _ = Describe("The steps of kubectl spawnery convert", Label("import", slowLa
 		m.follow(ctx, "To go back")
 		Expect(filepath.Join(folder, "island/removed.txt")).NotTo(BeAnExistingFile())
 		Expect(visitFolder(ctx, folder, address)).To(Equal(3))
-		Expect(m.run(ctx, "uniq docker.log | tail -n 2 && cat 'my world/.mounts/plugins/shop.txt'")).
-			To(Equal("compose -f compose.yaml stop --timeout 300 old\ncompose -f compose.yaml start old\nprices"))
+		Expect(m.run(ctx, "tail -n 1 docker.log && cat 'my world/.mounts/plugins/shop.txt'")).To(Equal("compose -f compose.yaml start old\nprices"))
 
-		By("refusing to copy over the world of the first move")
-		check := regexp.MustCompile(`found=.* -l spawnery.cloud/returned .*`).FindString(m.instructions)
-		Expect(m.run(ctx, "! { "+check+"; }")).To(ContainSubstring("old-world"))
+		By("moving in again")
+		m.follow(ctx, "To move in")
+		Expect(visit(ctx, m.nodeAddress(ctx, "old-game"))).To(Equal(4))
+
+		By("refusing to choose between two worlds")
+		m.write("my world/island/house.txt", "")
+		Expect(m.run(ctx, "! "+migrate+" && ! "+migrate+" --rollback")).To(ContainSubstring("--keep old=new"))
 	})
 })

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package convert is the convert command, which prints the manifests for servers that run itzg's image.
+// Package convert has the commands convert and migrate, which share their input: servers that run itzg's image.
 package convert
 
 import (
@@ -13,10 +13,12 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/cli/convert/migrate"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/steps"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/translate"
@@ -28,7 +30,7 @@ var serviceTypes = []string{string(v1alpha1.ServiceLoadBalancer), string(v1alpha
 // smallestSize catches a quantity without a unit, which means bytes.
 var smallestSize = resource.MustParse("16Mi")
 
-// options holds the flags of the convert command.
+// options holds the flags that select and translate the input.
 type options struct {
 	input                    setup.Input
 	translation              translate.Options
@@ -51,6 +53,12 @@ or apply anything. It omits the passwords that it recognizes by name or form.`,
 		Args: cluster.Arguments("FILE"),
 		RunE: func(cmd *cobra.Command, args []string) error { return o.run(cmd, args[0]) },
 	}
+	o.addFlags(cmd)
+	return cmd
+}
+
+// addFlags adds the flags that convert and migrate share.
+func (o *options) addFlags(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.SortFlags = false
 	flags.StringVar(&o.onlineMode, "online-mode", "", "true if players have the UUIDs of their Minecraft accounts, otherwise false")
@@ -70,7 +78,6 @@ or apply anything. It omits the passwords that it recognizes by name or form.`,
 		cmd.RegisterFlagCompletionFunc("online-mode", cobra.FixedCompletions([]string{"true", "false"}, cobra.ShellCompDirectiveNoFileComp)),
 		cmd.RegisterFlagCompletionFunc("expose", cobra.FixedCompletions(serviceTypes, cobra.ShellCompDirectiveNoFileComp)),
 	))
-	return cmd
 }
 
 func (o *options) parseFlags() error {
@@ -99,23 +106,75 @@ func (o *options) parseFlags() error {
 	return nil
 }
 
-func (o *options) run(cmd *cobra.Command, file string) error {
+// read translates the input. The steps repeat the command's own flags, except those named in omit.
+func (o *options) read(cmd *cobra.Command, file string, omit ...string) (steps.Writer, error) {
 	if err := o.parseFlags(); err != nil {
-		return err
+		return steps.Writer{}, err
 	}
 	o.input.File, o.input.Stdin, o.input.Environment = file, cmd.InOrStdin(), os.Environ()
 	o.translation.Namespace = cmd.Flag("namespace").Value.String()
+	w := steps.Writer{File: file, ClusterFlags: cluster.HintsOf(cmd.Flags()).ClusterFlags()}
 	old, err := setup.Read(cmd.Context(), o.input)
-	if err != nil {
-		return errors.New(terminal.CleanLines(err.Error()))
+	if err == nil {
+		w.Result, err = translate.Translate(cmd.Context(), old, o.translation)
 	}
-	result, err := translate.Translate(cmd.Context(), old, o.translation)
 	if err != nil {
-		return errors.New(terminal.CleanLines(err.Error()))
+		return steps.Writer{}, errors.New(terminal.CleanLines(err.Error()))
 	}
-	if _, err := io.WriteString(cmd.OutOrStdout(), result.Manifest); err != nil {
+	cmd.LocalFlags().VisitAll(func(flag *pflag.Flag) {
+		if !flag.Changed || slices.Contains(omit, flag.Name) {
+			return
+		}
+		value := flag.Value.String()
+		if list, isList := flag.Value.(pflag.SliceValue); isList {
+			value = strings.Join(list.GetSlice(), ",")
+		}
+		w.Flags = append(w.Flags, "--"+flag.Name+"="+value)
+	})
+	return w, nil
+}
+
+func (o *options) run(cmd *cobra.Command, file string) error {
+	w, err := o.read(cmd, file)
+	if err != nil {
 		return err
 	}
-	cmd.PrintErr(steps.For(result, cluster.HintsOf(cmd.Flags()).ClusterFlags()))
+	if _, err := io.WriteString(cmd.OutOrStdout(), w.Manifest); err != nil {
+		return err
+	}
+	cmd.PrintErr(w.Instructions())
 	return nil
+}
+
+// NewMigrateCommand returns the migrate command.
+func NewMigrateCommand(connection *cluster.Connection) *cobra.Command {
+	var (
+		o       options
+		request migrate.Request
+	)
+	cmd := &cobra.Command{
+		Use:   "migrate FILE",
+		Short: "Move servers that run itzg's image to Spawnery, or move them back",
+		Long: `Takes the same FILE and flags as convert, and applies the manifest that convert has printed, with your edits.
+It runs its checks, shows its plan and asks once. It then stops the old server, copies the world and starts the new server.
+After an interruption, run it again in the same directory. It never deletes a folder, a volume, a claim or an archive.`,
+		Example: `  kubectl spawnery convert compose.yaml > spawnery.yaml
+  kubectl spawnery migrate compose.yaml
+  kubectl spawnery migrate compose.yaml --rollback`,
+		Args: cluster.Arguments("FILE"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			w, err := o.read(cmd, args[0], "rollback", "finalize", "dry-run", "yes", "keep", "folder", "committed", "no-start")
+			if err != nil {
+				return err
+			}
+			c, err := connection.Connect()
+			if err != nil {
+				return err
+			}
+			return migrate.Run(cmd, c, w, request)
+		},
+	}
+	request.AddFlags(cmd)
+	o.addFlags(cmd)
+	return cmd
 }

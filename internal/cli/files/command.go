@@ -25,6 +25,11 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 	return newCommand(connection, podexec.NewRunner)
 }
 
+// NewCommandThrough returns the files command for another command to call.
+func NewCommandThrough(c *cluster.Client, run podexec.Runner) *cobra.Command {
+	return newCommand(cluster.Through(c), func(*cluster.Client) podexec.Runner { return run })
+}
+
 func newCommand(connection *cluster.Connection, newRunner func(*cluster.Client) podexec.Runner) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "files",

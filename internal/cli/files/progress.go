@@ -4,6 +4,7 @@ package files
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/dustin/go-humanize"
@@ -40,7 +41,8 @@ func (p *progress) Write(data []byte) (int, error) {
 	p.done = min(p.done+int64(len(data)), p.total)
 	if time.Since(p.shown) >= p.interval {
 		p.shown = time.Now()
-		p.in.printStatus(fmt.Sprintf("%s of %s (%d%%)%s", size(p.done), size(p.total), 100*p.done/max(1, p.total), p.ending))
+		percent := int(100 * p.done / max(1, p.total))
+		p.in.printStatus(fmt.Sprintf("[%-20s] %s of %s (%d%%)%s", strings.Repeat("=", percent/5), size(p.done), size(p.total), percent, p.ending))
 	}
 	return len(data), nil
 }

@@ -5,7 +5,6 @@
 package operator
 
 import (
-	"slices"
 	"strings"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -20,26 +19,16 @@ const (
 	convertFixtures = "internal/cli/convert/translate/testdata/"
 )
 
-// The specs run the commands of migrationPage, and the steps that these print. The steps that need a
-// kubelet or a garbage collector are left to the e2e specs.
+// The specs run the commands of migrationPage. What needs a kubelet or a garbage collector is left to the e2e specs.
 var _ = Describe("Moving in, as the manual describes it,", Ordered, Label("docs", "import"), func() {
 	var (
 		c     *cluster
 		guide *page
 	)
-	// convert runs a block of the page, and returns the printed commands below a title.
-	convert := func(block, title string) []string {
+	// run adds flags to the last command of a block. The working directory has a docker.
+	run := func(block, flags string) string {
 		GinkgoHelper()
-		_, part, _ := strings.Cut(c.shell.run(guide.block(block)), title)
-		part, _, _ = strings.Cut(part, "\n\n")
-		var commands []string
-		for line := range strings.Lines(part) {
-			if command, isCommand := strings.CutPrefix(line, "     "); isCommand {
-				commands = append(commands, command)
-			}
-		}
-		Expect(commands).NotTo(BeEmpty())
-		return commands
+		return c.shell.run("set -e; PATH=$PWD:$PATH\n" + strings.TrimSpace(guide.block(block)) + " " + flags)
 	}
 
 	BeforeAll(func() {
@@ -51,20 +40,33 @@ var _ = Describe("Moving in, as the manual describes it,", Ordered, Label("docs"
 		c.shell.run("kubectl create secret generic record -n minecraft --type helm.sh/release.v1 && kubectl label secret record -n minecraft owner=helm name=mc")
 	})
 
-	It("gives a manifest for a Compose file that the API server accepts", func() {
-		c.shell.writeFile("compose.yaml", readProjectFile(convertFixtures+"router/compose.yaml"))
-		convert("convert compose.yaml", "To move in")
-		Expect(c.shell.run("kubectl apply --dry-run=server -f spawnery.yaml")).To(ContainSubstring("proxygroup.spawnery.cloud/town-edge created"))
+	It("shows the page's plan for its Compose file", func() {
+		c.shell.writeFile("compose.yaml", guide.block("services:"))
+		c.shell.run(`mkdir data && echo online-mode=true > data/server.properties && printf '#!/bin/sh\necho 1d' > docker && chmod +x docker`)
+		_, plan, _ := strings.Cut(guide.block("Plan for"), "6443:")
+		plan, _, _ = strings.Cut(plan, "Continue?")
+		Expect(run("convert compose.yaml", "--dry-run")).To(ContainSubstring(plan))
+		Expect(run("--rollback", "--dry-run")).To(ContainSubstring("Start mc"))
+		Expect(c.shell.run("kubectl get network,servergroup -n minecraft -o name")).To(BeEmpty())
 	})
 
-	It("moves a release in, and keeps its claim, its passwords and its node port, even if the steps run twice", func() {
-		move, finish := convert("convert old.yaml", "To move in"), convert("convert old.yaml", "To stay")
+	It("gives a manifest for a Compose file that the API server accepts", func() {
+		c.shell.writeFile("router.yaml", readProjectFile(convertFixtures+"router/compose.yaml"))
+		Expect(c.shell.run("kubectl spawnery convert router.yaml | kubectl apply --dry-run=server -f -")).To(ContainSubstring("proxygroup.spawnery.cloud/town-edge created"))
+	})
+
+	It("moves a release in, and keeps its claim, its passwords and its node port, even if the commands run twice", func() {
 		// No container runs that could name its Java or read the claim.
 		c.shell.writeFile("mc-minecraft.java-release", "17\n")
-		move = slices.DeleteFunc(move, func(command string) bool { return strings.Contains(command, "spawnery files get") })
-		for _, command := range slices.Concat(move, move, finish, finish) {
-			c.shell.run(strings.Replace(command, "seq 30", "seq 2", 1))
+		for range 2 {
+			Expect(run("convert old.yaml", "--yes --skip-archive --timeout 1m")).To(ContainSubstring(":30123 (service/mc-minecraft)"))
 		}
+		for range 2 {
+			run("--finalize", "--yes")
+		}
+		By("removing a field with a plain kubectl apply")
+		c.shell.run("sed '/scheduling:/,/disk:/d' spawnery.yaml | kubectl apply -f -")
+		Expect(c.shell.run("kubectl get servergroup mc-minecraft -n minecraft -o jsonpath={.spec}")).NotTo(ContainSubstring("ssd"))
 		Eventually(func() string {
 			var pod corev1.Pod
 			_ = c.Client.Get(ctx, c.key("mc-minecraft-0"), &pod)

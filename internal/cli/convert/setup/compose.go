@@ -19,7 +19,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/utils/ptr"
 
-	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 	"github.com/spawnery/spawnery-operator/internal/itzg"
 )
 
@@ -44,7 +43,7 @@ func readCompose(ctx context.Context, in Input, documents []document) (*Setup, e
 	if err != nil {
 		return nil, err
 	}
-	r := composeReader{Setup: Setup{Compose: terminal.Shell(loader.command...), Passwords: loader.passwords}, project: project}
+	r := composeReader{Setup: Setup{Compose: loader.command, Passwords: loader.passwords}, project: project}
 	if unset := loader.unset(); len(unset) > 0 {
 		r.Notef("These variables are not set, and are treated as empty: %s. If they should have values, specify their file with --env-file.",
 			strings.Join(unset, ", "))
@@ -99,7 +98,7 @@ func (r *composeReader) addOthers(in Input, services []types.ServiceConfig) {
 	r.route(routerOf(routerContainer))
 }
 
-// noteProxySettings names the variables and folders of a proxy that the steps stop.
+// noteProxySettings names the variables and folders of a proxy that the move stops.
 func (r *composeReader) noteProxySettings(proxy types.ServiceConfig) {
 	left := slices.Sorted(maps.Keys(proxy.Environment))
 	for _, volume := range proxy.Volumes {

@@ -107,7 +107,7 @@ func fileIn(folders []Folder, target string) []byte {
 		if folder.Path == "" {
 			return nil
 		}
-		content, _ := readFile(filepath.Join(folder.Path, rest))
+		content, _ := ReadFile(filepath.Join(folder.Path, rest))
 		return content
 	}
 	return nil

@@ -45,8 +45,6 @@ const (
 	helmPrefix      = "helm.toolkit.fluxcd.io/"
 	ArgoPrefix      = "argocd.argoproj.io/"
 	argoManager     = "argocd-controller"
-	// ToolPattern matches these marks in the text of an object's metadata.
-	ToolPattern = "toolkit.fluxcd.io/name|" + ArgoPrefix + "|" + argoManager
 )
 
 // installerOf reads an object's marks. In a cluster, only Helm's annotation proves a
@@ -54,7 +52,7 @@ const (
 func (r *objectReader) installerOf(object metav1.Object) Installer {
 	set := object.GetLabels()
 	in := Installer{Release: object.GetAnnotations()[ReleaseAnnotation]}
-	in.Tool, in.Source = toolOf(object)
+	in.Tool, in.Source = ToolOf(object)
 	in.FromChart = r.rendered || in.Tool == FluxHelmRelease || slices.Contains([]string{set["heritage"], set["app.kubernetes.io/managed-by"]}, "Helm")
 	in.InRelease = in.Release != ""
 	if object.GetUID() == "" && in.FromChart && in.Tool != ArgoCD {
@@ -64,7 +62,8 @@ func (r *objectReader) installerOf(object metav1.Object) Installer {
 	return in
 }
 
-func toolOf(object metav1.Object) (Tool, types.NamespacedName) {
+// ToolOf returns the tool that applies an object, and its Kustomization or HelmRelease.
+func ToolOf(object metav1.Object) (Tool, types.NamespacedName) {
 	set := object.GetLabels()
 	source := func(prefix string) types.NamespacedName {
 		return types.NamespacedName{Namespace: set[prefix+"namespace"], Name: set[prefix+"name"]}

@@ -80,7 +80,7 @@ func (l *projectLoader) addFiles(documents []document) error {
 	}
 	for _, name := range []string{"compose.override.yml", "compose.override.yaml", "docker-compose.override.yml", "docker-compose.override.yaml"} {
 		path := filepath.Join(filepath.Dir(l.in.File), name)
-		content, err := readFile(path)
+		content, err := ReadFile(path)
 		if errors.Is(err, fs.ErrNotExist) {
 			continue
 		} else if err != nil {
@@ -106,7 +106,7 @@ func (l *projectLoader) lookup(name string) (string, bool) {
 var lineNumber = regexp.MustCompile(`^line \d+`)
 
 func readEnvFile(path string, lookup dotenv.LookupFn) (map[string]string, error) {
-	content, err := readFile(path)
+	content, err := ReadFile(path)
 	if err != nil {
 		return nil, err
 	}
@@ -187,7 +187,7 @@ func (l *projectLoader) environmentOf(service types.ServiceConfig) (types.Mappin
 }
 
 func readRawEnvFile(path string) (map[string]string, error) {
-	content, err := readFile(path)
+	content, err := ReadFile(path)
 	variables := ParseAssignments(string(content))
 	maps.DeleteFunc(variables, func(name, _ string) bool { return strings.HasPrefix(name, "#") })
 	return variables, err

@@ -88,8 +88,8 @@ func Read(ctx context.Context, in Input) (*Setup, error) {
 	case slices.ContainsFunc(documents, document.isFirstFormat):
 		return nil, errors.New("this Compose file uses the version 1 format, which docker compose no longer reads; indent its content below a line \"services:\"")
 	case has("minecraftServer"):
-		return nil, fmt.Errorf("the input contains only the values of a chart; convert the installed release:\n  %s\nor render the chart with these values:\n  %s | kubectl spawnery convert -",
-			renderRelease("RELEASE", "NAMESPACE"), terminal.Shell("helm", "template", "RELEASE", "minecraft", "--repo", chartRepository, "-n", "NAMESPACE", "-f", in.File))
+		return nil, fmt.Errorf("the input contains only the values of a chart; convert the installed release:\n  %s\nor render the chart with these values:\n  %s",
+			renderRelease("RELEASE", "NAMESPACE"), convertOutput("NAMESPACE", "helm", "template", "RELEASE", "minecraft", "--repo", chartRepository, "-n", "NAMESPACE", "-f", in.File))
 	case has("controllers"):
 		return nil, fmt.Errorf("the input contains only the values of a chart; convert the installed release:\n  %s", renderRelease("RELEASE", "NAMESPACE"))
 	}
@@ -97,7 +97,12 @@ func Read(ctx context.Context, in Input) (*Setup, error) {
 }
 
 func renderRelease(name, namespace string) string {
-	return terminal.Shell("helm", "get", "manifest", name, "-n", namespace) + " | " + terminal.Shell("kubectl", "spawnery", "convert", "-", "-n", namespace)
+	return convertOutput(namespace, "helm", "get", "manifest", name, "-n", namespace)
+}
+
+// convertOutput returns two lines that save the output of a command and convert it.
+func convertOutput(namespace string, command ...string) string {
+	return terminal.Shell(command...) + " > release.yaml\n  " + terminal.Shell("kubectl", "spawnery", "convert", "release.yaml", "-n", namespace)
 }
 
 // renderHelmRelease follows GetReleaseName and GetStorageNamespace of fluxcd/helm-controller, api/v2.
@@ -110,18 +115,19 @@ func renderHelmRelease(object *unstructured.Unstructured) string {
 	if target := spec("targetNamespace"); target != "" {
 		name = target + "-" + name
 	}
-	return terminal.Shell("helm", "get", "manifest", cmp.Or(spec("releaseName"), name), "-n", cmp.Or(spec("storageNamespace"), namespace)) +
-		" | " + terminal.Shell("kubectl", "spawnery", "convert", "-", "-n", cmp.Or(spec("targetNamespace"), namespace))
+	return convertOutput(cmp.Or(spec("targetNamespace"), namespace),
+		"helm", "get", "manifest", cmp.Or(spec("releaseName"), name), "-n", cmp.Or(spec("storageNamespace"), namespace))
 }
 
 func (in Input) content() ([]byte, error) {
 	if in.File == "-" {
 		return readText(in.Stdin, "the input")
 	}
-	return readFile(in.File)
+	return ReadFile(in.File)
 }
 
-func readFile(path string) ([]byte, error) {
+// ReadFile returns a text file as UTF-8 with Unix line ends.
+func ReadFile(path string) ([]byte, error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return nil, err

@@ -25,7 +25,7 @@ const (
 	Fence = v1alpha1.GroupName + "/moved"
 )
 
-// Rollback is what the steps of a move overwrite. With it, convert gives the same result during a move as before.
+// Rollback is what a move overwrites. With it, convert gives the same result during a move as before.
 type Rollback struct {
 	Replicas int32 `json:"replicas"`
 	// Groups names the new groups.
@@ -36,7 +36,7 @@ type Rollback struct {
 	Annotations map[string]map[string]*string `json:"annotations,omitempty"`
 }
 
-// beforeMove returns the objects as they were before the steps of a move changed them.
+// beforeMove returns the objects as they were before a move changed them.
 func (r *objectReader) beforeMove(objects []*unstructured.Unstructured) ([]*unstructured.Unstructured, error) {
 	for _, workload := range slices.Clone(objects) {
 		unstructured.RemoveNestedField(workload.Object, "spec", "template", "spec", "nodeSelector", Fence)
@@ -54,9 +54,9 @@ func (r *objectReader) beforeMove(objects []*unstructured.Unstructured) ([]*unst
 			}
 		}
 		if err != nil {
-			return nil, fmt.Errorf("reading the %s annotation of %s: %w; remove the annotation, or set it again with the step that convert has printed", RollbackAnnotation, refOf(workload), err)
+			return nil, fmt.Errorf("reading the %s annotation of %s: %w; remove the annotation, or run kubectl spawnery migrate with the input from before the migration", RollbackAnnotation, refOf(workload), err)
 		}
-		r.Notef("The migration of %s has begun. Start again at step 1, or follow the steps to go back to the old server.", refOf(workload))
+		r.Notef("The migration of %s has begun. Run kubectl spawnery migrate to continue it, or add --rollback to go back to the old server.", refOf(workload))
 	}
 	return objects, nil
 }

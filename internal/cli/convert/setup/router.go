@@ -28,7 +28,7 @@ func (s *Setup) addFront(in Input, workload Workload) bool {
 	if s.Front != nil || len(in.Only) > 0 {
 		return false
 	}
-	s.Notef("The migration steps stop %s. To keep it running for other servers, select the servers to migrate with --only.", workload.Name)
+	s.Notef("The migration stops %s. To keep it running for other servers, select the servers to migrate with --only.", workload.Name)
 	s.Front = &workload
 	return true
 }

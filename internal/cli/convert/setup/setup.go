@@ -23,8 +23,8 @@ const GamePort = 25565
 
 // Setup is everything that the input describes.
 type Setup struct {
-	// Compose is the docker compose command for the input. It is empty for Kubernetes objects.
-	Compose string
+	// Compose is the docker compose command for the input. It is nil for Kubernetes objects.
+	Compose []string
 	// Namespace is empty if the input names none.
 	Namespace string
 	Servers   []*Server
@@ -146,6 +146,9 @@ type Folder struct {
 	IsWorld bool
 }
 
+// IsInData reports whether the mount is the data directory or a part of it.
+func (f Folder) IsInData() bool { return strings.HasPrefix(f.Target+"/", DataDir+"/") }
+
 // Kinds of a Ref, as kubectl takes them.
 const (
 	Secret    = "secret"
@@ -160,6 +163,15 @@ type Ref struct{ Kind, Name string }
 
 // String returns the form that kubectl takes.
 func (r Ref) String() string { return r.Kind + "/" + r.Name }
+
+// Join lists objects for a sentence.
+func Join(refs []Ref) string {
+	names := make([]string, len(refs))
+	for i, ref := range refs {
+		names[i] = ref.String()
+	}
+	return strings.Join(names, ", ")
+}
 
 // Object is what the input says about an object.
 type Object struct {

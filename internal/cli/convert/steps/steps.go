@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package steps writes the steps of a move for a finished manifest. They delete nothing but the old
-// workloads and their own copies, and each command can be repeated.
+// Package steps writes what an owner does for a move: the calls of migrate, and the tasks that no program can do.
 package steps
 
 import (
@@ -9,74 +8,121 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/translate"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 )
 
-// manifestFile is the file in which the steps expect the manifest.
-const manifestFile = "spawnery.yaml"
+// ManifestFile is the file in which the steps expect the manifest.
+const ManifestFile = "spawnery.yaml"
 
-// Step is one instruction. Each of its commands is one line for a POSIX shell.
-type Step struct {
-	Text     string
-	Commands []string
-}
-
-// List is a sequence of steps that can be run again from its start.
-type List []Step
-
-// add leaves out a step that has nothing to run.
-func (l *List) add(text string, commands ...string) {
-	if len(commands) > 0 {
-		*l = append(*l, Step{text, commands})
-	}
-}
-
-// ask adds a step that the owner does by hand, unless the list has it. The commands check the result.
-func (l *List) ask(text string, commands ...string) {
-	if !slices.ContainsFunc(*l, func(s Step) bool { return s.Text == text }) {
-		*l = append(*l, Step{text, commands})
-	}
-}
+// Step is one instruction. Command may be empty.
+type Step struct{ Text, Command string }
 
 // Instructions are what convert prints beside the manifest.
 type Instructions struct {
 	Warnings, Notes, Routine []string
 	// Move leads to the new servers. After it, Back returns to the old ones, or Finish removes them.
-	Move, Back, Finish List
+	Move, Back, Finish []Step
 }
 
-// For returns the instructions for a result. clusterFlags is empty or starts with a space, and sends
-// kubectl to the caller's cluster.
-func For(result *translate.Result, clusterFlags string) Instructions {
-	w := writer{result, clusterFlags}
-	in := Instructions{Warnings: result.Warnings, Notes: result.Notes, Routine: result.Routine}
-	if result.Compose != "" {
-		in.Move, in.Back, in.Finish = w.moveFromCompose(), w.backToCompose(), w.finishCompose()
-	} else {
-		in.Move, in.Back, in.Finish = w.moveInCluster(), w.backInCluster(), w.finishInCluster()
+// Writer writes the steps for one result.
+type Writer struct {
+	*translate.Result
+	// File and Flags are the arguments that gave the result, without the namespace.
+	File  string
+	Flags []string
+	// ClusterFlags is empty or starts with a space, and sends kubectl to the caller's cluster.
+	ClusterFlags string
+}
+
+// Kubectl returns a command line for the namespace of the move.
+func (w Writer) Kubectl(words ...string) string {
+	return "kubectl " + terminal.Shell(slices.Concat(words, []string{"-n", w.Namespace})...) + w.ClusterFlags
+}
+
+// Migrate returns a command line of migrate for the same input.
+func (w Writer) Migrate(flags ...string) string {
+	return w.Kubectl(slices.Concat([]string{"spawnery", "migrate", w.File}, w.Flags, flags)...)
+}
+
+// SaveObjects returns a command line that saves the objects of the namespace, with the policies of some more kinds.
+func (w Writer) SaveObjects(file string, policies []string) string {
+	kinds := []string{"deploy,sts,cronjob,svc,ing,netpol,pvc,cm"}
+	for _, name := range policies {
+		if kind, _, _ := strings.Cut(name, "/"); kind != "networkpolicy.networking.k8s.io" && !slices.Contains(kinds, kind) {
+			kinds = append(kinds, kind)
+		}
 	}
+	return w.Kubectl("get", strings.Join(kinds, ","), "--show-managed-fields", "-o", "yaml") + " > " + terminal.Shell(file)
+}
+
+// Instructions returns the notes and the steps.
+func (w Writer) Instructions() Instructions {
+	in := Instructions{Warnings: w.Warnings, Notes: w.Notes, Routine: w.Routine}
+	switch {
+	case w.File == "-" && w.Compose != nil:
+		w.File = "compose.yaml"
+		in.Move = []Step{{Text: "Save the input of convert as " + w.File + " in this directory, unless it is there already."}}
+	case w.File == "-":
+		w.File = w.Worlds[0].Group.Name + "-old.yaml"
+		in.Move = []Step{{"Save the old server's objects, which are the input of migrate.", w.SaveObjects(w.File, w.PolicyNames)}}
+	}
+	var flags []string
+	for _, folder := range w.Folders() {
+		flags = append(flags, "--folder", folder)
+	}
+	in.Move = slices.Concat(in.Move, byHand(w.TasksBefore()), []Step{
+		{"Move the server. The manifest must be in " + ManifestFile + ", with any edits that you have made. To only run the checks and see the plan, add --dry-run. " +
+			"To be asked before the downtime starts, omit --yes.", w.Migrate(append(flags, "--yes")...)},
+		{Text: `Join the new server as your players do, and check your buildings and your inventory. After migrate has printed "Hand the claim over", ` +
+			"start the old server only with the steps to go back."},
+	}, byHand(w.TasksAfter()))
+
+	back, finish := "Stop the new server, copy the world back, and start the old server.", "Remove the old containers. Your folders, volumes and archives stay."
+	if w.Compose == nil {
+		var scales []string
+		for _, old := range w.Workloads() {
+			scales = append(scales, fmt.Sprintf("%s to --replicas=%d", old.Ref(), old.Replicas))
+		}
+		back, finish = "Stop the new server, restore the Services, and scale "+strings.Join(scales, " and ")+".", "Delete the old workload."
+	}
+	in.Back = append(byHand(w.TasksBeforeRollback()), Step{back, w.Migrate(append(flags, "--rollback", "--yes")...)})
+	in.Finish = append([]Step{{finish, w.Migrate("--finalize", "--yes")}}, byHand(w.TasksAfterFinalize())...)
 	return in
 }
 
-func bullets(title string, items []string) string {
+func byHand(tasks setup.Texts) []Step {
+	list := make([]Step, len(tasks))
+	for i, task := range tasks {
+		list[i].Text = task
+	}
+	return list
+}
+
+// Bullets returns a list below a title, or "" if it has no items.
+func Bullets(title string, items []string) string {
 	if len(items) == 0 {
 		return ""
 	}
-	return "\n" + title + "\n" + strings.Join(each(items, func(item string) []string { return []string{"  - " + terminal.Clean(item) + "\n"} }), "")
+	var text strings.Builder
+	for _, item := range items {
+		text.WriteString("  - " + terminal.Clean(item) + "\n")
+	}
+	return "\n" + title + "\n" + text.String()
 }
 
 // String returns the notes and the numbered steps for a terminal. Each command has a line of its own,
 // which starts with five spaces.
 func (in Instructions) String() string {
 	var text strings.Builder
-	text.WriteString(bullets("WARNINGS:", in.Warnings) + bullets("Notes:", in.Notes))
+	text.WriteString(Bullets("WARNINGS:", in.Warnings) + Bullets("Notes:", in.Notes))
 	if len(in.Routine) > 0 {
 		fmt.Fprintf(&text, "\nRoutine: %s\n", terminal.Clean(strings.Join(in.Routine, " ")))
 	}
 	for _, part := range []struct {
 		title string
-		steps List
+		steps []Step
 	}{
 		{"To move in, save these steps and run them. If a command fails, stop, fix the cause, and start again at step 1.", in.Move},
 		{"To go back:", in.Back},
@@ -85,8 +131,8 @@ func (in Instructions) String() string {
 		fmt.Fprintf(&text, "\n%s\n", part.title)
 		for i, step := range part.steps {
 			fmt.Fprintf(&text, "%2d. %s\n", i+1, terminal.Clean(step.Text))
-			for _, command := range step.Commands {
-				fmt.Fprintf(&text, "     %s\n", terminal.Clean(command))
+			if step.Command != "" {
+				fmt.Fprintf(&text, "     %s\n", terminal.Clean(step.Command))
 			}
 		}
 	}

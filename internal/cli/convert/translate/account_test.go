@@ -81,7 +81,7 @@ func TestWhatIsNotConvertedIsNamed(t *testing.T) {
 		"links between services": {
 			input: service(`volumes: [world:/data], environment: {CFG_SQL: "mysql://ledger:3306", MOTD: ledgers}`,
 				"ledger: {image: db}", "panel: {image: web, volumes: [world:/files], depends_on: [mc], environment: {RCON_HOST: mc}}"),
-			want: []string{"ledger is in CFG_SQL.", "create service externalname ledger", "!externalname panel", "address of mc into RCON_HOST", "panel: this service still uses the old files", "depends_on"},
+			want: []string{"ledger is in CFG_SQL.", "Set OLD_HOST", "names [ledger", "!externalname panel", "address of mc into RCON_HOST", "panel: this service still uses the old files", "depends_on"},
 		},
 		"settings of a replaced proxy": {
 			input:   service(`environment: {TYPE: PAPER, ONLINE_MODE: "false"}`, `front: {image: itzg/mc-proxy, ports: ["25565:25577"], environment: {ICON: x}, volumes: [files:/server]}`),

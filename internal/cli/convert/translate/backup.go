@@ -60,11 +60,11 @@ func (g *group) addBackup(old corev1.Container) {
 	}
 	g.notef("%s stays a sidecar, because spec.backup cannot make the same backups. Do not use the sidecar and spec.backup together.", old.Name)
 	g.shareRCONPassword(&g.spec.Sidecars[len(g.spec.Sidecars)-1], variables)
-	if g.Compose != "" {
+	if g.Compose != nil {
 		size := claimFor(max(2*g.old.ArchiveBytes, archivesOf(variables)*g.worldBytes()))
 		g.newClaims = append(g.newClaims, NewClaim{g.name + archivesSuffix, size})
 		g.notef("new archives go to the claim %s, and the old ones stay where they are. The claim's size is %s, and the backups need about %d times the size of an archive. "+
-			"Backups fail when the claim is full, so check the size in the step that creates the claim.", g.name+archivesSuffix, &size, archivesOf(variables))
+			"Backups fail when the claim is full, so expand the claim after the migration if it is too small.", g.name+archivesSuffix, &size, archivesOf(variables))
 	}
 }
 

@@ -96,6 +96,27 @@ func (c testCase) check(t *testing.T, got string) {
 	}
 }
 
+// workOf describes what a result asks of migrate.
+func workOf(result *translate.Result) string {
+	work := strings.Join(result.Compose, " ") + " stops"
+	for _, old := range result.Workloads() {
+		work += " " + old.Name
+	}
+	work += fmt.Sprintf("\nnames %s\nrepointed %s\n", result.Dependencies, result.Repointed)
+	for _, world := range result.Worlds {
+		work += "servergroup/" + world.Group.Name + " "
+	}
+	for _, world := range result.Worlds {
+		if world.AssumesOnline {
+			work += "\nCheck the online mode"
+		}
+		for _, claim := range world.NewClaims {
+			work += "\nclaim of " + claim.Size.String()
+		}
+	}
+	return work
+}
+
 func expectConverted(t *testing.T, cases map[string]testCase) {
 	t.Helper()
 	for name, c := range cases {
@@ -104,7 +125,7 @@ func expectConverted(t *testing.T, cases map[string]testCase) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			c.check(t, output(result))
+			c.check(t, output(result)+workOf(result))
 		})
 	}
 }
@@ -129,7 +150,7 @@ func TestConversions(t *testing.T) {
 		},
 		"a refused EULA is not accepted": {input: service(`environment: {EULA: "FALSE"}`), want: []string{"!acceptEula: "}},
 		"an unknown online mode is checked before the move": {
-			input: service(""), want: []string{" 1. Check the online mode", "exec -T mc grep '^online-mode=' /data/server.properties"},
+			input: service(""), want: []string{"Check the online mode"},
 		},
 		"the world's own properties settle the mode, the seats and the port": {
 			input: service(`volumes: [./w:/data], ports: ["25570:25566"]`), files: map[string]string{"w/server.properties": "online-mode=true\r\nmax-players=7\nserver-port=25566\n"},
@@ -140,7 +161,7 @@ func TestConversions(t *testing.T) {
 		},
 		"Paper behind Velocity is online, and gets no Service": {
 			input: service(`ports: ["25570:25565"], environment: {TYPE: paper, `+offline+"}", velocity), options: online,
-			want: []string{"kind: ProxyGroup", "!onlineMode", "!authentication: Game", "port 25570 is left out", "stop --timeout 300 proxy mc", "old forwarding secret"},
+			want: []string{"kind: ProxyGroup", "!onlineMode", "!authentication: Game", "port 25570 is left out", "stops proxy mc", "old forwarding secret"},
 		},
 		"an old version behind Velocity logs its players in": {
 			input: service("environment: {TYPE: paper, VERSION: 1.16.5, "+offline+"}", velocity), options: online,
@@ -153,7 +174,7 @@ func TestConversions(t *testing.T) {
 		"lazymc becomes sleep, behind a proxy at its port": {
 			input: service("labels: [lazymc.enabled=true, lazymc.time.sleep_after=120, lazymc.motd.sleeping=Zzz]",
 				`lazymc: {image: "ghcr.io/joesturge/lazymc-docker-proxy:latest", ports: ["25565:25565"]}`),
-			want: []string{"afterSeconds: 120", "kind: ProxyGroup", "type: LoadBalancer", "the label lazymc.motd.sleeping", "stop --timeout 300 lazymc mc", "!confirmBypass"},
+			want: []string{"afterSeconds: 120", "kind: ProxyGroup", "type: LoadBalancer", "the label lazymc.motd.sleeping", "stops lazymc mc", "!confirmBypass"},
 		},
 		"lazymc's variables are read too": {
 			input: service("labels: {lazymc.group: g}", "lazymc: {image: lazymc-docker-proxy, environment: {LAZYMC_GROUP: g}}"), want: []string{"afterSeconds: 60", "address: mc-edge-proxy.minecraft.svc"},
@@ -166,7 +187,7 @@ func TestConversions(t *testing.T) {
 		"the host's network is a public port": {input: service("network_mode: host"), want: []string{"type: LoadBalancer"}},
 		"a user beats UID":                    {input: service(`user: "568:569", environment: {UID: 5}`), want: []string{"uid: 568\n      gid: 569\n      fsGroup: 569"}},
 		"a folder inside the world is copied to its place": {
-			input: service("volumes: [./w:/data/, ./mods:/data/mods]"), want: []string{"files put pvc/mc-world ./mods mods", "!volumeMounts:", "cp - mc:/data"},
+			input: service("volumes: [./w:/data/, ./mods:/data/mods]"), want: []string{"directory, as mods.", "!volumeMounts:", "--folder ./w --folder ./mods"},
 		},
 		"the flags settle the rest": {
 			input: "services: {mc: {build: ., environment: {UID: 0, VERSION: LATEST}}}", only: []string{"mc"},
@@ -176,7 +197,7 @@ func TestConversions(t *testing.T) {
 			},
 			want: []string{
 				"namespace: \"n\"", "!kind: Network", "name: main", "image: example.org/mc:1", "uid: 7", "value: 1.21.4", "!LATEST",
-				"type: NodePort", `"storage":"3Gi"}},"storageClassName":"fast"`,
+				"type: NodePort", "claim of 3Gi", "storageClassName: fast",
 			},
 		},
 		"the override file and --env-file are read": {
@@ -205,7 +226,7 @@ func TestConversions(t *testing.T) {
 		},
 		"a world without a claim is copied before its pod stops": {
 			input: deployment("volumeMounts: [{name: d, mountPath: /data}]", "volumes: [{name: d, emptyDir: {}}]"),
-			want:  []string{"name: mc-world, subPath: data", "-- tar -cf - -C /data . > mc-world.tar.part", "ls mc-world.tar; fi\n 9. Stop the old server"},
+			want:  []string{"name: mc-world, subPath: data", "archives the world first", "save-all flush"},
 		},
 		"--sub-path replaces subPathExpr": {
 			input: strings.Replace(onClaim("", ""), "subPath: a", "subPathExpr: $(POD)", 1), options: translate.Options{SubPath: "/mc-0/"}, want: []string{"subPath: mc-0}"},
@@ -268,11 +289,11 @@ func TestRefusals(t *testing.T) {
 		"another namespace":                         {input: deployment("", ""), options: translate.Options{Namespace: "other"}, want: []string{"cannot move"}},
 		"two namespaces":                            {input: deployment("", "") + strings.Replace(deployment("", ""), "games", "other", 1), want: []string{"--only"}},
 		"a value that the API refuses":              {input: service("environment: {MAX_PLAYERS: 999999}"), want: []string{"spec.maxPlayers"}},
-		"chart values":                              {input: "minecraftServer: {eula: true}", want: []string{"helm get manifest RELEASE", "-f compose.yaml | kubectl spawnery convert -"}},
+		"chart values":                              {input: "minecraftServer: {eula: true}", want: []string{"helm get manifest RELEASE", "-f compose.yaml > release.yaml\n  kubectl spawnery convert release.yaml"}},
 		"app-template's values":                     {input: "controllers: {main: {}}", want: []string{"helm get manifest RELEASE"}},
 		"a HelmRelease": {
 			input: "kind: HelmRelease\nmetadata: {name: mc, namespace: flux}\nspec: {targetNamespace: games}",
-			want:  []string{"helm get manifest games-mc -n flux | kubectl spawnery convert - -n games"},
+			want:  []string{"helm get manifest games-mc -n flux > release.yaml\n  kubectl spawnery convert release.yaml -n games"},
 		},
 		"the first Compose format":    {input: "mc: {image: itzg/minecraft-server}", want: []string{"services:"}},
 		"Bedrock":                     {input: "services: {be: {image: itzg/minecraft-bedrock-server}}", want: []string{"no server", "--only: be"}},

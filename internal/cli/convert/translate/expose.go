@@ -94,7 +94,7 @@ func (g *group) checkWayIn(own entrance) error {
 	case g.Front != nil || g.wasProxied:
 		return fmt.Errorf("no player could reach the server, because the migration removes the route through the old proxy or router, "+
 			"and the input has no host name for the server; to give the server its own address, %s", chooseExposure)
-	case g.Compose != "" || own.service == nil:
+	case g.Compose != nil || own.service == nil:
 		g.notef("the input has no public port for the game, so only clients inside the cluster can reach the new Service. Point your tunnel or route at that Service, or use --expose.")
 	}
 	return nil
@@ -121,7 +121,7 @@ func (g *group) exposeBesideProxy(own entrance) {
 
 // keepsAddress reports whether players go on using an old Service.
 func (t *translation) keepsAddress(old *corev1.Service) bool {
-	return t.Compose == "" && old != nil && cmp.Or(t.options.Expose, typeOf(old)) == typeOf(old)
+	return t.Compose == nil && old != nil && cmp.Or(t.options.Expose, typeOf(old)) == typeOf(old)
 }
 
 // newType returns the type of the operator's own Service. Beside an old one that stays, it needs no address.
@@ -140,7 +140,7 @@ func (t *translation) newType(old entrance) v1alpha1.ServiceType {
 func (g *group) expose(own entrance) {
 	g.spec.Expose = v1alpha1.ServerExpose{Type: g.newType(own), Port: unless(own.port.Port, setup.GamePort)}
 	// The operator cannot close a Service of the owner for an allowlist.
-	if !g.online || g.spec.Sleep.AfterSeconds > 0 || g.Compose == "" && own.service != nil {
+	if !g.online || g.spec.Sleep.AfterSeconds > 0 || g.Compose == nil && own.service != nil {
 		g.spec.Expose.ConfirmBypass = new(true)
 		g.routinef("expose.confirmBypass is set, so the game's own whitelist and bans apply, but JoinRules do not.")
 	}

@@ -33,7 +33,7 @@ func (g *group) addPorts(gameService *corev1.Service) {
 		}
 	}
 	for i, service := range g.old.Services {
-		if g.Compose == "" {
+		if g.Compose == nil {
 			g.keepForGame(service)
 			continue
 		}

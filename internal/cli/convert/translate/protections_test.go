@@ -123,7 +123,8 @@ func TestClaimsFitTheFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	input := service("volumes: [./w:/data]", "b: {image: itzg/mc-backup, volumes: [./w:/data], environment: {PRUNE_BACKUPS_COUNT: 3}}")
-	testCase{want: []string{"size: 29Gi", `"storage":"29Gi"`, `"storage":"57Gi"`, "!cannot measure"}}.check(t, output(mustConvert(t, stdin(input))))
+	result := mustConvert(t, stdin(input))
+	testCase{want: []string{"size: 29Gi", "claim of 29Gi", "claim of 57Gi", "!cannot measure"}}.check(t, output(result)+workOf(result))
 	if _, err := convert(t, stdin(input), translate.Options{Size: new(resource.MustParse("10Gi"))}); err == nil || !strings.Contains(err.Error(), "--size") {
 		t.Errorf("a claim that is too small gives %v", err)
 	}

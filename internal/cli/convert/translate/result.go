@@ -4,6 +4,7 @@ package translate
 
 import (
 	"cmp"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -25,6 +26,57 @@ type Result struct {
 	Services []*corev1.Service
 	// Needed are the existing claims, Secrets and ConfigMaps that the manifest refers to.
 	Needed []setup.Ref
+}
+
+// Workloads returns what stops for the move. The front is first, because mc-router starts servers.
+func (r *Result) Workloads() []setup.Workload {
+	var all []setup.Workload
+	if r.Front != nil {
+		all = append(all, *r.Front)
+	}
+	for _, old := range r.Servers {
+		for _, name := range old.Companions {
+			if !slices.ContainsFunc(all, func(other setup.Workload) bool { return other.Name == name }) {
+				all = append(all, setup.Workload{Name: name})
+			}
+		}
+	}
+	for _, old := range r.Servers {
+		all = append(all, old.Workload)
+	}
+	return all
+}
+
+// UsesGit reports whether Flux or Argo CD applies one of the Workloads.
+func (r *Result) UsesGit() bool {
+	return slices.ContainsFunc(r.Workloads(), func(old setup.Workload) bool { return old.Installer.Tool != setup.NoTool })
+}
+
+// ServiceRefs names the Services.
+func (r *Result) ServiceRefs() []setup.Ref {
+	refs := make([]setup.Ref, len(r.Services))
+	for i, service := range r.Services {
+		refs[i] = setup.Ref{Kind: setup.Service, Name: service.Name}
+	}
+	return refs
+}
+
+// Kept returns all that existed before the move, and that the new server cannot do without.
+func (r *Result) Kept() []setup.Ref {
+	return slices.Concat([]setup.Ref{{Kind: setup.Namespace, Name: r.Namespace}}, r.Needed, r.ServiceRefs())
+}
+
+// Folders returns the mounts of the servers' data directories that are on the Docker host.
+func (r *Result) Folders() []string {
+	var paths []string
+	for _, old := range r.Servers {
+		for _, folder := range old.Folders {
+			if folder.Path != "" && folder.IsInData() {
+				paths = append(paths, folder.Path)
+			}
+		}
+	}
+	return paths
 }
 
 // World is one server and its ServerGroup.

@@ -3,12 +3,13 @@
 package translate_test
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
 )
 
 func TestAMoveThatHasBegunConvertsAsBefore(t *testing.T) {
@@ -21,7 +22,9 @@ func TestAMoveThatHasBegunConvertsAsBefore(t *testing.T) {
 	first := output(mustConvert(t, stdin(workload+marked("PersistentVolumeClaim", "world", "", "")+
 		marked("Service", "mc", route+`autoScaleUp: "true"`, "spec: {type: LoadBalancer, selector: {app: mc}, ports: [{port: 25565}, {port: 25575}]}"))))
 
-	record := regexp.MustCompile(`rollback=(.*)'`).FindStringSubmatch(first)[1]
+	// The steps of 0.6.0 have written this record.
+	const record = `{"replicas":1,"groups":["mc"],"services":{"mc":{"ports":[{"port":25565,"targetPort":0},{"port":25575,"targetPort":0}],"selector":{"app":"mc"}}},` +
+		`"annotations":{"pvc/world":{"helm.sh/resource-policy":null},"service/mc":{"helm.sh/resource-policy":null,"mc-router.itzg.me/autoScaleDown":null,"mc-router.itzg.me/autoScaleUp":"true"}}}`
 	during := strings.NewReplacer(release, release+", spawnery.cloud/rollback: '"+record+"'", "\nspec:\n", "\nspec:\n  replicas: 0\n",
 		"volumes:", `nodeSelector: {spawnery.cloud/moved: "true"}, volumes:`).Replace(workload) +
 		marked("PersistentVolumeClaim", "world", keep, "") +
@@ -32,9 +35,13 @@ func TestAMoveThatHasBegunConvertsAsBefore(t *testing.T) {
 	if diff := cmp.Diff(first, output(second)); diff != "" {
 		t.Errorf("(-first +second):\n%s", diff)
 	}
+	service := second.Objects[setup.Ref{Kind: setup.Service, Name: "mc"}]
+	if _, added := service.Annotations[router+"autoScaleDown"]; added || service.Annotations["helm.sh/resource-policy"] != "" || service.Service.Selector["app"] != "mc" {
+		t.Errorf("the old Service is %+v", service)
+	}
 	expectConverted(t, map[string]testCase{
-		"the way back":                      {input: during, want: []string{"has begun", "--replicas=1", `"value":{"app":"mc"}`, `autoScaleDown":null`, "resource-policy-", "!Reset the Services"}},
-		"flags that leave a Service behind": {input: strings.Replace(during, `,{"port":25575,"targetPort":0}`, "", 1), options: nodePort, want: []string{"Reset the Services", `"value":{"app":"mc"}`}},
+		"the way back":                      {input: during, want: []string{"has begun", "--replicas=1", "repointed [service/mc]", "kind: Service"}},
+		"flags that leave a Service behind": {input: strings.Replace(during, `,{"port":25575,"targetPort":0}`, "", 1), options: nodePort, want: []string{"repointed [service/mc]", "!kind: Service"}},
 	})
 	expectRefused(t, map[string]testCase{"a damaged record": {input: strings.Replace(during, record, "{", 1), want: []string{"spawnery.cloud/rollback annotation of statefulset/mc"}}})
 }

@@ -31,7 +31,7 @@ func leadsTo(port corev1.ServicePort, targets ...int32) bool {
 func (g *group) sharedService() string {
 	for _, service := range g.old.Services {
 		others := slices.DeleteFunc(slices.Clone(service.Spec.Ports), func(port corev1.ServicePort) bool { return leadsTo(port, g.gamePort()) })
-		if g.Compose == "" && len(others) > 0 && len(others) < len(service.Spec.Ports) {
+		if g.Compose == nil && len(others) > 0 && len(others) < len(service.Spec.Ports) {
 			return service.Name
 		}
 	}
@@ -40,7 +40,7 @@ func (g *group) sharedService() string {
 
 // keepsGamePort is false for a public Service that --expose replaces.
 func (t *translation) keepsGamePort(service *corev1.Service) bool {
-	return t.Compose == "" && (reach(service) == 0 || t.keepsAddress(service))
+	return t.Compose == nil && (reach(service) == 0 || t.keepsAddress(service))
 }
 
 func (g *group) keepForProxy(from setup.Workload, target int32, proxy string) {

@@ -58,7 +58,7 @@ func (g *group) sizeNewClaim() error {
 // requestHeap keeps a game from Compose off a node that is too small. It adds a quarter for Java itself.
 func (g *group) requestHeap() {
 	resources := ptr.Deref(g.spec.Resources.DeepCopy(), corev1.ResourceRequirements{})
-	if g.Compose == "" || !resources.Requests.Memory().IsZero() || !resources.Limits.Memory().IsZero() {
+	if g.Compose == nil || !resources.Requests.Memory().IsZero() || !resources.Limits.Memory().IsZero() {
 		return
 	}
 	heap := itzg.Container{Env: g.env()}.MaxHeapBytes()

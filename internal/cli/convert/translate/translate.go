@@ -96,7 +96,7 @@ func (t *translation) findNamespace() error {
 	old := t.Namespace
 	t.Namespace = cmp.Or(t.options.Namespace, old)
 	switch {
-	case t.Namespace == "" && t.Compose == "":
+	case t.Namespace == "" && t.Compose == nil:
 		return errors.New("the input does not specify the namespace of the server and its claim; set it with -n")
 	case t.Namespace == "":
 		t.Namespace = defaultNamespace

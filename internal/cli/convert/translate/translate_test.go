@@ -54,7 +54,7 @@ func mustConvert(t *testing.T, in setup.Input) *translate.Result {
 func stdin(text string) setup.Input { return setup.Input{File: "-", Stdin: strings.NewReader(text)} }
 
 func output(result *translate.Result) string {
-	return result.Manifest + "\n" + steps.For(result, "").String()
+	return result.Manifest + "\n" + steps.Writer{Result: result, File: "input.yaml"}.Instructions().String()
 }
 
 func readFile(t *testing.T, path string) string {

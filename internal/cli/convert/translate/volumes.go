@@ -31,7 +31,7 @@ const (
 // world says where the game's directory is.
 type world struct {
 	claim, subPath string
-	// isCopied is true if the claim is new, and the steps fill it.
+	// isCopied is true if the claim is new, and migrate fills it.
 	isCopied bool
 	// mount is the old mount of the directory. Its name is empty if there is none.
 	mount corev1.VolumeMount
@@ -61,8 +61,8 @@ func (g *group) findWorld() error {
 	} else if g.options.StorageClass != "" {
 		g.spec.Storage.StorageClassName = &g.options.StorageClass
 	}
-	if g.world.isCopied && g.Compose == "" {
-		g.warnf("the world is not on a claim, so stopping the old pod may delete the world. Do not skip the step that archives the world.")
+	if g.world.isCopied && g.Compose == nil {
+		g.warnf("the world is not on a claim, so stopping the old pod may delete the world. migrate archives the world first. Keep that archive.")
 	}
 	g.spec.Storage.ExistingClaims = []v1alpha1.ExistingClaim{{Ordinal: new(int32(0)), Name: g.world.claim, SubPath: g.world.subPath}}
 	return nil
@@ -115,7 +115,7 @@ func (g *group) addMounts() error {
 	return nil
 }
 
-// addFolders mounts what the steps copy from Compose.
+// addFolders mounts what migrate copies from Compose.
 func (g *group) addFolders() {
 	for _, folder := range g.old.Folders {
 		if folder.Target == setup.DataDir {
@@ -186,7 +186,7 @@ func (g *group) mountsFor(old corev1.VolumeMount) ([]v1alpha1.VolumeMount, error
 
 func (g *group) isWorld(volume corev1.Volume, name string) bool {
 	claim := volume.PersistentVolumeClaim
-	return name == g.world.mount.Name || g.Compose != "" && name == v1alpha1.DataVolume || claim != nil && claim.ClaimName == g.world.claim
+	return name == g.world.mount.Name || g.Compose != nil && name == v1alpha1.DataVolume || claim != nil && claim.ClaimName == g.world.claim
 }
 
 // worldMount makes a subPath relative to the world's directory, which is all that the volume data has.

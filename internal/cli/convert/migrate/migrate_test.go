@@ -1,0 +1,507 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package migrate
+
+import (
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/testing/filetree"
+)
+
+const (
+	forward = "--yes"
+	back    = "--yes --rollback"
+)
+
+var (
+	inFolder = composeFile("./w:/data")
+	inVolume = composeFile("world:/data")
+	// inPod keeps its world in an emptyDir.
+	inPod = strings.Replace(marked("labels: {}"), "persistentVolumeClaim: {claimName: world}", "emptyDir: {}", 1)
+)
+
+func start(t *testing.T, input string) *harness {
+	t.Helper()
+	if input == helmRelease {
+		return newHarness(t, input, helmRecord, nil)
+	}
+	return newHarness(t, input, "", nil)
+}
+
+// An effect is the start of an action, a write to the cluster, a call of Docker, or a request to a pod.
+// Players build on whichever server runs between the commands.
+func TestAKillAfterAnyEffectLeavesBothWaysOpen(t *testing.T) {
+	for name, row := range map[string]struct {
+		input    string
+		commands []string
+	}{
+		"a folder moves in":       {inFolder, []string{forward}},
+		"a folder moves back":     {inFolder, []string{forward, back}},
+		"a folder moves in again": {inFolder, []string{forward, back, forward}},
+		"a volume moves back":     {inVolume, []string{forward, back}},
+		"a release moves in":      {helmRelease, []string{forward}},
+		"a release moves back":    {helmRelease, []string{forward, back}},
+	} {
+		for next, want := range map[string]side{forward: newSide, back: oldSide} {
+			for effects, killed := 1, true; killed; effects++ {
+				killed = false
+				t.Run(fmt.Sprintf("%s, killed at %d, then %s", name, effects, next), func(t *testing.T) {
+					h, last := start(t, row.input), len(row.commands)-1
+					for _, flags := range row.commands[:last] {
+						h.succeeds(flags)
+						h.play()
+					}
+					h.runFor(effects, row.commands[last])
+					isDead := h.lives <= 0
+					h.play()
+					h.succeeds(next)
+					h.expectOn(want)
+					if killed = isDead; !killed && effects < 10 {
+						t.Errorf("only %d effects were counted", effects)
+					}
+				})
+			}
+		}
+	}
+}
+
+func TestAMoveShowsItsPlanItsCallsTheAddressAndTheDowntime(t *testing.T) {
+	h := start(t, inFolder)
+	before := filetree.Read(t, os.DirFS("."))
+	h.succeeds("--dry-run", "Stop mc. The downtime starts here", "This cannot be undone:", "may upgrade the world")
+	h.fails("", "add --yes")
+	h.answer = strings.NewReader("n\n")
+	h.fails("", "canceled")
+	if before.Expect(t, "."); h.worldClaim() != nil || find[v1alpha1.ServerGroup](h, "mc") != nil {
+		t.Fatal("the cluster has changed without a confirmation")
+	}
+	h.answer, h.calls = strings.NewReader("y\n"), nil
+	said := h.succeeds("", "Address: 192.0.2.1:25565\nDowntime: ", "input.yaml --rollback -n games")
+	if strings.Count(said, "[y/N]") != 1 || strings.Count(said, "  $ docker ") != len(h.calls) {
+		t.Errorf("want one question and the calls %q in:\n%s", h.calls, said)
+	}
+	h.expectOn(newSide)
+	if image := find[v1alpha1.ServerGroup](h, "mc").Spec.Image; image != "itzg/minecraft-server:java17" {
+		t.Errorf("the image is %s", image)
+	}
+	h.expectFile("spawnery.yaml", strings.Replace(h.result.Manifest, "minecraft-server\n", "minecraft-server:java17\n", 1))
+	if said := h.succeeds(forward); strings.Contains(said, "Downtime:") || strings.Contains(said, "Copy") {
+		t.Errorf("a finished move is repeated:\n%s", said)
+	}
+}
+
+func TestPasswordsAndEditsReachTheCluster(t *testing.T) {
+	for input, want := range map[string]string{inFolder: "a$$b", helmRelease: "a$b"} {
+		h := start(t, input)
+		tree{"spawnery.yaml": regexp.MustCompile(`image: .*`).ReplaceAllString(h.result.Manifest, "image: example.org/mine:1")}.Write(t, ".")
+		if said := h.succeeds(forward); strings.Contains(said, want) {
+			t.Errorf("the password is printed:\n%s", said)
+		}
+		if got := find[corev1.Secret](h, "mc-passwords").Data["RCON_PASSWORD"]; string(got) != want || find[v1alpha1.ServerGroup](h, "mc").Spec.Image != "example.org/mine:1" {
+			t.Errorf("the password is %q, want %q and the edited image", got, want)
+		}
+	}
+}
+
+func TestTwoWorldsNeedAChoiceAndBothAreKept(t *testing.T) {
+	for _, input := range []string{inFolder, inVolume} {
+		for flags, server := range map[string]side{forward: newSide, back: oldSide} {
+			for chosen, other := range map[string]string{"old": "new", "new": "old"} {
+				t.Run(flags+" keeps "+chosen, func(t *testing.T) {
+					h := start(t, input)
+					h.succeeds(forward)
+					h.build("w", "old")
+					h.build(h.claim, "new")
+					h.fails(flags, "two different worlds", "--keep mc=old", "--keep mc=new")
+					h.fails("--yes --finalize", "two different worlds")
+					h.built = chosen
+					for range 2 {
+						h.succeeds(flags + " --keep mc=" + chosen)
+						h.expectOn(server)
+						h.play()
+					}
+					unused, _ := os.ReadFile(filepath.Join(map[side]string{oldSide: h.claim, newSide: "w"}[server], house))
+					if !slices.Contains(append(h.kept(house), string(unused)), other) {
+						t.Errorf("the %s world is lost", other)
+					}
+				})
+			}
+		}
+	}
+}
+
+func TestAFailedStartShowsTheWayBackAndTheOldWorldIsCopiedAgain(t *testing.T) {
+	h := newHarness(t, inFolder, "", tree{"w/world/removed": ""})
+	h.broken = true
+	if said := h.runFor(forEver, "--yes --timeout=1ms"); !regexp.MustCompile(`(?s)Wait for the new server\n.*ServerGroup.*error: .*To go back: .*--rollback`).MatchString(said) {
+		t.Fatalf("want the output of why and the rollback command in:\n%s", said)
+	}
+	h.oldRuns, h.broken = true, false
+	h.play()
+	h.must(os.Remove("w/world/removed"))
+	h.succeeds(forward)
+	if h.expectOn(newSide); exists(filepath.Join(h.claim, "world/removed")) {
+		t.Error("the two copies are mixed")
+	}
+}
+
+// startsOld runs the old server while the question is open.
+type startsOld struct{ h *harness }
+
+func (s startsOld) Read(data []byte) (int, error) {
+	s.h.build("w", "old")
+	return copy(data, "y\n"), io.EOF
+}
+
+func TestAnOutdatedPlanIsNotCarriedOut(t *testing.T) {
+	h := start(t, inFolder)
+	h.succeeds(forward)
+	h.answer = startsOld{h}
+	h.fails("--rollback", "since the plan was made")
+}
+
+func TestARollbackRestoresTheOldKeysAndTheOwner(t *testing.T) {
+	for _, volume := range []string{"./w:/data", `"./it's w:/data"`, "world:/data"} {
+		h := newHarness(t, composeFile(volume), "", tree{"it's w": filetree.LinkTo + "w", "w/world/removed": ""})
+		h.succeeds(forward)
+		h.play()
+		h.must(os.Remove(filepath.Join(h.claim, "world/removed")))
+		if h.succeeds(back + " --no-start"); h.oldRuns {
+			t.Error("the old server has started")
+		}
+		for range 2 {
+			h.succeeds(back)
+			h.expectOn(oldSide)
+			h.play()
+		}
+		h.expectFile("w/server.properties", "motd=\xa7new\naccepts-transfers=true\n")
+		if volume == "world:/data" {
+			continue
+		}
+		if uid, _, _ := ownerOf("w/" + house); exists("w/world/removed") || os.Getuid() == 0 && uid != 1000 {
+			t.Errorf("%s: the world is mixed, or belongs to the user %d", volume, uid)
+		}
+	}
+}
+
+func TestAnInterruptedSwapIsRepeated(t *testing.T) {
+	for next, want := range map[string]side{forward: newSide, back: oldSide} {
+		h := start(t, inFolder)
+		h.succeeds(forward)
+		h.play()
+		for effects := 1; len(h.kept(house)) < 2; effects++ {
+			h.runFor(effects, back)
+		}
+		// The swap has set two entries aside, and has not replaced them yet.
+		tree{"mc-old.properties": "accepts-transfers=true", "w/mc-return.part/world/half": ""}.Write(t, ".")
+		h.must(os.Mkdir("w/mc-replaced.1", 0o700), os.Rename("w/world", "w/mc-replaced.1/world"), os.Remove("w/server.properties"))
+		h.succeeds(next)
+		if h.expectOn(want); want == oldSide {
+			h.expectFile("w/server.properties", "motd=\xa7new\naccepts-transfers=true\n")
+		}
+	}
+}
+
+func TestTheArchiveAndTheClaimHaveWhatTheContainerSaw(t *testing.T) {
+	const folder = "-it's `b`; no helm here *"
+	h := newHarness(t, composeFile(fmt.Sprintf("%q, ./link:/data/world, ./icon:/icon", "./"+folder+":/data")), "", tree{
+		folder + "/world/hidden": "", folder + "/world_nether/DIM-1/region/r.0.0.mca": "nether", folder + "/out": filetree.LinkTo + "/elsewhere",
+		"link": filetree.LinkTo + "w/world", "icon": filetree.LinkTo + "file", "file": "icon",
+	})
+	h.broken = true
+	h.runFor(forEver, "--yes --timeout=1ms")
+	tree{
+		house: "house", "world/level.dat": "level", "world_nether/DIM-1/region/r.0.0.mca": "nether", "out": filetree.LinkTo + "/elsewhere", ".mounts/icon": "icon",
+	}.Expect(t, h.claim)
+	if got := h.kept(house); !slices.Equal(got, []string{"house"}) {
+		t.Errorf("the archives hold %q", got)
+	}
+}
+
+func TestAMoveInsideTheDataFolderIgnoresItsOwnFiles(t *testing.T) {
+	h := newHarness(t, composeFile(".:/data"), "", nil)
+	for _, flags := range []string{forward, forward, back, forward} {
+		h.succeeds(flags)
+	}
+	if own, _ := filepath.Glob(filepath.Join(h.claim, "mc[-.]*")); len(own) > 0 {
+		t.Errorf("the claim has %q", own)
+	}
+}
+
+func TestAWorldWithoutAClaimIsArchivedBeforeItsPodStops(t *testing.T) {
+	h := start(t, inPod)
+	for effects := 1; h.oldRuns; effects++ {
+		h.runFor(effects, forward)
+	}
+	h.must(os.RemoveAll("w"))
+	h.succeeds(forward)
+	h.expectOn(newSide)
+	h.play()
+	tree{"server.properties": ""}.Write(t, "w")
+	h.succeeds(back, "may start with an empty world")
+	h.succeeds(back)
+	h.fails(forward, "two different worlds")
+	h.succeeds(forward + " --keep mc=new")
+	h.expectOn(newSide)
+}
+
+// begin leaves what the steps of 0.6.0 leave after the copy, with these labels on the claim.
+func (h *harness) begin(marks string) {
+	filetree.Read(h, os.DirFS("w")).Write(h, h.claim)
+	tree{"mc.moved": "", "mc-world.tar": "", "mc.java-release": "17\n", "mc.online-mode": "online-mode=true\n"}.Write(h, ".")
+	h.must(os.Chtimes("mc.moved", time.Time{}, time.Now()))
+	set, err := labels.ConvertSelectorToLabelsMap(strings.ReplaceAll(marks, "/", v1alpha1.GroupName+"/"))
+	h.must(err, h.store.Create(h.Context(), &corev1.PersistentVolumeClaim{
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "mc-world", Labels: set, ManagedFields: managedBy("spawnery-convert")},
+		Spec:       (&world{World: h.result.Worlds[0]}).claimSpec(h.result.Worlds[0].NewClaims[0].Size),
+	}))
+	h.oldRuns, h.restart = false, "unless-stopped"
+	if set[returned] == "" || set[v1alpha1.LabelWorldOf] != "" {
+		h.add(h.result.Manifest)
+	}
+}
+
+func TestAMoveOf060Continues(t *testing.T) {
+	const moved = "/world-of=mc,/managed-by=spawnery-operator"
+	returnedWorld := func(h *harness, archive string) {
+		h.built = "played"
+		h.build(h.claim, h.built)
+		tree{archive: ""}.Write(h, ".")
+	}
+	for name, prepare := range map[string]func(*harness){
+		"during the copy":        func(h *harness) { h.begin("/copying=true"); h.build(h.claim, "half") },
+		"after the hand-over":    func(h *harness) { h.begin(moved); h.play() },
+		"early in the rollback":  func(h *harness) { h.begin(moved + ",/returned=true"); h.play() },
+		"with the group deleted": func(h *harness) { h.begin("/returned=true"); returnedWorld(h, "mc-return.tar") },
+		"after the rollback": func(h *harness) {
+			h.begin("/returned=true")
+			returnedWorld(h, "unpacked-mc-return.tar")
+			h.oldRuns = true
+			h.play()
+		},
+	} {
+		for next, want := range map[string]side{forward: newSide, back: oldSide} {
+			t.Run(name+" "+next, func(t *testing.T) {
+				h := start(t, inFolder)
+				prepare(h)
+				h.succeeds(next)
+				h.expectOn(want)
+			})
+		}
+	}
+	h := start(t, inFolder)
+	h.begin(moved)
+	h.succeeds("--yes --finalize", "rm --force mc")
+	h.build("w", "old")
+	h.fails(forward, "two different worlds")
+	h.fails(back, "two different worlds")
+}
+
+func TestASecondConvertKeepsTheWayBack(t *testing.T) {
+	h := start(t, helmRelease)
+	h.succeeds(forward)
+	h.play()
+	// The steps of 0.6.0 write the same record, and change the objects in the same way.
+	const record = `{"replicas":1,"groups":["mc"],"services":{"mc":{"ports":[{"port":25565,"targetPort":0}],"selector":{"app":"mc"}}},` +
+		`"annotations":{"namespace/games":{"helm.sh/resource-policy":null},"pvc/world":{"helm.sh/resource-policy":null},"service/mc":{"helm.sh/resource-policy":null}}}`
+	old, service, claim := find[appsv1.Deployment](h, "mc"), find[corev1.Service](h, "mc"), h.worldClaim()
+	if got := old.Annotations[setup.RollbackAnnotation]; got != record {
+		t.Errorf("the record is %s", got)
+	}
+	old.Kind, service.Kind, claim.Kind = "Deployment", "Service", "PersistentVolumeClaim"
+	h.convert(setup.ToJSON(fields{"kind": "List", "items": []any{old, service, claim}}))
+	h.succeeds(forward)
+	h.succeeds(back)
+	h.expectOn(oldSide)
+}
+
+func TestAStatefulSetKeepsItsClaimAndGetsItsRouterSettingsBack(t *testing.T) {
+	const router = "mc-router.itzg.me/"
+	input := strings.NewReplacer("kind: Deployment", "kind: StatefulSet", "  replicas: 1", "  replicas: 1\n  persistentVolumeClaimRetentionPolicy: {whenScaled: Delete}",
+		"uid: b", "uid: b, ownerReferences: [{apiVersion: v1, kind: Pod, name: p, uid: p}]",
+		"uid: c", "uid: c, annotations: {"+router+"externalServerName: a.example.org, "+router+`autoScaleUp: "true"}`).Replace(marked("labels: {}"))
+	h := newHarness(t, input, "", tree{"mc.java-release": "17", "mc.online-mode": "online-mode=true"})
+	old := find[corev1.Service](h, "mc").Annotations
+	h.succeeds(forward)
+	if policy := find[appsv1.StatefulSet](h, "mc").Spec.PersistentVolumeClaimRetentionPolicy; policy.WhenScaled != "Retain" || len(h.worldClaim().OwnerReferences) > 0 {
+		t.Errorf("the claim can still be deleted: %v", policy)
+	}
+	during := find[corev1.Service](h, "mc").Annotations[router+"autoScaleUp"]
+	h.succeeds(back)
+	after := find[corev1.Service](h, "mc").Annotations
+	if delete(after, corev1.LastAppliedConfigAnnotation); during != "false" || !maps.Equal(old, after) {
+		t.Errorf("autoScaleUp was %s, and the Service now has %v", during, after)
+	}
+}
+
+func TestAnotherAttemptResetsAnUnusedServiceAndNamesTheDockerHost(t *testing.T) {
+	h := start(t, marked("labels: {}"))
+	h.succeeds(forward)
+	h.result.Repointed, h.result.Services = h.result.ServiceRefs(), nil
+	tree{"spawnery.yaml": h.result.Manifest[:strings.LastIndex(h.result.Manifest, "---")]}.Write(t, ".")
+	if h.succeeds(forward); find[corev1.Service](h, "mc").Spec.Selector["app"] != "mc" {
+		t.Error("the Service still leads to the new server")
+	}
+
+	t.Setenv("OLD_HOST", "host.example")
+	h = start(t, strings.TrimSuffix(inFolder, "}")+", db: {image: mariadb}}")
+	if h.succeeds(forward); find[corev1.Service](h, "db").Spec.ExternalName != "host.example" {
+		t.Error("the name db does not lead to the Docker host")
+	}
+}
+
+func TestARandomPasswordStaysAndAnUpgradeIsNotInterrupted(t *testing.T) {
+	h := start(t, `services: {mc: {image: itzg/minecraft-server, restart: always, volumes: [./w:/data]}, b: {image: itzg/mc-backup, volumes: [./w:/data]}}`)
+	// The stand-in for Docker knows only the game.
+	h.result.Servers[0].Companions = nil
+	h.succeeds(forward)
+	first := find[corev1.Secret](h, "mc-backup-rcon").Data["RCON_PASSWORD"]
+	h.succeeds(forward)
+	if second := find[corev1.Secret](h, "mc-backup-rcon").Data["RCON_PASSWORD"]; len(first) < 16 || !slices.Equal(first, second) {
+		t.Errorf("the password was %q, and is %q", first, second)
+	}
+	server := find[v1alpha1.Server](h, "mc-0")
+	server.Status = v1alpha1.ServerStatus{Phase: v1alpha1.ServerStarting, Conditions: []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonUpgradingWorld}}}
+	h.must(h.store.Update(t.Context(), server))
+	h.fails(back, "upgrading its world")
+}
+
+func TestFinalizeRemovesOnlyTheOldServer(t *testing.T) {
+	for _, input := range []string{inFolder, helmRelease} {
+		h := start(t, input)
+		h.fails("--yes --finalize", "finish the move first")
+		h.succeeds(forward)
+		archives := h.kept(house)
+		h.succeeds("--yes --finalize")
+		h.succeeds("--yes --finalize")
+		if h.expectOn(newSide); find[appsv1.Deployment](h, "mc") != nil || len(archives) != 1 || !slices.Equal(archives, h.kept(house)) {
+			t.Errorf("want no Deployment and one archive, got %q", h.kept(house))
+		}
+		if h.expectFile("w/"+house, "house"); input == helmRelease {
+			h.fails(back, "Deployment mc", "not found")
+		}
+	}
+}
+
+func TestEachToolLetsGoBeforeTheOldServerStops(t *testing.T) {
+	const (
+		kustomization = "---\n{apiVersion: kustomize.toolkit.fluxcd.io/v1, kind: Kustomization, metadata: {name: k, namespace: flux}, status: {inventory: {entries: [{id: %s}]}}}"
+		release       = "\n---\n{apiVersion: helm.toolkit.fluxcd.io/v2, kind: HelmRelease, metadata: {name: h, namespace: flux}, spec: {suspend: %t}, status: {storageNamespace: games}}"
+		application   = "---\n{apiVersion: argoproj.io/v1alpha1, kind: Application, metadata: {name: a, namespace: argo}, spec: {destination: {name: in-cluster}}, " +
+			"status: {resources: [{kind: Deployment, namespace: games, name: mc, requiresPruning: true, status: %s}]}}"
+		flux, argo = "kustomize.toolkit.fluxcd.io/prune", "argocd.argoproj.io/sync-options"
+	)
+	for marks, row := range map[string]struct{ before, after, flags, want, protection string }{
+		"labels: {kustomize.toolkit.fluxcd.io/name: k, kustomize.toolkit.fluxcd.io/namespace: flux}": {
+			fmt.Sprintf(kustomization, "games_mc_apps_Deployment"), fmt.Sprintf(kustomization, "games_mc_spawnery.cloud_ServerGroup"), "", "remove deployment/mc, service/mc", flux,
+		},
+		"labels: {helm.toolkit.fluxcd.io/name: h, helm.toolkit.fluxcd.io/namespace: flux}, annotations: {meta.helm.sh/release-name: r}": {
+			helmRecord + fmt.Sprintf(release, false), fmt.Sprintf(release, true), "", "suspend: true", flux,
+		},
+		"annotations: {argocd.argoproj.io/tracking-id: a}": {
+			fmt.Sprintf(application, "Unknown"), fmt.Sprintf(application, "OutOfSync"), "", "remove deployment/mc, service/mc", argo,
+		},
+		"labels: {heritage: Helm}, annotations: {argocd.argoproj.io/tracking-id: a}": {"", "", " --committed", "automated.prune", argo},
+	} {
+		t.Run(marks, func(t *testing.T) {
+			h := newHarness(t, marked(marks), row.before, nil)
+			h.fails(forward, "In Git, ", row.want, row.flags)
+			for _, object := range []metav1.Object{h.worldClaim(), find[corev1.Service](h, "mc"), find[appsv1.Deployment](h, "mc")} {
+				if object.GetAnnotations()[row.protection] == "" {
+					t.Errorf("%T is not protected against pruning", object)
+				}
+			}
+			h.add(row.after)
+			h.succeeds(forward+row.flags, "In Git, add spawnery.yaml")
+			h.expectOn(newSide)
+			// Flux removes the fields of the managers whose name starts with kubectl.
+			if owners := slices.Compact(slices.Concat(h.owners["world"], h.owners[namespace])); !slices.Equal(owners, []string{naming.LastingOwner}) {
+				t.Errorf("the claim and the namespace were changed by %q", owners)
+			}
+			if strings.Contains(marks, "kustomize") {
+				group := find[v1alpha1.ServerGroup](h, "mc")
+				group.Labels = h.worldClaim().Labels
+				h.must(h.store.Update(t.Context(), group))
+				h.fails(back, "In Git, remove spawnery.yaml")
+				h.add(row.before)
+			}
+			h.succeeds(back, "In Git, revert")
+			h.expectOn(oldSide)
+		})
+	}
+}
+
+func TestChecksComeBeforeAnyChange(t *testing.T) {
+	object := func(version, kind, name, rest string) string {
+		return fmt.Sprintf("\n---\n{apiVersion: %s, kind: %s, metadata: {namespace: games, name: %s}, %s}", version, kind, name, rest)
+	}
+	plain, ours := marked("labels: {}"), v1alpha1.GroupVersion.String()
+	for name, row := range map[string]struct {
+		input, more, flags, want string
+		local                    tree
+		edit                     [2]string
+	}{
+		"a missing folder":      {input: composeFile("./gone:/data"), want: "must be the Docker host"},
+		"another folder":        {input: inFolder, flags: "--folder ./other", want: "no longer mounts"},
+		"an offline server":     {input: inVolume, local: tree{"w/answer-of-grep": "online-mode=false"}, want: "different UUIDs"},
+		"an unknown Java":       {input: inFolder, local: tree{"w/answer-of-mc-image-helper": "?"}, want: "java21"},
+		"a small claim":         {input: inFolder, edit: [2]string{"10Gi", `"5"`}, want: "raise storage.size"},
+		"an invalid manifest":   {input: inFolder, edit: [2]string{"type: Persistent", "type: Lasting"}, want: "spec.type"},
+		"another namespace":     {input: inFolder, edit: [2]string{"namespace: games", "namespace: other"}, flags: "--rollback", want: "-n other"},
+		"another claim":         {input: inFolder, edit: [2]string{"mc-world", "mine"}, want: "existingClaims"},
+		"no manifest":           {input: inFolder, flags: "-f none.yaml", want: "output of convert"},
+		"a bad choice":          {input: inFolder, flags: "--keep mc=both", want: "GROUP=old or GROUP=new"},
+		"a stranger's claim":    {input: inFolder, more: object("v1", "PersistentVolumeClaim", "mc-world", ""), want: "no migration has created it"},
+		"a stranger's group":    {input: inFolder, more: object(ours, "ServerGroup", "mc", "spec: {stoppedOrdinals: [0]}"), flags: "--rollback", want: "does not use the claim"},
+		"another Network":       {input: inFolder, more: object(ours, "Network", "main", ""), want: "--network=main"},
+		"no Docker host":        {input: strings.TrimSuffix(inFolder, "}") + ", db: {image: mariadb}}", want: "OLD_HOST"},
+		"an unseen Service":     {input: plain, more: object("v1", "Service", "web", ""), want: "lacks service/web"},
+		"an unseen policy":      {input: plain, more: object("cilium.io/v2", "CiliumNetworkPolicy", "p", ""), want: "cm,ciliumnetworkpolicy.cilium.io "},
+		"an unseen tool":        {input: plain, more: "---\n" + helmRelease, want: "which tool manages"},
+		"a release of no Helm":  {input: helmRelease, want: "has no Secret"},
+		"another chart's claim": {input: plain, more: object("v1", "PersistentVolumeClaim", "world, annotations: {meta.helm.sh/release-name: x}", ""), want: keepPolicy},
+		"an unseen heap": {
+			input: strings.Replace(plain, "env: [", "envFrom: [{configMapRef: {name: more}}]\n        env: [{name: ONLINE_MODE, value: 'true'}, ", 1),
+			more:  object("v1", "ConfigMap", "more", "data: {MEMORY: 8G}"), want: "configmap/more sets MEMORY",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := newHarness(t, row.input, row.more, row.local)
+			h.kinds = []*metav1.APIResourceList{{GroupVersion: "cilium.io/v2", APIResources: []metav1.APIResource{{Name: "ciliumnetworkpolicies", Kind: "CiliumNetworkPolicy", Namespaced: true}}}}
+			tree{"spawnery.yaml": strings.ReplaceAll(h.result.Manifest, row.edit[0], row.edit[1])}.Write(t, ".")
+			if h.fails("--yes "+row.flags, row.want); len(h.owners) > 0 || find[corev1.Secret](h, "mc-passwords") != nil {
+				t.Error("the cluster has changed")
+			}
+		})
+	}
+}
+
+func TestOnlyTheOwnerChoosesBetweenTwoWorlds(t *testing.T) {
+	for s := absent; s <= superseded; s++ {
+		for bits := range 8 {
+			f := facts{state: s, oldRan: bits&1 != 0, newRan: bits&2 != 0, goingBack: bits&4 != 0}
+			got := decide(f)
+			discardsNew, discardsOld := got == oldSide && s.hasOwnWorld() && f.newRan, got == newSide && (f.oldRan || !s.hasOwnWorld())
+			if discardsNew || discardsOld || (got == undecided) != (s.hasOwnWorld() && f.oldRan && f.newRan) {
+				t.Errorf("decide(%+v) = %q", f, got)
+			}
+		}
+	}
+}

@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package migrate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/convert/translate"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
+)
+
+// world is a translate.World with the group of the owner's manifest, and what a run knows about it.
+type world struct {
+	translate.World
+	newServer
+
+	name  string
+	claim *corev1.PersistentVolumeClaim
+	state state
+	keep  side
+	// oldRuns is true if the old game runs now. In a cluster, oldPod is its pod.
+	oldRuns bool
+	oldPod  string
+	// digest is that of the stopped old server's files, or "" if they were not read.
+	digest string
+	// pinned is the image that this run has chosen, and archive the last one that it has written.
+	pinned, archive string
+}
+
+// newServer holds the objects of a world. Each is nil if it does not exist.
+type newServer struct {
+	group  *v1alpha1.ServerGroup
+	server *v1alpha1.Server
+	pod    *corev1.Pod
+}
+
+func get[T any, P interface {
+	*T
+	client.Object
+}](ctx context.Context, m *move, noun, name string) (*T, error) {
+	return observe.Get[T, P](ctx, m.client, noun, client.ObjectKey{Namespace: m.Namespace, Name: name})
+}
+
+func (m *move) readNew(ctx context.Context, w *world) (newServer, error) {
+	name := naming.PersistentServerName(w.name, 0)
+	group, groupErr := get[v1alpha1.ServerGroup](ctx, m, "group", w.name)
+	server, serverErr := get[v1alpha1.Server](ctx, m, "server", name)
+	pod, err := get[corev1.Pod](ctx, m, "pod", name)
+	if pod != nil && pod.Labels[naming.LabelManagedBy] == "" {
+		// An old StatefulSet's pod has the same name.
+		pod = nil
+	}
+	if groupErr != nil {
+		return newServer{}, fmt.Errorf("%w; to check the installation: kubectl spawnery doctor", groupErr)
+	}
+	return newServer{group, server, pod}, errors.Join(serverErr, err)
+}
+
+func (m *move) observe(ctx context.Context) error {
+	return each(m.worlds, func(w *world) error {
+		var err error
+		if w.newServer, err = m.readNew(ctx, w); err != nil {
+			return err
+		}
+		if w.claim, err = get[corev1.PersistentVolumeClaim](ctx, m, "claim", w.Claim); err != nil {
+			return err
+		}
+		if err := errors.Join(m.checkOwners(w), m.findOld(ctx, w)); err != nil {
+			return err
+		}
+		w.state, w.keep, w.digest = stateOf(w.claim), newSide, ""
+		if !w.IsCopied {
+			return nil
+		}
+		if w.state == takenBack && w.claim.Annotations[oldDigest] == "" && exists("unpacked-"+w.name+"-return.tar") && !exists(w.name+"-return.tar") {
+			// This is how a rollback with the steps of 0.6.0 ends.
+			w.state = superseded
+		}
+		f := facts{state: w.state, choice: side(m.keep[w.name]), goingBack: m.rollback}
+		if w.state.hasOwnWorld() {
+			f.newRan = w.newRan()
+			f.oldRan, err = m.oldRan(ctx, w)
+		}
+		w.keep = decide(f)
+		return err
+	})
+}
+
+// checkOwners keeps every mode away from the objects of another world.
+func (m *move) checkOwners(w *world) error {
+	if w.group != nil && claims.MountOf(w.group, 0).Claim != w.Claim {
+		return fmt.Errorf("the ServerGroup %s exists and does not use the claim %s; choose another namespace with -n, or rename the old server", w.name, w.Claim)
+	}
+	if w.claim == nil {
+		return nil
+	}
+	if owner := w.claim.Labels[v1alpha1.LabelWorldOf]; owner != "" && owner != w.name {
+		return fmt.Errorf("the claim %s belongs to the ServerGroup %s; choose another namespace with -n, or rename the old server", w.Claim, owner)
+	}
+	if w.IsCopied {
+		return checkCreated("claim", w.claim)
+	}
+	return nil
+}
+
+// checkCreated refuses an object that no move has created.
+func checkCreated(noun string, object client.Object) error {
+	if slices.ContainsFunc(object.GetManagedFields(), func(entry metav1.ManagedFieldsEntry) bool { return entry.Manager == string(creator) }) {
+		return nil
+	}
+	return fmt.Errorf("the %s %s exists, and no migration has created it; choose another namespace with -n, or rename the old server", noun, object.GetName())
+}
+
+func (m *move) findOld(ctx context.Context, w *world) error {
+	if m.Compose != nil {
+		ids, err := m.containers(ctx, w.Old.Name)
+		w.oldRuns = len(ids) > 0
+		return err
+	}
+	pods, err := m.oldPods(ctx, w.Old.Workload)
+	at := slices.IndexFunc(pods, func(pod corev1.Pod) bool {
+		return pod.Status.Phase == corev1.PodRunning && pod.DeletionTimestamp == nil
+	})
+	if w.oldRuns = at >= 0; w.oldRuns {
+		w.oldPod = pods[at].Name
+	}
+	return err
+}
+
+// newRan also asks the pod, because the status is late while no manager runs.
+func (w *world) newRan() bool {
+	if uid := w.claim.Annotations[copiedFor]; w.group == nil || uid == "" || uid != string(w.group.UID) || w.group.Status.LastStart != (v1alpha1.GameStart{}) {
+		return true
+	}
+	return w.pod != nil && podstatus.HasStarted(podstatus.Container(w.pod.Status.ContainerStatuses, naming.ContainerServer))
+}
+
+// oldRan compares the old server's files with those of the hand-over. Times decide only where there is no
+// digest: for a copy by the steps of 0.6.0, and for files that an interrupted rollback has begun to replace.
+func (m *move) oldRan(ctx context.Context, w *world) (bool, error) {
+	if m.Compose == nil {
+		// The files of a stopped pod cannot be read. A rollback does not touch them.
+		return !m.rollback && (w.oldRuns || w.state == takenBack), nil
+	}
+	if w.oldRuns {
+		return true, nil
+	}
+	newest, err := m.survey(ctx, w, discard)
+	recorded := w.claim.Annotations[oldDigest]
+	isAfterNewest := func(file string) bool {
+		info, err := os.Stat(file)
+		return err == nil && !newest.After(info.ModTime())
+	}
+	unchanged := w.digest == recorded || recorded == "" && isAfterNewest(w.name+".moved") || w.state == takenBack && isAfterNewest(w.latest(returnArchive))
+	return !unchanged, err
+}
+
+// downtime returns the recorded start of the downtime, or the zero time.
+func (m *move) downtime() time.Time {
+	if claim := m.worlds[0].claim; claim != nil {
+		since, _ := time.Parse(time.RFC3339Nano, claim.Annotations[downSince])
+		return since
+	}
+	return time.Time{}
+}
