@@ -293,6 +293,7 @@ func managedBy(manager string) []metav1.ManagedFieldsEntry {
 	return []metav1.ManagedFieldsEntry{{Manager: manager, Operation: metav1.ManagedFieldsOperationUpdate, APIVersion: "v1", FieldsType: "FieldsV1"}}
 }
 
+//nolint:contextcheck // The cluster and Docker outlive a killed command.
 func (h *harness) client() client.WithWatch {
 	return interceptor.NewClient(h.store, interceptor.Funcs{
 		Create: func(ctx context.Context, c client.WithWatch, object client.Object, options ...client.CreateOption) error {
@@ -353,6 +354,7 @@ func (h *harness) inGame(words []string, stdout io.Writer) error {
 	return err
 }
 
+//nolint:contextcheck // The cluster and Docker outlive a killed command.
 func (h *harness) exec(ctx context.Context, process podexec.Process) error {
 	return h.effect(func() error {
 		if process.Pod == "mc-old" {
@@ -373,6 +375,7 @@ func (h *harness) exec(ctx context.Context, process podexec.Process) error {
 	})
 }
 
+//nolint:contextcheck // The cluster and Docker outlive a killed command.
 func (h *harness) docker(_ context.Context, words []string, stdin io.Reader, stdout io.Writer) error {
 	return h.effect(func() error {
 		line := strings.TrimPrefix(strings.Join(words[1:], " "), "compose ")
@@ -455,7 +458,7 @@ func (h *harness) runFor(effects int, flags string) string {
 	m.AddFlags(cmd)
 	h.must(cmd.ParseFlags(strings.Fields("--timeout=5s " + flags)))
 	if err := m.run(ctx); err != nil {
-		fmt.Fprint(out, "error: ", err)
+		_, _ = fmt.Fprint(out, "error: ", err)
 	}
 	// The lease of a files pod ends.
 	h.must(h.store.DeleteAllOf(h.Context(), &corev1.Pod{}, client.InNamespace(namespace), client.MatchingLabels{naming.LabelRole: naming.RoleFiles}))
@@ -528,17 +531,17 @@ func (h *harness) expectOn(want side) {
 	}
 }
 
-// kept returns each version of a file in the archives and in the folders of replaced files.
-func (h *harness) kept(name string) []string {
+// kept returns each version of the file house in the archives and in the folders of replaced files.
+func (h *harness) kept() []string {
 	h.Helper()
 	var versions []string
 	all, _ := filepath.Glob("mc-*")
 	for _, file := range all {
-		if content, err := os.ReadFile(filepath.Join(file, name)); err == nil {
+		if content, err := os.ReadFile(filepath.Join(file, house)); err == nil {
 			versions = append(versions, string(content))
 		} else if path.Ext(file) == ".tar" {
 			h.must(eachInArchive(file, func(header *tar.Header, in io.Reader) error {
-				if content, _ := io.ReadAll(in); header.Name == name {
+				if content, _ := io.ReadAll(in); header.Name == house {
 					versions = append(versions, string(content))
 				}
 				return nil

@@ -138,7 +138,7 @@ func TestTwoWorldsNeedAChoiceAndBothAreKept(t *testing.T) {
 						h.play()
 					}
 					unused, _ := os.ReadFile(filepath.Join(map[side]string{oldSide: h.claim, newSide: "w"}[server], house))
-					if !slices.Contains(append(h.kept(house), string(unused)), other) {
+					if !slices.Contains(append(h.kept(), string(unused)), other) {
 						t.Errorf("the %s world is lost", other)
 					}
 				})
@@ -206,7 +206,7 @@ func TestAnInterruptedSwapIsRepeated(t *testing.T) {
 		h := start(t, inFolder)
 		h.succeeds(forward)
 		h.play()
-		for effects := 1; len(h.kept(house)) < 2; effects++ {
+		for effects := 1; len(h.kept()) < 2; effects++ {
 			h.runFor(effects, back)
 		}
 		// The swap has set two entries aside, and has not replaced them yet.
@@ -230,7 +230,7 @@ func TestTheArchiveAndTheClaimHaveWhatTheContainerSaw(t *testing.T) {
 	tree{
 		house: "house", "world/level.dat": "level", "world_nether/DIM-1/region/r.0.0.mca": "nether", "out": filetree.LinkTo + "/elsewhere", ".mounts/icon": "icon",
 	}.Expect(t, h.claim)
-	if got := h.kept(house); !slices.Equal(got, []string{"house"}) {
+	if got := h.kept(); !slices.Equal(got, []string{"house"}) {
 		t.Errorf("the archives hold %q", got)
 	}
 }
@@ -388,11 +388,11 @@ func TestFinalizeRemovesOnlyTheOldServer(t *testing.T) {
 		h := start(t, input)
 		h.fails("--yes --finalize", "finish the move first")
 		h.succeeds(forward)
-		archives := h.kept(house)
+		archives := h.kept()
 		h.succeeds("--yes --finalize")
 		h.succeeds("--yes --finalize")
-		if h.expectOn(newSide); find[appsv1.Deployment](h, "mc") != nil || len(archives) != 1 || !slices.Equal(archives, h.kept(house)) {
-			t.Errorf("want no Deployment and one archive, got %q", h.kept(house))
+		if h.expectOn(newSide); find[appsv1.Deployment](h, "mc") != nil || len(archives) != 1 || !slices.Equal(archives, h.kept()) {
+			t.Errorf("want no Deployment and one archive, got %q", h.kept())
 		}
 		if h.expectFile("w/"+house, "house"); input == helmRelease {
 			h.fails(back, "Deployment mc", "not found")

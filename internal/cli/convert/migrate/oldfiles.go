@@ -74,7 +74,7 @@ func pipe(write func(io.Writer) error, read func(io.Reader) error) error {
 		return cmp.Or(failure, err)
 	default:
 		_ = reader.Close()
-		<-written
+		<-written //nolint:errcheck // Closing the reader has caused this error.
 		return err
 	}
 }

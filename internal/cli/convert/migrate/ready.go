@@ -105,7 +105,7 @@ func (m *move) showAddresses(ctx context.Context) {
 	var addresses []string
 	for _, old := range m.Services {
 		if service, _ := get[corev1.Service](ctx, m, "Service", old.Name); service != nil && len(service.Spec.Ports) > 0 {
-			addresses = append(addresses, m.addressOf(ctx, service)+" (service/"+old.Name+")")
+			addresses = append(addresses, m.addressOf(service)+" (service/"+old.Name+")")
 		}
 	}
 	for _, object := range m.objectsOf("ServerGroup", "ProxyGroup") {
@@ -117,7 +117,7 @@ func (m *move) showAddresses(ctx context.Context) {
 	m.say("Address: %s", cmp.Or(strings.Join(addresses, ", "), "none yet; a load balancer can take minutes. To see it: "+m.Kubectl("spawnery", "status")))
 }
 
-func (m *move) addressOf(ctx context.Context, service *corev1.Service) string {
+func (m *move) addressOf(service *corev1.Service) string {
 	port, host := service.Spec.Ports[0], observe.LoadBalancerAddress(service)
 	if host == "" && port.NodePort != 0 {
 		node := cmp.Or(m.worlds[0].pod, &corev1.Pod{}).Status.HostIP

@@ -98,23 +98,23 @@ func (c testCase) check(t *testing.T, got string) {
 
 // workOf describes what a result asks of migrate.
 func workOf(result *translate.Result) string {
-	work := strings.Join(result.Compose, " ") + " stops"
+	work := []string{strings.Join(result.Compose, " "), " stops"}
 	for _, old := range result.Workloads() {
-		work += " " + old.Name
+		work = append(work, " ", old.Name)
 	}
-	work += fmt.Sprintf("\nnames %s\nrepointed %s\n", result.Dependencies, result.Repointed)
+	work = append(work, fmt.Sprintf("\nnames %s\nrepointed %s\n", result.Dependencies, result.Repointed))
 	for _, world := range result.Worlds {
-		work += "servergroup/" + world.Group.Name + " "
+		work = append(work, "servergroup/", world.Group.Name, " ")
 	}
 	for _, world := range result.Worlds {
 		if world.AssumesOnline {
-			work += "\nCheck the online mode"
+			work = append(work, "\nCheck the online mode")
 		}
 		for _, claim := range world.NewClaims {
-			work += "\nclaim of " + claim.Size.String()
+			work = append(work, "\nclaim of ", claim.Size.String())
 		}
 	}
-	return work
+	return strings.Join(work, "")
 }
 
 func expectConverted(t *testing.T, cases map[string]testCase) {
