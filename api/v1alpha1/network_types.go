@@ -254,7 +254,7 @@ type NetworkStatus struct {
 	// conditions describe the state of the Network. The types are Accepted, NamespacePrepared,
 	// ForwardingSecretReady, ForwardingSecretRotating, TicketKeyEnforced, OnlineModeSettled,
 	// JoinRulesEnforced and ChannelDegraded. Reconciling and Stalled are present only while they are
-	// True.
+	// True, and ReferencesResolved only while it is False.
 	//
 	// +optional
 	// +listType=map

@@ -59,7 +59,7 @@ type WorldLoss struct {
 	// time is when the loss was noticed.
 	//
 	// +required
-	Time metav1.Time `json:"time,omitzero"`
+	Time metav1.Time `json:"time,omitzero"` //nolint:kubeapilinter // The linter takes Time for an object, but it is a string.
 }
 
 // ID returns the entry of AnnotationAcknowledgeLoss that accepts this loss.

@@ -361,7 +361,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.7.0
-    createdAt: "2027-01-04T01:57:21Z"
+    createdAt: "2027-01-04T02:07:27Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -699,7 +699,7 @@ spec:
           conditions describe the state of the Network. The types are Accepted, NamespacePrepared,
           ForwardingSecretReady, ForwardingSecretRotating, TicketKeyEnforced, OnlineModeSettled,
           JoinRulesEnforced and ChannelDegraded. Reconciling and Stalled are present only while they are
-          True.
+          True, and ReferencesResolved only while it is False.
         displayName: Conditions
         path: conditions
         x-descriptors:

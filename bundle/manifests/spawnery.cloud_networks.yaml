@@ -1024,7 +1024,7 @@ spec:
                   conditions describe the state of the Network. The types are Accepted, NamespacePrepared,
                   ForwardingSecretReady, ForwardingSecretRotating, TicketKeyEnforced, OnlineModeSettled,
                   JoinRulesEnforced and ChannelDegraded. Reconciling and Stalled are present only while they are
-                  True.
+                  True, and ReferencesResolved only while it is False.
                 items:
                   properties:
                     lastTransitionTime:

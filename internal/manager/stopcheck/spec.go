@@ -31,11 +31,10 @@ func NetworkProblem(group *v1alpha1.ServerGroup, network observe.GroupNetwork) P
 	case network.Unreadable != "":
 		return Problem{v1alpha1.ReasonPodRefused, network.Unreadable + ". Running servers are kept", "a value in the spec cannot be read"}
 	case !network.NetworkExists:
-		return Problem{v1alpha1.ReasonNetworkNotFound,
-			fmt.Sprintf("Network %s does not exist in namespace %s; create it. Running servers are kept", name, group.Namespace), note}
+		message := fmt.Sprintf("Network %s does not exist in namespace %s; create it. Running servers are kept", name, group.Namespace)
+		return Problem{v1alpha1.ReasonNetworkNotFound, message, note}
 	case network.Network == nil:
-		return Problem{v1alpha1.ReasonNetworkNotAccepted,
-			fmt.Sprintf("Network %s is not accepted; see its Accepted condition. Running servers are kept", name), note}
+		return Problem{v1alpha1.ReasonNetworkNotAccepted, "Network " + name + " is not accepted; see its Accepted condition. Running servers are kept", note}
 	}
 	return Problem{}
 }

@@ -10,6 +10,7 @@ import (
 	"net"
 	"net/netip"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -69,7 +70,7 @@ func TestOutcomesCountAStrangerOnlyForAFaultThatHitsAnyone(t *testing.T) {
 func TestOutcomesKeepTheLastPlayers(t *testing.T) {
 	outcomes := NewOutcomes(clocktesting.NewFakeClock(start), func() {})
 	for i := range 100 {
-		outcomes.Refused(fmt.Sprint(i), home, Fault{Evidence: Anyone})
+		outcomes.Refused(strconv.Itoa(i), home, Fault{Evidence: Anyone})
 	}
 	if got := outcomes.Report().GetRefused(); len(got) != maxRefused || got[maxRefused-1].GetPlayer() != "99" {
 		t.Errorf("the report has %v, want the last %d players", got, maxRefused)

@@ -17,7 +17,7 @@ type NetworkStatusApplyConfiguration struct {
 	// conditions describe the state of the Network. The types are Accepted, NamespacePrepared,
 	// ForwardingSecretReady, ForwardingSecretRotating, TicketKeyEnforced, OnlineModeSettled,
 	// JoinRulesEnforced and ChannelDegraded. Reconciling and Stalled are present only while they are
-	// True.
+	// True, and ReferencesResolved only while it is False.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 	// observedGeneration is the generation of the spec that this status is based on.
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
