@@ -383,6 +383,19 @@ func TestARandomPasswordStaysAndAnUpgradeIsNotInterrupted(t *testing.T) {
 	h.fails(back, "upgrading its world")
 }
 
+func TestNoServerStopsOnAClaimThatIsBeingDeleted(t *testing.T) {
+	for _, input := range []string{inFolder, helmRelease} {
+		h := start(t, input)
+		h.succeeds(forward)
+		claim := h.worldClaim()
+		claim.Finalizers = []string{"kubernetes.io/pvc-protection"}
+		h.must(h.store.Update(t.Context(), claim), h.store.Delete(t.Context(), claim))
+		for _, flags := range []string{forward, back, "--yes --finalize"} {
+			h.fails(flags, "is being deleted", "files export mc-0")
+		}
+	}
+}
+
 func TestFinalizeRemovesOnlyTheOldServer(t *testing.T) {
 	for _, input := range []string{inFolder, helmRelease} {
 		h := start(t, input)

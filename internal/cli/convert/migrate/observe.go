@@ -78,7 +78,7 @@ func (m *move) observe(ctx context.Context) error {
 		if w.claim, err = get[corev1.PersistentVolumeClaim](ctx, m, "claim", w.Claim); err != nil {
 			return err
 		}
-		if err := errors.Join(m.checkOwners(w), m.findOld(ctx, w)); err != nil {
+		if err := errors.Join(m.checkOwners(w), m.checkDeletion(w), m.findOld(ctx, w)); err != nil {
 			return err
 		}
 		w.state, w.keep, w.digest = stateOf(w.claim), newSide, ""
@@ -114,6 +114,17 @@ func (m *move) checkOwners(w *world) error {
 		return checkCreated("claim", w.claim)
 	}
 	return nil
+}
+
+// checkDeletion stops every mode, because a claim that is being deleted lasts only as long as its last pod.
+func (m *move) checkDeletion(w *world) error {
+	switch {
+	case w.claim == nil || w.claim.DeletionTimestamp == nil:
+		return nil
+	case w.pod != nil:
+		return fmt.Errorf("the claim %s is being deleted, so a stop would lose its world. %s", w.Claim, claims.Rescue(m.Namespace, w.pod.Name))
+	}
+	return fmt.Errorf("the claim %s is being deleted, and its files are lost when its last pod stops; copy any that you need, and wait until the claim is gone", w.Claim)
 }
 
 // checkCreated refuses an object that no move has created.
