@@ -267,9 +267,10 @@ func (h *harness) begin(marks string) {
 	filetree.Read(h, os.DirFS("w")).Write(h, h.claim)
 	tree{"mc.moved": "", "mc-world.tar": "", "mc.java-release": "17\n", "mc.online-mode": "online-mode=true\n"}.Write(h, ".")
 	h.must(os.Chtimes("mc.moved", time.Time{}, time.Now()))
+	created := metav1.NewTime(time.Now().Add(-time.Minute))
 	set, err := labels.ConvertSelectorToLabelsMap(strings.ReplaceAll(marks, "/", v1alpha1.GroupName+"/"))
 	h.must(err, h.store.Create(h.Context(), &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "mc-world", Labels: set, ManagedFields: managedBy("spawnery-convert")},
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "mc-world", Labels: set, ManagedFields: managedBy("spawnery-convert"), CreationTimestamp: created},
 		Spec:       (&world{World: h.result.Worlds[0]}).claimSpec(h.result.Worlds[0].NewClaims[0].Size),
 	}))
 	h.oldRuns, h.restart = false, "unless-stopped"
@@ -290,6 +291,11 @@ func TestAMoveOf060Continues(t *testing.T) {
 		"after the hand-over":    func(h *harness) { h.begin(moved); h.play() },
 		"early in the rollback":  func(h *harness) { h.begin(moved + ",/returned=true"); h.play() },
 		"with the group deleted": func(h *harness) { h.begin("/returned=true"); returnedWorld(h, "mc-return.tar") },
+		"beside the archive of an earlier move": func(h *harness) {
+			h.begin("/returned=true")
+			returnedWorld(h, "unpacked-mc-return.tar")
+			h.must(os.Chtimes("unpacked-mc-return.tar", time.Time{}, time.Now().Add(-time.Hour)))
+		},
 		"after the rollback": func(h *harness) {
 			h.begin("/returned=true")
 			returnedWorld(h, "unpacked-mc-return.tar")

@@ -85,8 +85,7 @@ func (m *move) observe(ctx context.Context) error {
 		if !w.IsCopied {
 			return nil
 		}
-		if w.state == takenBack && w.claim.Annotations[oldDigest] == "" && exists("unpacked-"+w.name+"-return.tar") && !exists(w.name+"-return.tar") {
-			// This is how a rollback with the steps of 0.6.0 ends.
+		if w.state == takenBack && w.wasReturnedBySteps() {
 			w.state = superseded
 		}
 		f := facts{state: w.state, choice: side(m.keep[w.name]), goingBack: m.rollback}
@@ -97,6 +96,14 @@ func (m *move) observe(ctx context.Context) error {
 		w.keep = decide(f)
 		return err
 	})
+}
+
+// wasReturnedBySteps recognizes the end of a rollback with the steps of 0.6.0. An archive that is older than
+// the claim belongs to an earlier move.
+func (w *world) wasReturnedBySteps() bool {
+	archive := w.name + returnArchive + ".tar"
+	info, err := os.Stat("unpacked-" + archive)
+	return err == nil && info.ModTime().After(w.claim.CreationTimestamp.Time) && !exists(archive) && w.claim.Annotations[oldDigest] == ""
 }
 
 // checkOwners keeps every mode away from the objects of another world.
