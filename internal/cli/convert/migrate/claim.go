@@ -82,23 +82,26 @@ func (m *move) archiveClaim(ctx context.Context, w *world, kind string) error {
 	return nil
 }
 
-// emptyClaim lets a copy start with nothing, so that no two worlds are mixed. It archives whatever is not marked as an unused copy.
+// emptyClaim lets a copy start with nothing, so that no two worlds are mixed. It archives whatever is not marked as an
+// unused copy. No session stays open meanwhile, because an idle one ends after files.Lease.
 func (m *move) emptyClaim(ctx context.Context, w *world) error {
+	var names []string
+	err := m.onClaim(ctx, w, remote.Write, func(s *remote.Session) error {
+		var err error
+		names, err = list(ctx, s)
+		return err
+	})
+	marks := fields{copying: "true"}
+	if err == nil && len(names) > 0 && (w.state != unused || w.claim.Labels[copying] == "") {
+		marks[returned], err = settled, m.archiveClaim(ctx, w, backupArchive)
+	}
+	if err != nil {
+		return err
+	}
+	if err := m.markClaim(ctx, w, marks, nil); err != nil || len(names) == 0 {
+		return err
+	}
 	return m.onClaim(ctx, w, remote.Write, func(s *remote.Session) error {
-		names, err := list(ctx, s)
-		if err != nil {
-			return err
-		}
-		marks := fields{copying: "true"}
-		if len(names) > 0 && (w.state != unused || w.claim.Labels[copying] == "") {
-			marks[returned], err = settled, m.archiveClaim(ctx, w, backupArchive)
-		}
-		if err != nil {
-			return err
-		}
-		if err := m.markClaim(ctx, w, marks, nil); err != nil || len(names) == 0 {
-			return err
-		}
 		// The directory has the mount points of the group's other volumes.
 		s.Place.OtherVolumes = nil
 		return s.Call(ctx, files.Request{Operation: files.Remove, Paths: names, Folder: true}, func(stream files.Stream) error { return stream.Receive(&files.Reply{}) })
