@@ -18,6 +18,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/translate"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
 // record stores a setup.Rollback on the old workload, so that it is deleted with it.
@@ -77,14 +78,15 @@ func (m *move) keepClaims(ctx context.Context, w *world) error {
 	})
 }
 
-// oldPods leaves out the new pod and the pods of jobs, which may have the same labels.
+// oldPods leaves out the new pod and the pods of jobs, which may have the same labels. It also leaves out pods
+// that have ended, because an evicted pod outlasts the stop of its workload.
 func (m *move) oldPods(ctx context.Context, old setup.Workload) ([]corev1.Pod, error) {
 	var pods corev1.PodList
 	selector, err := labels.Parse(old.Selector + ",!" + naming.LabelManagedBy + ",!" + batchv1.JobNameLabel)
 	if err == nil {
 		err = m.client.List(ctx, &pods, client.InNamespace(m.Namespace), client.MatchingLabelsSelector{Selector: selector})
 	}
-	return pods.Items, wrap(err, "listing the pods of %s", old.Ref())
+	return slices.DeleteFunc(pods.Items, func(pod corev1.Pod) bool { return podstatus.Finished(&pod) }), wrap(err, "listing the pods of %s", old.Ref())
 }
 
 // scale also sets the fence, or removes it for nil.
