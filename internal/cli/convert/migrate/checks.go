@@ -70,13 +70,7 @@ func (m *move) checkChoice(_ context.Context, w *world) error {
 	if w.keep != undecided {
 		return nil
 	}
-	keep := func(choice side) string {
-		flags := []string{"--keep", w.name + "=" + string(choice)}
-		if m.rollback {
-			flags = append(flags, "--rollback")
-		}
-		return m.Migrate(flags...)
-	}
+	keep := func(choice side) string { return m.repeat("--keep", w.name+"="+string(choice)) }
 	var caveat string
 	if w.state == takenBack && m.Compose != nil {
 		caveat = " A rollback has not finished, so the old server's files may be incomplete."

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -107,10 +108,10 @@ func (p *plan) addf(run func(context.Context) error, format string, arguments ..
 }
 
 func (m *move) run(ctx context.Context) error {
-	check, build, again := m.checkMove, m.planMove, m.Migrate()
+	check, build, again := m.checkMove, m.planMove, m.repeat()
 	switch {
 	case m.rollback:
-		check, build, again = m.checkRollback, m.planRollback, m.Migrate("--rollback")
+		check, build = m.checkRollback, m.planRollback
 	case m.finalize:
 		check, build, again = m.checkFinalize, m.planFinalize, m.Migrate("--finalize")
 	}
@@ -137,6 +138,20 @@ func (m *move) run(ctx context.Context) error {
 	}
 	_, err := io.WriteString(m.out, steps.Bullets("Next:", p.after))
 	return err
+}
+
+// repeat returns the command line of this move or rollback, with the choices that the owner has made.
+func (m *move) repeat(flags ...string) string {
+	for _, name := range slices.Sorted(maps.Keys(m.keep)) {
+		flags = append(flags, "--keep", name+"="+m.keep[name])
+	}
+	if m.rollback {
+		flags = append(flags, "--rollback")
+	}
+	if m.noStart {
+		flags = append(flags, "--no-start")
+	}
+	return m.Migrate(flags...)
 }
 
 // inOrder stops at the first error, and after Ctrl-C.

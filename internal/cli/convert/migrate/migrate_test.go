@@ -409,6 +409,15 @@ func TestAnEvictedPodDoesNotProlongTheDowntime(t *testing.T) {
 	h.expectOn(newSide)
 }
 
+func TestTheCommandToContinueKeepsTheChoices(t *testing.T) {
+	h := start(t, inFolder)
+	h.succeeds(forward)
+	// The first effect is the question to Docker, and the second is the start of the first action.
+	if said := h.runFor(2, back+" --no-start --keep mc=old"); !strings.Contains(said, "input.yaml --keep mc=old --rollback --no-start -n games") {
+		t.Errorf("want the same choices in:\n%s", said)
+	}
+}
+
 func TestFinalizeRemovesOnlyTheOldServer(t *testing.T) {
 	for _, input := range []string{inFolder, helmRelease} {
 		h := start(t, input)
