@@ -4,6 +4,7 @@ package migrate
 
 import (
 	"archive/tar"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -104,16 +105,24 @@ func (m *move) checkSource(ctx context.Context, w *world) error {
 		if folder.Path != "" {
 			return m.eachIn(ctx, w, folder, func(header *tar.Header, _ io.Reader) error { bytes += header.Size; return nil })
 		}
-		ids, err := m.containers(ctx, "--all", w.Old.Name)
-		if err == nil && len(ids) == 0 {
-			return fmt.Errorf("%s has no container through which to read its volume %s; to create it: %s", w.Old.Name, folder.Target, m.composeLine("create", "--no-recreate", w.Old.Name))
-		}
-		return err
+		return nil
 	})
 	if err != nil {
 		return err
 	}
-	return m.checkRoom(w, bytes)
+	return cmp.Or(m.checkContainer(ctx, w), m.checkRoom(w, bytes))
+}
+
+// checkContainer fails after docker compose down, if the old server has a volume.
+func (m *move) checkContainer(ctx context.Context, w *world) error {
+	if !slices.ContainsFunc(w.Old.Folders, func(folder setup.Folder) bool { return folder.Path == "" }) {
+		return nil
+	}
+	ids, err := m.containers(ctx, "--all", w.Old.Name)
+	if err == nil && len(ids) == 0 {
+		return fmt.Errorf("%s has no container through which to read its volumes; to create it: %s", w.Old.Name, m.composeLine("create", "--no-recreate", w.Old.Name))
+	}
+	return err
 }
 
 func (m *move) checkRoom(w *world, bytes int64) error {

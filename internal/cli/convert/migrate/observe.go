@@ -176,6 +176,9 @@ func (m *move) oldRan(ctx context.Context, w *world) (bool, error) {
 	if w.oldRuns {
 		return true, nil
 	}
+	if err := m.checkContainer(ctx, w); err != nil {
+		return true, err
+	}
 	newest, err := m.survey(ctx, w, discard)
 	recorded := w.claim.Annotations[oldDigest]
 	isAfterNewest := func(file string) bool {
