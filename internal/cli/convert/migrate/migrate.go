@@ -185,6 +185,9 @@ func (m *move) checkFlags(context.Context) error {
 			return fmt.Errorf("--keep is %s=%s; use GROUP=old or GROUP=new, for a group whose world is copied", name, choice)
 		}
 	}
+	if m.timeout <= 0 {
+		return fmt.Errorf("--timeout is %s; use a positive duration, such as 15m", m.timeout)
+	}
 	if m.noStart && !m.rollback {
 		return errors.New("--no-start needs --rollback")
 	}

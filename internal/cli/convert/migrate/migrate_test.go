@@ -502,6 +502,7 @@ func TestChecksComeBeforeAnyChange(t *testing.T) {
 		"another namespace":     {input: inFolder, edit: [2]string{"namespace: games", "namespace: other"}, flags: "--rollback", want: "-n other"},
 		"another claim":         {input: inFolder, edit: [2]string{"mc-world", "mine"}, want: "existingClaims"},
 		"no manifest":           {input: inFolder, flags: "-f none.yaml", want: "output of convert"},
+		"no time to wait":       {input: inFolder, flags: "--timeout=0", want: "positive duration"},
 		"a bad choice":          {input: inFolder, flags: "--keep mc=both", want: "GROUP=old or GROUP=new"},
 		"a stranger's claim":    {input: inFolder, more: object("v1", "PersistentVolumeClaim", "mc-world", ""), want: "no migration has created it"},
 		"a stranger's group":    {input: inFolder, more: object(ours, "ServerGroup", "mc", "spec: {stoppedOrdinals: [0]}"), flags: "--rollback", want: "does not use the claim"},
