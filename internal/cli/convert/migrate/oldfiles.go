@@ -32,9 +32,10 @@ const (
 	returnArchive = "-return"
 )
 
-// newName returns a name that no file has, so that nothing that was kept is ever overwritten.
+// newName returns a name that no file has, so that nothing that was kept is ever overwritten. The time is
+// in UTC, because latest sorts the names.
 func (w *world) newName(kind, extension string) string {
-	for now := time.Now(); ; now = now.Add(time.Second) {
+	for now := time.Now().UTC(); ; now = now.Add(time.Second) {
 		if name := w.name + kind + now.Format(".20060102-150405") + extension; !exists(name) {
 			return name
 		}
