@@ -16,7 +16,6 @@ import (
 	"github.com/compose-spec/compose-go/v2/types"
 
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 )
 
 // systemPath matches the mounts that bring a part of the host's system into a container.
@@ -71,8 +70,8 @@ func folderOf(volume types.ServiceVolumeConfig) Folder {
 	}
 	folder.Path = shortPath(volume.Source)
 	if info, err := os.Stat(folder.Path); err == nil {
-		if folder.IsDirectory, folder.Bytes = info.IsDir(), max(1, info.Size()); info.IsDir() {
-			folder.Bytes, folder.IsWorld = measure(folder.Path), datadir.Inspect(os.DirFS(folder.Path), ".").Exists()
+		if folder.Bytes = max(1, info.Size()); info.IsDir() {
+			folder.Bytes = measure(folder.Path)
 		}
 	}
 	return folder

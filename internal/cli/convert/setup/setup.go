@@ -139,11 +139,8 @@ type Folder struct {
 	// Path is its place on the host. It is empty for a volume.
 	Path   string
 	Target string
-	// IsDirectory is true if Path is a directory on this machine. Bytes is 0 if its size is unknown.
-	IsDirectory bool
-	Bytes       int64
-	// IsWorld is true if Path is a world on this machine.
-	IsWorld bool
+	// Bytes is 0 if the size is unknown.
+	Bytes int64
 }
 
 // IsInData reports whether the mount is the data directory or a part of it.

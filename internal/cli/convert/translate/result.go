@@ -3,7 +3,6 @@
 package translate
 
 import (
-	"cmp"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -11,7 +10,6 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
-	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 )
 
 // Result is a manifest that has passed the validation of the CRDs, and what must happen before it can run.
@@ -96,8 +94,6 @@ type World struct {
 	HidesAddresses bool
 	// JavaImage is set if the image's tag pins no Java. With the number of a release of Java appended, it does.
 	JavaImage string
-	// Level is the folder of the main world.
-	Level string
 	// OldOwner is the UID:GID of the old game.
 	OldOwner string
 	// Unread are the game's sources of variables that the input lacks.
@@ -137,7 +133,6 @@ func (g *group) result() World {
 	world := World{
 		Old: g.old, Group: g.object(), Claim: g.world.claim, IsCopied: g.world.isCopied, NewClaims: g.newClaims, JavaImage: g.javaImage(), OldOwner: g.oldOwner,
 		AssumesOnline: g.assumesOnline, WasProxied: g.wasProxied, HidesAddresses: g.hidesAddresses, Unread: g.unreadSources(),
-		Level: cmp.Or(g.property("LEVEL", "level-name"), gameconfig.LevelName(nil)),
 	}
 	for _, secret := range []NewSecret{
 		{g.name + passwordsSuffix, g.passwords}, {g.name + repositorySuffix, g.repository}, {g.name + rconSuffix, g.rcon}, {g.name + upstreamSuffix, g.upstream},
