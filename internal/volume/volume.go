@@ -42,3 +42,10 @@ func FreeBytes(directory string) (int64, bool) {
 	}
 	return int64(min(float64(stat.Bavail)*float64(stat.Bsize), 1<<62)), true
 }
+
+// IsLocked reports whether another process holds a lock on a file, as a game does on session.lock.
+func IsLocked(file *os.File) (bool, error) {
+	lock := syscall.Flock_t{Type: syscall.F_WRLCK}
+	err := syscall.FcntlFlock(file.Fd(), syscall.F_GETLK, &lock)
+	return err == nil && lock.Type != syscall.F_UNLCK, err
+}

@@ -8,10 +8,9 @@ import (
 	"path"
 	"slices"
 
-	"golang.org/x/sys/unix"
-
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+	"github.com/spawnery/spawnery-operator/internal/volume"
 )
 
 // newGuard returns the rule for every change, whether it comes from a command or through SFTP.
@@ -63,15 +62,15 @@ func (s *server) isLocked(world string) bool {
 		return false
 	}
 	defer func() { _ = file.Close() }()
-	lock := unix.Flock_t{Type: unix.F_WRLCK}
-	return unix.FcntlFlock(file.Fd(), unix.F_GETLK, &lock) != nil || lock.Type != unix.F_UNLCK
+	locked, err := volume.IsLocked(file)
+	return locked || err != nil
 }
 
 // checkVolume refuses a path at which the game sees other files than this pod.
 func (s *server) checkVolume(name string) error {
-	for _, volume := range s.OtherVolumes {
-		if datadir.Within(name, volume) {
-			return fmt.Errorf("%s is on a separate volume of the group; if that volume is a claim, specify it as pvc/NAME", volume)
+	for _, other := range s.OtherVolumes {
+		if datadir.Within(name, other) {
+			return fmt.Errorf("%s is on a separate volume of the group; if that volume is a claim, specify it as pvc/NAME", other)
 		}
 	}
 	return nil

@@ -9,9 +9,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"maps"
 	"os"
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -27,6 +29,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
@@ -110,7 +113,32 @@ func (m *move) checkSource(ctx context.Context, w *world) error {
 	if err != nil {
 		return err
 	}
-	return cmp.Or(m.checkContainer(ctx, w), m.checkRoom(w, bytes))
+	return cmp.Or(m.checkContainer(ctx, w), m.checkRoom(w, bytes), checkFreeSpace(w.Old.Name, bytes))
+}
+
+// checkFreeSpace finds a full disk before the downtime, in which the archive is written.
+func checkFreeSpace(server string, bytes int64) error {
+	if free, known := freeBytes("."); known && free < bytes {
+		return fmt.Errorf("the archive of %s needs %d MiB in this directory, but only %d MiB are free; free some space", server, bytes>>20, free>>20)
+	}
+	return nil
+}
+
+// checkUnlocked finds a game that runs on the old server's folders although Compose shows no container.
+func checkUnlocked(w *world) error {
+	return each(w.Old.Folders, func(folder setup.Folder) error {
+		if folder.Path == "" {
+			return nil
+		}
+		locks, _ := fs.Glob(os.DirFS(folder.Path), "*/"+datadir.SessionLock)
+		return each(append(locks, datadir.SessionLock), func(lock string) error {
+			if lock = filepath.Join(folder.Path, lock); isLocked(lock) {
+				return fmt.Errorf("a game holds %s, but Docker Compose shows no running container for %s; "+
+					"if it runs under another project name, set COMPOSE_PROJECT_NAME. Otherwise stop that game", lock, w.Old.Name)
+			}
+			return nil
+		})
+	})
 }
 
 // checkContainer fails after docker compose down, if the old server has a volume.

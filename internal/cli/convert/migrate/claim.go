@@ -166,8 +166,11 @@ func (m *move) handOver(ctx context.Context, w *world) error {
 	if err := m.markClaim(ctx, w, fields{naming.LabelManagedBy: naming.ManagedBy, v1alpha1.LabelWorldOf: w.name, copying: nil, returned: nil}, annotations); err != nil {
 		return err
 	}
-	_, err = worlds.Start(ctx, m.client, cluster.World{Group: now.group})
-	return err
+	if _, err = worlds.Start(ctx, m.client, cluster.World{Group: now.group}); err != nil {
+		return err
+	}
+	// The owner may have repaired a failed start without an edit of the manifest.
+	return worlds.Retry(ctx, m.client, cluster.World{Group: now.group})
 }
 
 // stopNew stops a world, unless its group is gone.

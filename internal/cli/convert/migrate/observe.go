@@ -145,8 +145,10 @@ func checkCreated(noun string, object client.Object) error {
 func (m *move) findOld(ctx context.Context, w *world) error {
 	if m.Compose != nil {
 		ids, err := m.containers(ctx, w.Old.Name)
-		w.oldRuns = len(ids) > 0
-		return err
+		if w.oldRuns = len(ids) > 0; w.oldRuns || err != nil {
+			return err
+		}
+		return checkUnlocked(w)
 	}
 	pods, err := m.oldPods(ctx, w.Old.Workload)
 	at := slices.IndexFunc(pods, func(pod corev1.Pod) bool {
