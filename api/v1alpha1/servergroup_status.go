@@ -271,6 +271,7 @@ type ServerGroupStatus struct {
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=1024
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Start problem",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text"}
 	StartProblem string `json:"startProblem,omitempty"`
 
 	// decision is the structured form of an Ephemeral group's lastDecision, including why a scale-down

@@ -361,7 +361,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.7.0
-    createdAt: "2027-01-04T02:07:27Z"
+    createdAt: "2027-01-04T02:20:49Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -1542,6 +1542,13 @@ spec:
           is unset unless spec.sleep is set.
         displayName: Sleeping worlds
         path: sleepingReplicas
+      - description: |-
+          startProblem explains why a Persistent group could not start a world again: its spec is invalid, or
+          the API server has refused the next pod in a dry run. While it is set, running worlds are not replaced.
+        displayName: Start problem
+        path: startProblem
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:text
       - description: |-
           updateDeferredSince is the time from which spec.deferUpdate.maxDelaySeconds is measured. It is
           set while the group has spec.deferUpdate and a server has an old spec.

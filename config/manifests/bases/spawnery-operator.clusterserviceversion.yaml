@@ -1186,6 +1186,13 @@ spec:
         displayName: Sleeping worlds
         path: sleepingReplicas
       - description: |-
+          startProblem explains why a Persistent group could not start a world again: its spec is invalid, or
+          the API server has refused the next pod in a dry run. While it is set, running worlds are not replaced.
+        displayName: Start problem
+        path: startProblem
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:text
+      - description: |-
           updateDeferredSince is the time from which spec.deferUpdate.maxDelaySeconds is measured. It is
           set while the group has spec.deferUpdate and a server has an old spec.
         displayName: Update deferred since

@@ -60,6 +60,8 @@ func newHarness(t *testing.T, onClaim, local tree) *harness {
 		T: t, claim: onClaim.Write(t, t.TempDir()), cutAfter: 1 << 60,
 		network: &v1alpha1.Network{ObjectMeta: named("production")}, group: &v1alpha1.ServerGroup{ObjectMeta: named("survival")},
 	}
+	h.group.Spec.NetworkRef.Name = h.network.Name
+	h.network.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAccepted, Status: metav1.ConditionTrue}}
 	h.group.Spec.Type, h.group.Spec.Replicas, h.group.Spec.MaxPlayers = v1alpha1.GroupPersistent, new(int32(1)), 20
 	scheme := runtime.NewScheme()
 	h.must(corev1.AddToScheme(scheme), v1alpha1.AddToScheme(scheme))

@@ -92,9 +92,7 @@ func TestClaimIsReadWithoutPermissionForItsServer(t *testing.T) {
 func TestRestartFlagRefusesDuringAHold(t *testing.T) {
 	h := newHarness(t, nil, tree{"a.jar": ""})
 	h.startWorld()
-	h.editGroup(func(g *v1alpha1.ServerGroup) {
-		g.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAccepted, Status: metav1.ConditionFalse, Message: "VERSION is held"}}
-	})
+	h.editGroup(func(g *v1alpha1.ServerGroup) { g.Status.StartProblem = "VERSION is held" })
 	if h.fails("put survival a.jar plugins/ --restart --yes", "would not be able to start again: VERSION is held"); !h.worldRuns() {
 		t.Error("the world was stopped")
 	}
