@@ -47,6 +47,15 @@ func newActionNetwork(ctx context.Context, namespace string) actionNetwork {
 	return n
 }
 
+// addNetwork creates the accepted Network without which no world could start.
+func (n actionNetwork) addNetwork(ctx context.Context) {
+	GinkgoHelper()
+	network := &v1alpha1.Network{ObjectMeta: n.meta("production")}
+	Expect(env.Client.Create(ctx, network)).To(Succeed())
+	network.Status.Conditions = []metav1.Condition{statusCondition(v1alpha1.ConditionAccepted, v1alpha1.ReasonAccepted, "accepted")}
+	Expect(env.Client.Status().Update(ctx, network)).To(Succeed())
+}
+
 func (n actionNetwork) meta(name string) metav1.ObjectMeta {
 	return metav1.ObjectMeta{Namespace: n.namespace, Name: name}
 }
@@ -178,6 +187,7 @@ var _ = Describe("retire, drain and restart", func() {
 	var n actionNetwork
 	BeforeEach(func(ctx SpecContext) {
 		n = newActionNetwork(ctx, env.Namespace(GinkgoTB()))
+		n.addNetwork(ctx)
 		n.addServer(ctx, "hub", "hub-a", 3)
 	})
 
@@ -225,7 +235,6 @@ var _ = Describe("retire, drain and restart", func() {
 
 	It("ask if the fallback group has seats, but is under maintenance", func(ctx SpecContext) {
 		n.addServer(ctx, "survival", "survival-0", 1)
-		Expect(env.Client.Create(ctx, &v1alpha1.Network{ObjectMeta: n.meta("production")})).To(Succeed())
 		Expect(n.as(ctx, "admin", "maintenance", "on", "hub")).Error().NotTo(HaveOccurred())
 		for _, command := range []string{"drain", "stop", "restart"} {
 			Expect(n.refusal(ctx, "admin", command, "survival-0")).To(And(

@@ -86,6 +86,8 @@ var _ = Describe("notify", func() {
 		Expect(env.Client.Get(ctx, key, deployment)).To(Succeed())
 		Expect(env.Client.Create(ctx, &corev1.Pod{ObjectMeta: meta("notify"), Spec: deployment.Spec.Template.Spec})).To(Succeed())
 
+		// A Network without a group has no heartbeat.
+		Expect(statusGroup(ctx, env.Client, namespace, "hub", 0)).Error().NotTo(HaveOccurred())
 		Eventually(func() (string, error) { return spawnery(ctx, namespace, "status", "--as", account) }, actionTimeout).Should(ContainSubstring("production"))
 		start(ctx)
 		Eventually(received, actionTimeout).Should(gbytes.Say(`(?s)POST /DISCORD .*the notifier has started.*GET /HEARTBEAT`))

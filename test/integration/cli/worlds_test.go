@@ -63,6 +63,7 @@ var _ = Describe("wake, stop and start", func() {
 	var n actionNetwork
 	BeforeEach(func(ctx SpecContext) {
 		n = newActionNetwork(ctx, env.Namespace(GinkgoTB()))
+		n.addNetwork(ctx)
 		n.patch(ctx, n.survival(ctx), `{"spec":{"replicas":3,"sleep":{"afterSeconds":60},"stoppedOrdinals":[2]}}`)
 		n.observeWorlds(ctx, asleep, asleep, stopped)
 	})
