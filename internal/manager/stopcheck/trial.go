@@ -69,6 +69,6 @@ func Refusal(object string, err error) (Problem, error) {
 		reason = v1alpha1.ReasonPodRefused
 	}
 	return Problem{Reason: reason, Message: fmt.Sprintf(
-		"a dry run shows that the API server refuses %s, so running worlds are kept: %s", object, shorten.Bytes(err.Error(), maxQuote),
+		"a dry run of %s has failed, so running worlds are kept: %s", object, shorten.Bytes(err.Error(), maxQuote),
 	)}, nil
 }
