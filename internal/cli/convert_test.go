@@ -56,6 +56,15 @@ func TestTheStepsAreFewPlainCommandsThatMigrateAccepts(t *testing.T) {
 	}
 }
 
+func TestConvertSaysThatAFloatingTagGetsItsJavaLocked(t *testing.T) {
+	for tag, want := range map[string]bool{"": true, ":stable": true, ":java21": false} {
+		printed, err := runCommand(t, "convert -", `services: {mc: {image: "itzg/minecraft-server`+tag+`", environment: {EULA: "true"}}}`)
+		if err != nil || strings.Contains(printed, "newest Java") != want {
+			t.Errorf("tag %q: want a note on Java: %t, got %v:\n%s", tag, want, err, printed)
+		}
+	}
+}
+
 func TestConvertPrintsNothingIfItStops(t *testing.T) {
 	for arguments, want := range map[string]string{
 		"":                      "FILE is missing",

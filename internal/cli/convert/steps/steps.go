@@ -72,9 +72,13 @@ func (w Writer) Instructions() Instructions {
 	for _, folder := range w.Folders() {
 		flags = append(flags, "--folder", folder)
 	}
+	var java string
+	if slices.ContainsFunc(w.Worlds, func(world translate.World) bool { return world.JavaImage != "" }) {
+		java = "The image's tag follows the newest Java, which can break mods, so migrate locks it to the Java of the running server. "
+	}
 	in.Move = slices.Concat(in.Move, byHand(w.TasksBefore()), []Step{
-		{"Move the server. The manifest must be in " + ManifestFile + ", with any edits that you have made. To only run the checks and see the plan, add --dry-run. " +
-			"To be asked before the downtime starts, omit --yes.", w.Migrate(append(flags, "--yes")...)},
+		{"Move the server. The manifest must be in " + ManifestFile + ", with any edits that you have made. " + java +
+			"To only run the checks and see the plan, add --dry-run. To be asked before the downtime starts, omit --yes.", w.Migrate(append(flags, "--yes")...)},
 		{Text: `Join the new server as your players do, and check your buildings and your inventory. After migrate has printed "Hand the claim over", ` +
 			"start the old server only with the steps to go back."},
 	}, byHand(w.TasksAfter()))
