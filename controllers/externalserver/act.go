@@ -14,6 +14,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/dryrun"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/owned"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/rejection"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
@@ -46,7 +47,7 @@ func (r *Reconciler) act(ctx context.Context, observed observation, decided plan
 		}
 	}
 	err := r.actOnPod(ctx, observed, decided.pod)
-	if kube.RejectionReason(err) == v1alpha1.ReasonNamespaceNotPrepared {
+	if rejection.Reason(err) == v1alpha1.ReasonNamespaceNotPrepared {
 		return result.Join(kube.OutcomeOfCreate(err), policy)
 	}
 	return result.Join(kube.OutcomeOfWrite(err, v1alpha1.ReasonPodRefused), policy)

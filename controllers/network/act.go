@@ -20,6 +20,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/rejection"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/objects/joinrules"
@@ -55,7 +56,7 @@ type actResult struct {
 func (d actResult) retryableErr() error {
 	var errs []error
 	for _, err := range []error{d.prepareErr, d.secretErr} {
-		if err != nil && kube.RejectionReason(err) == "" && !errors.Is(err, errNoCertificate) && !errors.Is(err, errUnmanaged) {
+		if err != nil && rejection.Reason(err) == "" && !errors.Is(err, errNoCertificate) && !errors.Is(err, errUnmanaged) {
 			errs = append(errs, err)
 		}
 	}
@@ -79,14 +80,14 @@ func (r *Reconciler) act(ctx context.Context, network *v1alpha1.Network, observe
 		acted.secretErr = r.ensureSecret(ctx, network, observed, podspec.BuildForwardingSecret)
 	}
 	acted.prepareErr = cmp.Or(acted.prepareErr, r.ensureSecret(ctx, network, observed, podspec.BuildTicketSecret))
-	if observed.volumesOverdue || kube.RejectionReason(acted.secretErr) != "" {
+	if observed.volumesOverdue || rejection.Reason(acted.secretErr) != "" {
 		acted.recheck = result.Soonest(acted.recheck, secretRetryInterval)
 	}
 	switch {
 	case acted.prepareErr == nil:
 	case errors.Is(acted.prepareErr, errNoCertificate):
 		acted.recheck = certificateRetryDelay
-	case errors.Is(acted.prepareErr, errUnmanaged), kube.RejectionReason(acted.prepareErr) != "":
+	case errors.Is(acted.prepareErr, errUnmanaged), rejection.Reason(acted.prepareErr) != "":
 		acted.recheck = result.Soonest(acted.recheck, kube.RejectedRetryDelay)
 	}
 	return acted

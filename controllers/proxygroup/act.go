@@ -18,6 +18,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/owned"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/rejection"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
@@ -144,7 +145,7 @@ func (r *Reconciler) create(ctx context.Context, group *v1alpha1.ProxyGroup, obs
 		if kube.IsRejected(err) {
 			r.writes.CancelCreate(group.UID, pod.Name)
 		}
-		if kube.RejectionReason(err) == v1alpha1.ReasonPodRefused && group.Spec.Expose.Type == v1alpha1.ExposeHostPort {
+		if rejection.Reason(err) == v1alpha1.ReasonPodRefused && group.Spec.Expose.Type == v1alpha1.ExposeHostPort {
 			err = fmt.Errorf("%w; expose.type HostPort needs a namespace that allows host ports: label namespace %s with "+
 				"pod-security.kubernetes.io/enforce=privileged, or choose another expose.type", err, group.Namespace)
 		}

@@ -17,6 +17,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims/live"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/rejection"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
@@ -166,7 +167,7 @@ func (r *Reconciler) releaseClaim(ctx context.Context, observed *observation, su
 	switch err := r.Client.Patch(ctx, released, patch, observed.Run.FieldOwner()); {
 	case err == nil:
 		return success, nil
-	case kube.RejectionReason(err) == "":
+	case rejection.Reason(err) == "":
 		return backuprun.Decision{}, fmt.Errorf("mark claim %s as restored: %w", released.Name, err)
 	default:
 		return backuprun.Decision{Phase: v1alpha1.RunRunning, Reason: v1alpha1.ReasonPermissionDenied, Recheck: releaseRetryDelay, Message: fmt.Sprintf(

@@ -15,6 +15,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/rejection"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
@@ -79,9 +80,9 @@ func resizeRejectedMessage(err error, claim *corev1.PersistentVolumeClaim) strin
 	message, _, _ := strings.Cut(err.Error(), "\n")
 	advice := "fix the cause; the operator retries every 30 seconds"
 	switch {
-	case kube.RejectionReason(err) == v1alpha1.ReasonQuotaExceeded:
+	case rejection.Reason(err) == v1alpha1.ReasonQuotaExceeded:
 		advice = "raise that quota"
-	case kube.RejectionReason(err) == v1alpha1.ReasonPermissionDenied:
+	case rejection.Reason(err) == v1alpha1.ReasonPermissionDenied:
 		advice = "grant the operator the RBAC permissions that its version requires"
 	case strings.Contains(message, "must support resize"):
 		advice = fmt.Sprintf("set allowVolumeExpansion: true on StorageClass %q if its storage supports volume expansion; "+

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/rejection"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan"
@@ -62,7 +63,7 @@ func rejectionReason(err error) string {
 	if errors.Is(err, kube.ErrNameTaken) {
 		return v1alpha1.ReasonServerNameTaken
 	}
-	switch reason := kube.RejectionReason(err); reason {
+	switch reason := rejection.Reason(err); reason {
 	case "", v1alpha1.ReasonNamespaceTerminating, v1alpha1.ReasonQuotaExceeded:
 		return reason
 	}

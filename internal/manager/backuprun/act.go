@@ -19,6 +19,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/rejection"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
@@ -152,7 +153,7 @@ func (d *Driver) cancelStart(ctx context.Context, run *Run, cause error) (Decisi
 		return Decision{}, errors.Join(cause, err)
 	}
 	decision := Block(v1alpha1.ReasonPodRefused, cause.Error())
-	switch kube.RejectionReason(cause) {
+	switch rejection.Reason(cause) {
 	case "":
 		return decision, cause
 	case v1alpha1.ReasonNamespaceNotPrepared:

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/rejection"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
@@ -64,7 +65,7 @@ func (a Adopter) Adopt(ctx context.Context, children ...client.Object) result.Ou
 		switch err := a.addReference(ctx, child); {
 		case err == nil:
 			logger.Info("Adopted an object that had no owner")
-		case RejectionReason(err) != "":
+		case rejection.Reason(err) != "":
 			logger.Error(err, "Could not adopt an object that has no owner")
 			continue
 		case IgnoreStale(err) != nil:

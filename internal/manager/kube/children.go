@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/rejection"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 )
 
@@ -45,7 +46,7 @@ const RejectedRetryDelay = 30 * time.Second
 // is reported and retried after a fixed delay, which is short while the namespace is being prepared.
 // Other errors are retried with backoff.
 func OutcomeOfCreate(err error) result.Outcome {
-	switch reason := RejectionReason(err); reason {
+	switch reason := rejection.Reason(err); reason {
 	case "":
 		return result.FromError(err)
 	case v1alpha1.ReasonNamespaceNotPrepared:
@@ -58,22 +59,22 @@ func OutcomeOfCreate(err error) result.Outcome {
 // OutcomeOfWrite converts the error from writing a child object into an Outcome. A rejected write
 // is retried after RejectedRetryDelay, and a transient error is retried with backoff. The Outcome
 // has the given reason if the name is taken, or if validation or admission refused the object. For
-// other rejections, such as an exceeded quota, the reason comes from RejectionReason.
+// other rejections, such as an exceeded quota, the reason comes from rejection.Reason.
 func OutcomeOfWrite(err error, reason string) result.Outcome {
-	rejection := RejectionReason(err)
+	rejected := rejection.Reason(err)
 	switch {
 	case errors.Is(err, ErrNameTaken), IsRefused(err):
 		return result.Wait(RejectedRetryDelay, reason, err.Error())
-	case rejection == "":
+	case rejected == "":
 		return result.FromError(err)
 	}
-	return result.Wait(RejectedRetryDelay, rejection, err.Error())
+	return result.Wait(RejectedRetryDelay, rejected, err.Error())
 }
 
 // IsRefused reports whether validation or admission has refused an object. A webhook's denial has the
 // code 400 unless it sets another (k8s.io/apiserver v0.37.2, pkg/admission/plugin/webhook/errors).
 func IsRefused(err error) bool {
-	return RejectionReason(err) == v1alpha1.ReasonPodRefused || apierrors.IsBadRequest(err)
+	return rejection.Reason(err) == v1alpha1.ReasonPodRefused || apierrors.IsBadRequest(err)
 }
 
 // CreateChild creates child. If the name is taken, it reads the existing object into child, using

@@ -15,6 +15,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/leaderfence"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/rejection"
 )
 
 func forbidden(message string) error {
@@ -43,7 +44,7 @@ func TestRejectionReason(t *testing.T) {
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
-			if got := RejectionReason(test.err); got != test.want {
+			if got := rejection.Reason(test.err); got != test.want {
 				t.Errorf("reason = %q, want %q", got, test.want)
 			}
 		})

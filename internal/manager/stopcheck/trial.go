@@ -13,7 +13,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/dryrun"
-	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/rejection"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
@@ -61,10 +61,13 @@ func agentImage(pod *corev1.Pod) string {
 
 // Refusal describes the error of a dry run. It returns the error itself if that is no refusal.
 func Refusal(object string, err error) (Problem, error) {
-	if !dryrun.IsRefusal(err) {
-		return Problem{}, kube.Wrap(err, "submit %s as a dry run", object)
+	if err == nil {
+		return Problem{}, nil
 	}
-	reason := kube.RejectionReason(err)
+	if !dryrun.IsRefusal(err) {
+		return Problem{}, fmt.Errorf("submit %s as a dry run: %w", object, err)
+	}
+	reason := rejection.Reason(err)
 	if reason == "" || reason == v1alpha1.ReasonNamespaceNotPrepared {
 		reason = v1alpha1.ReasonPodRefused
 	}
