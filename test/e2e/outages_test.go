@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -214,11 +215,17 @@ var plannedChanges = []trialPlan{{
 // and no row expects a particular reason.
 var _ = Describe("Outages that a bot sees", Label("monitoring", slowLabel, ownTargetLabel), func() {
 	It("reach status, Prometheus and a webhook, and planned changes do not", func(ctx SpecContext) {
+		chosen, err := regexp.Compile(os.Getenv("OUTAGES"))
+		Expect(err).NotTo(HaveOccurred(), "OUTAGES must be a regular expression")
+		plans := slices.DeleteFunc(slices.Concat(outagesWithProxy, outagesWithoutProxy, plannedChanges), func(plan trialPlan) bool {
+			return !chosen.MatchString(plan.namespace)
+		})
+		Expect(plans).NotTo(BeEmpty(), "OUTAGES matches no case")
 		Expect(os.RemoveAll(trialEvidence)).To(Succeed())
 		sessions := startFakeSessionServer(ctx)
 		turnOnMetrics(ctx)
 		reports := watchReports(ctx, startPrometheus(ctx, "15s"))
-		trials := newTrials(ctx, reports, sessions, slices.Concat(outagesWithProxy, outagesWithoutProxy, plannedChanges))
+		trials := newTrials(ctx, reports, sessions, plans)
 
 		By("starting the networks and their notifiers")
 		var starting errgroup.Group
