@@ -22,6 +22,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/worldmark"
 )
 
 // endlessCopy replaces a copy with one that holds its lock and never gets its input.
@@ -48,7 +49,8 @@ func TestBackupCreatesRepositoryAndRestoreReturnsTheFiles(t *testing.T) {
 		t.Errorf("result = %+v, want a full ID, 5 files and 21 bytes", made)
 	}
 	restored, got := f.restore()
-	made.AddedBytes = 0
+	// Only a backup reports these.
+	made.AddedBytes, made.Content = 0, worldmark.Content{}
 	if diff := cmp.Diff(made, restored) + cmp.Diff(want, got); diff != "" {
 		t.Errorf("restore (-want +got):\n%s", diff)
 	}
