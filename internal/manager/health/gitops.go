@@ -29,7 +29,7 @@ func OfServerGroup(group *v1alpha1.ServerGroup, servers []v1alpha1.Server) Group
 		members, report := serverGroup{ServerGroup: group, now: now}, Report{}
 		for i := range servers {
 			if server := &servers[i]; server.Status.Phase != "" {
-				members.servers, report[server] = append(members.servers, server), ofServer(server)
+				members.servers, report[server] = append(members.servers, server), ofServer(server, now)
 			}
 		}
 		return members.assess(report)

@@ -71,7 +71,7 @@ func Assess(objects Objects, now time.Time) Report {
 		server := &objects.Servers[i]
 		group := key{server.Namespace, server.Spec.GroupRef.Name}
 		servers[group] = append(servers[group], server)
-		report[server] = ofServer(server)
+		report[server] = ofServer(server, now)
 	}
 	for i := range objects.ServerGroups {
 		group := &objects.ServerGroups[i]

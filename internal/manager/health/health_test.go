@@ -141,6 +141,7 @@ func TestNormalOperationIsNoError(t *testing.T) {
 		"a status that lags":              world().has(9, unavailable).server("Ready", 9).with(func(s *scene) { *s.hub.Status.ReadyReplicas = 0 }),
 		"a retired world":                 world().has(60, unavailable).server("Retiring", 99).with(func(s *scene) { s.Servers[0].Spec.RetireReason = "Manual" }),
 		"a backup before an update":       world().has(4, unavailable, "StartBlocked True ServerNotAccepted").server("Pending", 4, "Accepted False ImageAwaitsBackup"),
+		"a start after a files command":   world().has(0, unavailable, "StartBlocked True ServerNotAccepted").server("Pending", 0, "Accepted False ClaimInUse"),
 		"a scale-up that awaits a node":   lobby().has(4, unavailable, "StartBlocked True Unschedulable").server("Ready", 99).server("Pending", 4),
 		"a scale-up from zero":            lobby().has(4, atMinimum, "StartBlocked True Unschedulable").server("Pending", 4),
 		"a volume that is being attached": world().has(1, unavailable, "StartBlocked True VolumesNotMounted").server("Pending", 2),
@@ -192,6 +193,7 @@ func TestEachCauseIsReportedOnce(t *testing.T) {
 		"Outage hub ServiceRefused":  world().has(0, "Accepted False ServiceRefused").server("Ready", 9).with(func(s *scene) { s.hub.Spec.Expose.Type = "NodePort" }),
 		"Outage hub LoadBalancerPending": world().has(2, "AddressAssigned False LoadBalancerPending").
 			with(func(s *scene) { s.hub.Spec.Expose.Type = "LoadBalancer" }),
+		"Error hub-0 ClaimInUse":    world().has(1, unavailable).server("Pending", 1, "Accepted False ClaimInUse"),
 		"Outage edge Unavailable":   lobby().noProxy(since(2, unavailable)),
 		"Outage edge Unschedulable": lobby().noProxy(since(0, unavailable), since(0, "StartBlocked True Unschedulable")),
 		"Outage edge NoAddress":     lobby().with(func(s *scene) { s.edge.Spec.Expose.Type, s.edge.Status.Address = "LoadBalancer", "" }),

@@ -23,12 +23,17 @@ type serverGroup struct {
 	now     time.Time
 }
 
+// handOverLimit is how long a Server may wait for the pod that used its claim before, such as that of a files command.
+const handOverLimit = time.Minute
+
 // ofServer leaves out a server that is Terminating, because it keeps the conditions of its last phase.
-func ofServer(server *v1alpha1.Server) []Problem {
+func ofServer(server *v1alpha1.Server, now time.Time) []Problem {
 	if server.Status.Phase == v1alpha1.ServerTerminating {
 		return nil
 	}
-	return ofConditions(server.Status.Conditions)
+	problems := ofConditions(server.Status.Conditions)
+	softenWait(problems, server.Status.Conditions, handOverLimit, now)
+	return problems
 }
 
 // assess returns the group's problems, and adjusts those that the report has for its Servers.

@@ -25,7 +25,7 @@ type Entry struct {
 	// Temporary marks a problem that often ends without a user's action, for example when a Network is
 	// applied together with its groups, an autoscaler adds a node, or storage is slow.
 	Temporary bool
-	// Waits marks an Error that is only a Warning at first, because a group that scales up often has it.
+	// Waits marks an Error that is only a Warning at first, because it often ends by itself.
 	Waits bool
 	// Explains ranks the Errors that can explain an outage. The greatest is the most specific, and 0 explains none.
 	Explains int
@@ -290,7 +290,7 @@ func serverConditions() []Entry {
 		isFalse(v1alpha1.ReasonClaimNotRetained, Error, "The claim in `storage.existingClaims` would be deleted with its owner or its Helm release, "+
 			"so no new pod mounts the claim. The message names the owner and the remedy."),
 		isFalse(v1alpha1.ReasonClaimNotUsable, Error, "The claim in `storage.existingClaims` is Lost, has `volumeMode: Block`, or is not bound to the volume in its `spec.volumeName`."),
-		isFalse(v1alpha1.ReasonClaimInUse, Error, "Another server uses the claim, or another pod can write to a claim in `storage.existingClaims`. The message names the pod."),
+		isFalse(v1alpha1.ReasonClaimInUse, Error, "Another server uses the claim, or another pod can write to a claim in `storage.existingClaims`. The message names the pod.").waits(),
 		isFalse(v1alpha1.ReasonClaimBeingBackedUp, Warning, "A Backup is copying the world. The server starts when the copy has ended or the Backup is deleted."),
 		isFalse(v1alpha1.ReasonClaimNotRestored, Warning, "The claim was created by a Restore that has not succeeded yet. The server starts when the Restore succeeds."),
 		isFalse(v1alpha1.ReasonVersionHeld, Error, "The group's new `VERSION` is not yet approved for existing worlds, or the pod's version check has blocked the start."),
