@@ -7,7 +7,9 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 )
@@ -57,6 +59,23 @@ func TestOwnFailureIsNoEviction(t *testing.T) {
 	} {
 		if got, _ := podState(ended, roundInfo{}); got != want {
 			t.Errorf("state = %v, want %v", got, want)
+		}
+	}
+}
+
+func TestShortRoundIsNoCrashWithoutTheAgentsLastReport(t *testing.T) {
+	server := &v1alpha1.Server{Status: v1alpha1.ServerStatus{ReadySince: &metav1.Time{Time: now.Add(-time.Second)}}}
+	for message, want := range map[string]phase.Pod{
+		"":                                   phase.PodGameExited,
+		serverspec.RoundEnded:                phase.PodFinished,
+		`{"log":{}}` + serverspec.RoundEnded: phase.PodFinished,
+	} {
+		ended := pod(gameExits(0, "Completed"))
+		ended.Status.Phase = corev1.PodSucceeded
+		ended.Status.InitContainerStatuses[1].State = terminated(0, "Completed")
+		ended.Status.InitContainerStatuses[1].State.Terminated.Message = message
+		if got, detail := podState(ended, roundInfoOf(server, &observation{pod: ended})); got != want {
+			t.Errorf("with the message %q, state = %v (%q), want %v", message, got, detail, want)
 		}
 	}
 }

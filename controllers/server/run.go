@@ -65,7 +65,7 @@ func roundInfoOf(server *v1alpha1.Server, observed *observation) roundInfo {
 	return roundInfo{
 		readySince:    model.FromAPITime(server.Status.ReadySince),
 		readyRestarts: server.Status.ReadyRestartCount,
-		ended:         server.Spec.Ordinal == nil && observe.RoundEnded(observed.agent, &server.Status),
+		ended:         server.Spec.Ordinal == nil && (observe.RoundEnded(observed.agent, &server.Status) || podstatus.EndedRound(observed.pod)),
 		crashReported: observed.crashEvidence().CrashReported(),
 		keepsPod:      observed.prospect.Obstacle(ordinals.ForExit) != "",
 	}

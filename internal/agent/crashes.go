@@ -37,7 +37,7 @@ func (a *Agent) watchCrashes(ctx context.Context) {
 	}
 }
 
-// writeTerminationMessage leaves the errors in the pod's status, and whether the kubelet stopped the game.
+// writeTerminationMessage leaves the errors in the pod's status, and why the game has stopped.
 // The agent of an Ephemeral server is stopped right after its game, so its last report may not reach the manager.
 func (a *Agent) writeTerminationMessage(files *crashfiles.Reader) error {
 	var message []byte
@@ -45,7 +45,11 @@ func (a *Agent) writeTerminationMessage(files *crashfiles.Reader) error {
 	if found := files.Scan(a.clock.Now()); found != nil {
 		message, err = protojson.Marshal(found)
 	}
-	if last, _ := a.snapshot(); last.stopping {
+	last, _ := a.snapshot()
+	if last.overrides.RoundEnded {
+		message = append(message, serverspec.RoundEnded...)
+	}
+	if last.stopping {
 		message = append(message, serverspec.StoppedByKubelet...)
 	}
 	if len(message) == 0 || a.cfg.TerminationLog == "" {

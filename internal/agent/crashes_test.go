@@ -11,6 +11,7 @@ import (
 	"testing/fstest"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/agent/pluginapi"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 )
 
@@ -103,4 +104,17 @@ func (p *pod) terminationMessage() string {
 		return last != ""
 	}, &last)
 	return last
+}
+
+func TestTerminationMessageHasTheEndOfARound(t *testing.T) {
+	p := newPod(t)
+	game := p.startGame(p.gameSettings())
+	p.startAgent()
+	p.waitForReady()
+	p.mustCallPluginAPI("POST", pluginapi.RoundEndPath, "")
+	game.Stop()
+	<-game.Done()
+	if message := p.terminationMessage(); message != serverspec.RoundEnded {
+		t.Errorf("termination message = %q, want %q", message, serverspec.RoundEnded)
+	}
 }

@@ -77,6 +77,9 @@ const (
 	TerminationLog = "/dev/termination-log"
 )
 
+// RoundEnded follows the game's errors in the agent's termination message if a plugin has ended the round.
+const RoundEnded = "\nRoundEnded"
+
 // StoppedByKubelet ends the agent's termination message if the game's preStop hook has run.
 const StoppedByKubelet = "\nStoppedByKubelet"
 

@@ -149,7 +149,7 @@ func TestOldestLinesAndThoseOfDeletedGroupsExpire(t *testing.T) {
 
 func TestTerminationMessageKeepsItsCrashReportAfterThePreStopHook(t *testing.T) {
 	evidence := evidenceOf(corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{FinishedAt: end}})
-	message := protojson.Format(reportAt(end.Time).GetGameErrors()) + serverspec.StoppedByKubelet
+	message := protojson.Format(reportAt(end.Time).GetGameErrors()) + serverspec.RoundEnded + serverspec.StoppedByKubelet
 	evidence.Pod.Status.InitContainerStatuses = []corev1.ContainerStatus{
 		{Name: naming.ContainerAgent, State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: message}}},
 	}

@@ -230,7 +230,7 @@ func (e Evidence) between(from, to time.Time) traces {
 func (e Evidence) gameErrors() *agentv1alpha1.GameErrors {
 	if agent := podstatus.Container(e.Pod.Status.InitContainerStatuses, naming.ContainerAgent); agent != nil && agent.State.Terminated != nil {
 		var last agentv1alpha1.GameErrors
-		message := strings.TrimSuffix(agent.State.Terminated.Message, serverspec.StoppedByKubelet)
+		message := strings.TrimSuffix(strings.TrimSuffix(agent.State.Terminated.Message, serverspec.StoppedByKubelet), serverspec.RoundEnded)
 		err := protojson.UnmarshalOptions{DiscardUnknown: true}.Unmarshal([]byte(message), &last)
 		if err == nil && agent.State.Terminated.ExitCode == 0 {
 			return &last

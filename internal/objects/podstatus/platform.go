@@ -70,3 +70,14 @@ func DescribeEnd(pod *corev1.Pod) string {
 	return strings.TrimRight(cmp.Or(pod.Status.Message, Condition(pod, corev1.DisruptionTarget).Message, pod.Status.Reason,
 		"the pod's containers were stopped or lost by the node; see the pod's events"), ". ")
 }
+
+// EndedRound reports whether the agent has exited after the end of a round. This is the only trace of a
+// round that ended while the manager was unreachable. pod may be nil.
+func EndedRound(pod *corev1.Pod) bool {
+	if pod == nil {
+		return false
+	}
+	agent := Container(pod.Status.InitContainerStatuses, naming.ContainerAgent)
+	return agent != nil && agent.State.Terminated != nil &&
+		strings.HasSuffix(strings.TrimSuffix(agent.State.Terminated.Message, serverspec.StoppedByKubelet), serverspec.RoundEnded)
+}
