@@ -134,7 +134,7 @@ func (t *outageTrial) judgeView(v ownerView) error {
 	return nil
 }
 
-// judgeHistory runs after all trials, so that it also finds reports that came late.
+// judgeHistory runs after all trials of a wave, so that it also finds reports that came late.
 func (t *outageTrial) judgeHistory() error {
 	if !t.planned && !t.onlyHeartbeat {
 		if v := t.reports.latest(t.namespace); !v.isClear() || len(v.reasons("Error")) != 1 || len(v.reasons("Resolved")) != 1 {

@@ -5,6 +5,7 @@
 package e2e
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 	"os"
@@ -211,6 +212,34 @@ var plannedChanges = []trialPlan{{
 	repair: []trialStep{runs("kubectl delete joinrule planned")},
 }, plannedImport}
 
+// maxTrialsAtOnce leaves CPU time for the pods on two cores. With 32 networks, the node's own programs take it all.
+const maxTrialsAtOnce = 16
+
+// runWave starts networks, and then breaks and repairs them side by side.
+func runWave(ctx context.Context, trials []*outageTrial) {
+	By("starting the networks and their notifiers")
+	var starting errgroup.Group
+	starting.SetLimit(5)
+	for _, t := range trials {
+		starting.Go(func() error {
+			t.check(ctx, "setup", t.setUp(ctx))
+			return nil
+		})
+	}
+	Expect(starting.Wait()).To(Succeed())
+
+	By("breaking and repairing them")
+	var running sync.WaitGroup
+	for _, t := range trials {
+		if len(t.failures) == 0 {
+			running.Go(func() { t.run(ctx) })
+			// This spreads the starts of pods, which share two cores.
+			time.Sleep(2 * time.Second)
+		}
+	}
+	running.Wait()
+}
+
 // This spec needs the cluster of `make e2e-outages`. Only the bot decides whether a network is down,
 // and no row expects a particular reason.
 var _ = Describe("Outages that a bot sees", Label("monitoring", slowLabel, ownTargetLabel), func() {
@@ -227,35 +256,27 @@ var _ = Describe("Outages that a bot sees", Label("monitoring", slowLabel, ownTa
 		reports := watchReports(ctx, startPrometheus(ctx, "15s"))
 		trials := newTrials(ctx, reports, sessions, plans)
 
-		By("starting the networks and their notifiers")
-		var starting errgroup.Group
-		starting.SetLimit(5)
-		for _, t := range trials {
-			starting.Go(func() error {
-				t.check(ctx, "setup", t.setUp(ctx))
-				return nil
-			})
+		// Alternating spreads the networks with a proxy, which have more pods, over the waves.
+		waves := make([][]*outageTrial, (len(trials)+maxTrialsAtOnce-1)/maxTrialsAtOnce)
+		for i, t := range trials {
+			waves[i%len(waves)] = append(waves[i%len(waves)], t)
 		}
-		Expect(starting.Wait()).To(Succeed())
-
-		By("breaking and repairing them")
-		var running sync.WaitGroup
-		for _, t := range trials {
-			if len(t.failures) == 0 {
-				running.Go(func() { t.run(ctx) })
-				// This spreads the starts of pods, which share two cores.
-				time.Sleep(time.Second)
+		rows := map[*outageTrial]string{}
+		for _, wave := range waves {
+			runWave(ctx, wave)
+			for _, t := range wave {
+				t.check(ctx, "end", t.judgeHistory())
+				rows[t] = t.row()
+				kubectl(ctx, "delete", "namespace", t.namespace, "--wait=false", "--ignore-not-found")
 			}
 		}
-		running.Wait()
 
 		var text strings.Builder
 		table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
 		_, _ = fmt.Fprintln(table, trialColumns)
 		failures := reports.failures()
 		for _, t := range trials {
-			t.check(ctx, "end", t.judgeHistory())
-			_, _ = fmt.Fprintln(table, t.row())
+			_, _ = fmt.Fprintln(table, rows[t])
 			failures = append(failures, t.failures...)
 		}
 		Expect(table.Flush()).To(Succeed())
