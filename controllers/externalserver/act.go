@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 
+	corev1 "k8s.io/api/core/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -16,6 +17,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/owned"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/rejection"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
@@ -24,16 +26,26 @@ func (r *Reconciler) tryNextPod(ctx context.Context, observed observation, decid
 	if !decided.update {
 		return decided, result.Continue()
 	}
-	pod, err := podspec.BuildExternalPod(observed.Network, observed.external, r.Image)
-	if err == nil {
-		err = dryrun.AfterStop(dryrun.Create(ctx, r.Client, pod), observed.pod)
-	}
+	err := r.submitNextPod(ctx, observed)
 	if err == nil {
 		return decided, result.Continue()
 	}
 	decided.pod = keep
 	err = fmt.Errorf("pod %s is kept, because a dry run of the next pod has failed: %w", observed.pod.Name, err)
 	return decided, kube.OutcomeOfWrite(err, v1alpha1.ReasonPodRefused)
+}
+
+// submitNextPod reads the old pod live, because a cached one has no resources to free in a quota.
+func (r *Reconciler) submitNextPod(ctx context.Context, observed observation) error {
+	next, err := podspec.BuildExternalPod(observed.Network, observed.external, r.Image)
+	if err != nil {
+		return err
+	}
+	old, err := observe.Get[corev1.Pod](ctx, r.Live, "pod", client.ObjectKeyFromObject(observed.pod))
+	if err != nil {
+		return err
+	}
+	return dryrun.AfterStop(dryrun.Create(ctx, r.Client, next), old)
 }
 
 // act applies the plan. A policy that cannot be written is reported and does not block the pod.

@@ -205,6 +205,19 @@ var _ = Describe("An ExternalServer", Label("network"), func() {
 		Expect(budget().Spec.MinAvailable.IntVal).To(BeZero())
 	})
 
+	DescribeTable("counts the room that its old pod frees in a quota", func(request string, fits bool) {
+		startExternal()
+		full := corev1.ResourceList{corev1.ResourceRequestsMemory: *get[corev1.Pod](moddedPod).Spec.Containers[0].Resources.Requests.Memory()}
+		f.admission.createQuota("full", full, full)
+		f.admission.waitForRefusal(newProbePod(), "quota")
+		edit("production", func(network *v1alpha1.Network) {
+			requests := corev1.ResourceList{corev1.ResourceMemory: *quantity(request)}
+			network.Spec.Defaults = &v1alpha1.NetworkDefaults{AgentResources: &corev1.ResourceRequirements{Requests: requests}}
+		})
+		f.reconcile(externalKind, modded)
+		Expect(f.isDeleted(&corev1.Pod{}, moddedPod)).To(Equal(fits))
+	}, Entry("for a smaller pod", "10Mi", true), Entry("for a larger pod", "1Gi", false))
+
 	It("moves its players off a cordoned node, and has a new pod after the deadline", func() {
 		startExternal()
 		before := get[corev1.Pod](moddedPod)
