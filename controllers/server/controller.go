@@ -30,6 +30,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/manager/stopcheck"
 	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 	"github.com/spawnery/spawnery-operator/internal/objects/crashes"
 )
@@ -112,7 +113,7 @@ type Reconciler struct {
 	recordedCrashes syncmap.Map[types.UID, crashes.Record]
 	crashWrites     sync.Mutex
 	// trials has the latest dry run of each Server's next pod.
-	trials syncmap.Map[types.UID, trial]
+	trials syncmap.Map[types.UID, stopcheck.Trial]
 	// finalPods has an entry for each pod of a world or a hung game that is being deleted.
 	finalPods syncmap.Map[types.UID, *corev1.Pod]
 }

@@ -4,7 +4,6 @@ package server
 
 import (
 	"context"
-	"time"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
@@ -13,13 +12,6 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
-// trial is a dry run of a world's next pod.
-type trial struct {
-	podHash string
-	at      time.Time
-	refusal stopcheck.Problem
-}
-
 // observeProspect reads whether a world could come back in a new pod. It submits that pod as a dry run
 // only while this controller may replace the old one, and at most once a minute for each spec.
 func (r *Reconciler) observeProspect(ctx context.Context, server *v1alpha1.Server, observed *observation) (ordinals.Prospect, error) {
@@ -27,14 +19,13 @@ func (r *Reconciler) observeProspect(ctx context.Context, server *v1alpha1.Serve
 	_, exited := podstatus.FinalExit(observed.pod, podstatus.Container(observed.pod.Status.ContainerStatuses, naming.ContainerServer))
 	if (exited || observed.gameHangs()) && observed.pod.DeletionTimestamp == nil {
 		observer.Try = func(ctx context.Context, next stopcheck.Replacement) (stopcheck.Problem, error) {
-			last, tried := r.trials.Get(server.UID)
-			if tried && last.podHash == observed.podHash && observed.now.Sub(last.at) < stopcheck.RetryInterval {
-				return last.refusal, nil
+			if last, _ := r.trials.Get(server.UID); last.Holds(observed.podHash, observed.now) {
+				return last.Refusal, nil
 			}
 			next.OperatorImage = r.Image
 			refusal, err := next.Try(ctx, r.Client, r.Live)
 			if err == nil {
-				r.trials.Set(server.UID, trial{observed.podHash, observed.now, refusal})
+				r.trials.Set(server.UID, stopcheck.Trial{Server: server.Name, PodHash: observed.podHash, At: observed.now, Refusal: refusal})
 			}
 			return refusal, err
 		}

@@ -34,6 +34,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/manager/stopcheck"
 	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
@@ -107,7 +108,7 @@ type Reconciler struct {
 	// boostRefusals delays the next attempt to write a scheduled boost.
 	boostRefusals syncmap.Map[types.UID, boosting.Refusals]
 	// trials has the latest dry run of each Persistent group.
-	trials syncmap.Map[types.UID, trial]
+	trials syncmap.Map[types.UID, stopcheck.Trial]
 	// consolidation stores, for each group, the timers that delay a consolidation (retiring a
 	// server with few players). They exist only in memory. A new leader restarts them, so a leader
 	// change can delay a consolidation but never make it happen earlier.

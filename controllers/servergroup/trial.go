@@ -5,7 +5,6 @@ package servergroup
 import (
 	"context"
 	"slices"
-	"time"
 
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
@@ -19,13 +18,6 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/stopcheck"
 )
 
-// trial is the latest dry run of a world's next Server and pod.
-type trial struct {
-	server, podHash string
-	at              time.Time
-	refusal         stopcheck.Problem
-}
-
 // tryNextPod lets a plan stop a world only right after a dry run of that world's next pod has passed.
 func (p *persistent) tryNextPod(ctx context.Context, decided plan.Plan) string {
 	observed := p.observed
@@ -33,46 +25,59 @@ func (p *persistent) tryNextPod(ctx context.Context, decided plan.Plan) string {
 		return ""
 	}
 	last, _ := p.r.trials.Get(p.group.UID)
-	if !last.refusal.Found() || !last.holds(*observed) || p.runningWorld(last.server) == nil {
-		server := p.worldToTry(decided, last)
-		if server == nil {
-			return ""
-		}
+	if last.Refusal.Found() && last.Holds(observed.podHash, observed.now) && p.runningWorld(last.Server) != nil {
+		return p.waitAfter(last)
+	}
+	for _, server := range p.worldsToTry(decided, last) {
 		refusal, err := p.try(ctx, server)
 		if err != nil {
 			p.trialOutcome = result.Retry(err)
 			return "the API server has not answered a dry run of the next pod"
 		}
-		last = trial{server.Name, observed.podHash, observed.now, refusal}
+		last = stopcheck.Trial{Server: server.Name, PodHash: observed.podHash, At: observed.now, Refusal: refusal}
 		p.r.trials.Set(p.group.UID, last)
-	}
-	if last.refusal.Found() {
-		p.trialOutcome = result.Wait(last.at.Add(stopcheck.RetryInterval).Sub(observed.now), last.refusal.Reason, last.refusal.Message)
-	}
-	return last.refusal.Message
-}
-
-// holds reports whether the result is recent, and about the current spec.
-func (t trial) holds(observed observation) bool {
-	return t.podHash == observed.podHash && observed.now.Sub(t.at) < stopcheck.RetryInterval
-}
-
-// worldToTry returns the Server whose replacement needs a dry run now, or nil.
-func (p *persistent) worldToTry(decided plan.Plan, last trial) *v1alpha1.Server {
-	for _, stop := range slices.Concat(decided.Remove, decided.Retire) {
-		if server := p.runningWorld(stop.Name); server != nil {
-			return server
+		if refusal.Found() {
+			return p.waitAfter(last)
 		}
 	}
+	return ""
+}
+
+// waitAfter schedules the next dry run, and returns the refusal's message.
+func (p *persistent) waitAfter(refused stopcheck.Trial) string {
+	p.trialOutcome = result.Wait(refused.At.Add(stopcheck.RetryInterval).Sub(p.observed.now), refused.Refusal.Reason, refused.Refusal.Message)
+	return refused.Refusal.Message
+}
+
+// worldsToTry returns the Servers whose replacements need a dry run now.
+func (p *persistent) worldsToTry(decided plan.Plan, last stopcheck.Trial) []*v1alpha1.Server {
+	var stopped []*v1alpha1.Server
+	for _, stop := range slices.Concat(decided.Remove, decided.Retire) {
+		if server := p.runningWorld(stop.Name); server != nil {
+			stopped = append(stopped, server)
+		}
+	}
+	if len(stopped) > 0 {
+		return stopped
+	}
+	if server := p.sampleWorld(last); server != nil {
+		return []*v1alpha1.Server{server}
+	}
+	return nil
+}
+
+// sampleWorld returns a Server to try although the plan stops none, or nil.
+func (p *persistent) sampleWorld(last stopcheck.Trial) *v1alpha1.Server {
 	// A refusal may be the cause of Accepted=False, and commands must know. An edit is tried at once,
 	// because the rollout may wait for hours, until its owner is no longer watching.
-	recheck := last.refusal.Found() || !last.holds(*p.observed) && apimeta.IsStatusConditionFalse(p.group.Status.Conditions, v1alpha1.ConditionAccepted)
-	if server := p.runningWorld(last.server); server != nil && recheck {
+	recheck := last.Refusal.Found() ||
+		!last.Holds(p.observed.podHash, p.observed.now) && apimeta.IsStatusConditionFalse(p.group.Status.Conditions, v1alpha1.ConditionAccepted)
+	if server := p.runningWorld(last.Server); server != nil && recheck {
 		return server
 	}
 	for i := range p.observed.servers {
 		s := &p.observed.servers[i]
-		if !recheck && (s.Spec != model.SpecOld || last.podHash == p.observed.podHash) {
+		if !recheck && (s.Spec != model.SpecOld || last.PodHash == p.observed.podHash) {
 			continue
 		}
 		if server := p.runningWorld(s.Name); server != nil {

@@ -27,6 +27,18 @@ const RetryInterval = time.Minute
 // maxQuote leaves room for the rest of the message in an event and in status.startProblem.
 const maxQuote = 800
 
+// Trial is the result of a dry run of a world's next pod.
+type Trial struct {
+	Server, PodHash string
+	At              time.Time
+	Refusal         Problem
+}
+
+// Holds reports whether the result is recent, and about the spec with podHash.
+func (t Trial) Holds(podHash string, now time.Time) bool {
+	return t.PodHash == podHash && now.Sub(t.At) < RetryInterval
+}
+
 // Replacement is the next pod of a world.
 type Replacement struct {
 	Network *v1alpha1.Network

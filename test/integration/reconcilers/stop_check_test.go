@@ -187,6 +187,19 @@ var _ = Describe("The dry run before a world stops", Label("servergroup", "serve
 		Expect(f.get.terminatingServers()).To(ConsistOf(checkedWorld))
 	})
 
+	It("is made for each of two worlds that fall asleep together", func() {
+		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.Replicas = new(int32(2)) })
+		f.startServer("survival-1", 0)
+		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.Sleep.AfterSeconds = 60 })
+		f.clock.Step(2 * time.Minute)
+		f.reportAndReconcile(checkedWorld, 0)
+		f.reportAndReconcile("survival-1", 0)
+		runs.count = 0
+		f.reconcile(serverGroupKind, "survival")
+		Expect([]any{f.get.retireReason(checkedWorld), f.get.retireReason("survival-1")}).To(HaveEach(Not(BeEmpty())))
+		Expect(runs.count).To(Equal(2))
+	})
+
 	It("protects the world from a policy that is newer than its pod", func() {
 		f.admission.limitPodMemory()
 		Expect(checkRestart(f.Client)).To(MatchError(ContainSubstring("maximum memory usage")))
