@@ -26,6 +26,7 @@ func TestForcedHostMatchesBothNamesOfAnSRVRecord(t *testing.T) {
 		"dot":             survivalHost + ".",
 		"target":          survivalHost + "?_o=example.com%3A25565",
 		"target with dot": survivalHost + ".?_o=example.com%3A25565",
+		"Cloudflare":      cloudflarePrefix + survivalHost + ".?_o=example.com%3A25565",
 		"typed name":      "node.example.net.?_id=%&_o=" + survivalHost + ":25565\x00FORGE",
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -20,6 +20,27 @@ func forced(hosts ...string) []routing.ForcedHost {
 	return list
 }
 
+func TestCloudflareTargetMatchesTheOwnersName(t *testing.T) {
+	const generated = "_dc-srv.0a1b2c3d4e5f._minecraft._tcp."
+	all := forced("*.example.org", "smp.example.org", "*.smp.example.org", "*.duels.example.org", "example.net")
+	for host, want := range map[string]string{
+		generated + "smp.example.org":             "smp.example.org",
+		generated + "example.net":                 "example.net",
+		generated + "eu.smp.example.org":          "*.smp.example.org",
+		generated + "duels.example.org":           "*.duels.example.org",
+		generated + "smp.example.net":             "",
+		generated:                                 "",
+		"eu." + generated + "example.net":         "",
+		"_dc-srv.0a1b._sip._tcp.example.net":      "",
+		"_dc-srv._minecraft._tcp.example.net":     "",
+		"_dc-srv.a.b._minecraft._tcp.example.net": "",
+	} {
+		if got := strings.Join(routing.ForcedGroups(all, host), ","); got != want {
+			t.Errorf("ForcedGroups(%q) = %q, want %q", host, got, want)
+		}
+	}
+}
+
 func TestMostSpecificForcedHostWins(t *testing.T) {
 	all := forced("*.org", "*.example.org", "play.example.org", "*.play.example.org", "10.0.0.1")
 	for host, want := range map[string]string{
