@@ -114,6 +114,7 @@ func (i *Identifier) identifyDirect(ctx context.Context, in *incoming, mode logi
 	i.Sessions.SetRateLimit(int(limits.GetBurst()), int(limits.GetRequestsPerMinute()))
 	err = i.Login.Identify(ctx, client, login.Rules{
 		Mode: mode, Network: settings.GetNetwork(), From: in.from, OnMissingTicket: checkNewLogin,
+		OnOtherAddress:          func() error { return i.checkLoginRate(in) },
 		AcceptForwardingTickets: settings.GetAcceptForwardingTickets(),
 		Cluster:                 guard.ParseRanges(settings.GetClusterCidrs()),
 		Authenticate:            func(attempt func() guard.Outcome) error { return i.authenticate(ctx, in, attempt) },
@@ -163,11 +164,18 @@ func (i *Identifier) checkNewLogin(in *incoming) error {
 	if err := i.checkHost(in.handshake); err != nil {
 		return err
 	}
-	if wait := i.Rates.login(in.from, i.Store.Settings().GetRateLimits()); wait > 0 {
-		return i.rejectRateLimited(in, wait)
+	if err := i.checkLoginRate(in); err != nil {
+		return err
 	}
 	if i.Cordoned() && i.Store.Settings().GetRefuseWhileWithdrawn() {
 		return i.reject(in, messages.Text(messages.LoginReplaced), login.ErrReplaced)
+	}
+	return nil
+}
+
+func (i *Identifier) checkLoginRate(in *incoming) error {
+	if wait := i.Rates.login(in.from, i.Store.Settings().GetRateLimits()); wait > 0 {
+		return i.rejectRateLimited(in, wait)
 	}
 	return nil
 }

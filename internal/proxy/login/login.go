@@ -14,7 +14,6 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/go-logr/logr"
 	"github.com/google/uuid"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
@@ -135,9 +134,9 @@ type Rules struct {
 	Cluster guard.Ranges
 	// AcceptForwardingTickets is true while tickets may be signed with the forwarding secret alone.
 	AcceptForwardingTickets bool
-	// OnMissingTicket is called before authentication for a transferred client without a valid ticket. An
-	// error ends the login.
-	OnMissingTicket func() error
+	// OnMissingTicket is called for a transferred client without a valid ticket, and OnOtherAddress for
+	// one whose ticket is for another address. An error ends the login.
+	OnMissingTicket, OnOtherAddress func() error
 	// Authenticate applies the rate limit of the client's address. Within the limit it calls
 	// verify, which queries the session server. Otherwise it returns an error that ends the login.
 	Authenticate func(verify func() guard.Outcome) error
@@ -190,24 +189,9 @@ func (h *Handler) Identify(ctx context.Context, client *Client, rules Rules) err
 	}
 	client.ClaimedName = claimed.Name
 	if handshake.Intent == protocol.IntentTransfer {
-		if client.Ticket, err = h.transferTicket(ctx, conn, claimed.Name, rules); err != nil {
-			return err
-		}
+		return h.identifyTransferred(ctx, client, rules)
 	}
 	return h.resolveProfile(ctx, client, claimed.Name, rules)
-}
-
-// transferTicket returns the ticket of a transferred client. It returns nil and no error if the
-// client has no valid ticket and may log in normally.
-func (h *Handler) transferTicket(ctx context.Context, conn *protocol.Conn, name string, rules Rules) (*ticket.Ticket, error) {
-	redeemed, err := h.requestTicket(ctx, conn, name, rules)
-	if err != nil {
-		return nil, fmt.Errorf("requesting a ticket from %s: %w", name, err)
-	}
-	if redeemed == nil {
-		return nil, rules.OnMissingTicket()
-	}
-	return redeemed, nil
 }
 
 // resolveProfile sets the client's profile. In online mode the connection is encrypted even if the
@@ -248,39 +232,6 @@ func outcomeOf(ctx context.Context, err error) guard.Outcome {
 		return guard.Failed
 	}
 	return guard.NotFailed
-}
-
-// requestTicket requests and verifies the ticket of a transferred client. It returns nil for a
-// missing or invalid ticket, and an error only if the connection fails or the client violates the
-// protocol.
-func (h *Handler) requestTicket(ctx context.Context, conn *protocol.Conn, name string, rules Rules) (*ticket.Ticket, error) {
-	if err := conn.WritePacket(protocol.LoginCookieRequest, protocol.NewWriter().String(ticket.CookieKey).Bytes()); err != nil {
-		return nil, err
-	}
-	payload, err := readPacket(conn, protocol.LoginCookieResponse)
-	if err != nil {
-		return nil, err
-	}
-	log := logr.FromContextOrDiscard(ctx).WithValues("player", name, "from", rules.From.String())
-	cookie, err := protocol.ParseCookieResponse(payload)
-	if err != nil {
-		log.V(1).Info("ignoring an invalid transfer ticket", "cause", err.Error())
-		return nil, nil
-	}
-	if cookie.Key != ticket.CookieKey || cookie.Value == nil {
-		return nil, nil
-	}
-	bearer := ticket.Bearer{
-		Name: name, Address: rules.From, Cluster: rules.Cluster, Network: rules.Network, Authentication: rules.Mode.Authentication(),
-		FromOldProxy: rules.AcceptForwardingTickets,
-	}
-	redeemed, err := h.tickets.Redeem(ctx, cookie.Value, bearer)
-	if err != nil {
-		// Log at V(1), because any client can send any number of invalid tickets.
-		log.V(1).Info("ignoring an invalid transfer ticket", "cause", err.Error())
-		return nil, nil
-	}
-	return redeemed, nil
 }
 
 // RejectAny rejects a client of any version. It sends plain text, because very old clients ignore the

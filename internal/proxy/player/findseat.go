@@ -110,9 +110,7 @@ func (c *coordinator) findPreviousServer(ctx context.Context) *placement.Place {
 		c.stops.onLeft(name, 0)
 		return nil
 	}
-	// The player was already admitted, so an unknown answer keeps them there. A player who stayed on a
-	// server in maintenance may have nowhere else to go.
-	if access := c.groups.access(server.GetGroup(), name); access.Denied() && access.Obstacle != entrance.Maintenance {
+	if access := c.groups.access(server.GetGroup(), name); !c.mayRejoin(access) {
 		c.client.ChatInNextWorld(messages.Text(messages.Fallback, protocol.Plain(name), access.Reason))
 		return nil
 	}
@@ -127,6 +125,16 @@ func (c *coordinator) findPreviousServer(ctx context.Context) *placement.Place {
 	}
 	c.search.returningTo = name
 	return place
+}
+
+// mayRejoin reports whether a transferred player may return to their server. They were already admitted,
+// so an unknown answer keeps them there. A player who stayed on a server in maintenance may have nowhere
+// else to go. Neither applies to a client that may have stolen its ticket.
+func (c *coordinator) mayRejoin(access entrance.Access) bool {
+	if t := c.player.ticket; t != nil && t.Unproven {
+		return access.Granted()
+	}
+	return !access.Denied() || access.Obstacle == entrance.Maintenance
 }
 
 // findOrQueue makes one attempt to reserve a seat in the groups of request. It skips those in whose

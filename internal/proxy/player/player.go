@@ -147,8 +147,8 @@ func (p *Player) Location() Location { return p.location.get() }
 // Server returns the player's current server, or "" if there is none.
 func (p *Player) Server() string { return p.Location().Server }
 
-// Transferred reports whether the player joined with a valid transfer ticket.
-func (p *Player) Transferred() bool { return p.login.Ticket != nil }
+// Transferred reports whether the player joined with a valid transfer ticket that is proven to be theirs.
+func (p *Player) Transferred() bool { return p.login.Ticket != nil && !p.login.Ticket.Unproven }
 
 // JoinedAt returns when the player joined this proxy.
 func (p *Player) JoinedAt() time.Time { return p.joinedAt }

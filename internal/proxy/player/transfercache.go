@@ -22,8 +22,8 @@ const (
 )
 
 // TransferCache caches the tickets of the players that this proxy transferred. A client's ticket
-// can be lost, too large or rejected, for example behind a load balancer that changes the client's
-// address. If such a client returns, the cached Hops and Retries still prevent a transfer loop.
+// can be lost, too large or expired. If such a client returns, the cached Hops and Retries still
+// prevent a transfer loop.
 type TransferCache struct{ byID *lru.Cache } // uuid.UUID → *cachedTransfer
 
 type cachedTransfer struct {

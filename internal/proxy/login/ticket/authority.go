@@ -11,6 +11,8 @@ import (
 
 	"github.com/google/uuid"
 	"k8s.io/utils/clock"
+
+	"github.com/spawnery/spawnery-operator/internal/players/permissions"
 )
 
 const (
@@ -106,6 +108,43 @@ func (a *Authority) Seal(t Ticket) ([]byte, error) {
 
 // Redeem verifies a ticket and marks it as used, so that it is accepted only once.
 func (a *Authority) Redeem(ctx context.Context, sealed []byte, bearer Bearer) (*Ticket, error) {
+	t, err := a.verify(sealed, bearer)
+	if err != nil {
+		return nil, err
+	}
+	if !bearer.matchesAddress(t.Address) {
+		return nil, ErrOtherAddress
+	}
+	return a.use(ctx, t)
+}
+
+// Resume redeems a ticket from any address. The bearer must have logged in without the ticket, as the
+// player with this UUID.
+func (a *Authority) Resume(ctx context.Context, sealed []byte, bearer Bearer, player uuid.UUID) (*Ticket, error) {
+	t, err := a.verify(sealed, bearer)
+	if err != nil {
+		return nil, err
+	}
+	if t.Profile.ID != player {
+		return nil, ErrWrongBearer
+	}
+	if bearer.Authentication != permissions.Authenticated {
+		t.demote()
+	}
+	return a.use(ctx, t)
+}
+
+// demote removes what a thief could gain or destroy. The ticket gets a second ID, so that it stays
+// valid at the player's own address.
+func (t *Ticket) demote() {
+	t.ID, t.Unproven, t.Bypass = uuid.NewSHA1(t.ID, nil), true, Bypass{}
+	if t.Queue != nil {
+		t.Queue = &QueuePlace{Group: t.Queue.Group, Server: t.Queue.Server}
+	}
+}
+
+// verify checks all but the bearer's address and earlier uses.
+func (a *Authority) verify(sealed []byte, bearer Bearer) (*Ticket, error) {
 	t, err := open(a.acceptedKeys(bearer), sealed)
 	if err != nil {
 		return nil, err
@@ -120,7 +159,11 @@ func (a *Authority) Redeem(ctx context.Context, sealed []byte, bearer Bearer) (*
 	if !t.belongsTo(bearer) {
 		return nil, ErrWrongBearer
 	}
-	if !a.markUsedLocally(t, now) || !a.isFirstUse(ctx, t.ID) {
+	return t, nil
+}
+
+func (a *Authority) use(ctx context.Context, t *Ticket) (*Ticket, error) {
+	if !a.markUsedLocally(t, a.clock.Now()) || !a.isFirstUse(ctx, t.ID) {
 		return nil, ErrUsed
 	}
 	return t, nil
@@ -150,7 +193,7 @@ func (a *Authority) markUsedLocally(t *Ticket, now time.Time) bool {
 
 // isFirstUse reports whether no other proxy has redeemed the ticket. It returns true if that is
 // unknown, because transfers must work without a manager. The risk is small: the ticket is
-// short-lived, bound to an address and unused on this proxy.
+// short-lived, bound to an address or a login, and unused on this proxy.
 func (a *Authority) isFirstUse(ctx context.Context, id uuid.UUID) bool {
 	if a.networkUsed == nil {
 		return true

@@ -58,7 +58,9 @@ var (
 	// ErrTooLong means that the ticket claims to be valid for longer than Lifetime.
 	ErrTooLong = errors.New("the ticket's expiry time is too far in the future; check the clocks of the nodes")
 	// ErrWrongBearer means that the ticket does not match the client that presents it.
-	ErrWrongBearer = errors.New("the ticket was issued for another player, address or network")
+	ErrWrongBearer = errors.New("the ticket was issued for another player or network")
+	// ErrOtherAddress means that only the client's address does not match. See Authority.Resume.
+	ErrOtherAddress = errors.New("the ticket was issued for another address")
 	// ErrUsed means that the ticket was already redeemed.
 	ErrUsed = errors.New("the ticket was already used")
 )
@@ -101,6 +103,9 @@ type Ticket struct {
 	// ID and Expires are set by Seal.
 	ID      uuid.UUID
 	Expires time.Time
+	// Unproven is set by Resume if nothing shows that the client is the ticket's player. Such a ticket
+	// leads to a server, but grants nothing.
+	Unproven bool
 }
 
 // QueuePlace is a place in the queue of a group.
@@ -346,10 +351,10 @@ func (b Bearer) matchesAddress(address netip.Addr) bool {
 	return address == b.Address || guard.IsInternal(address, b.Cluster) && guard.IsInternal(b.Address, b.Cluster)
 }
 
-// belongsTo reports whether the ticket belongs to the bearer. A ticket from an offline login is not
-// valid in online mode.
+// belongsTo reports whether the ticket belongs to the bearer, apart from the address. A ticket from an
+// offline login is not valid in online mode.
 func (t *Ticket) belongsTo(b Bearer) bool {
-	return t.Network == b.Network && b.matchesAddress(t.Address) && t.Authentication == b.Authentication &&
+	return t.Network == b.Network && t.Authentication == b.Authentication &&
 		strings.EqualFold(t.Profile.Name, b.Name) && t.Profile.Valid() &&
 		(b.Authentication == permissions.Authenticated || t.Profile.ID == protocol.OfflineUUID(b.Name))
 }

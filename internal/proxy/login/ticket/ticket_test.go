@@ -115,13 +115,18 @@ func TestRedeemAcceptsOnlyValidTickets(t *testing.T) {
 		"empty":                            {tamper: func([]byte) []byte { return nil }, want: ErrForged},
 		"without a signature":              {tamper: func(b []byte) []byte { return append([]byte{0}, b[65:]...) }, want: ErrForged},
 		"too large":                        {tamper: func(b []byte) []byte { return append(b, make([]byte, MaxBytes)...) }, want: ErrForged},
-		"from another address":             {bearer: func(b *Bearer) { b.Address = netip.MustParseAddr("203.0.113.8") }, want: ErrWrongBearer},
+		"from another address":             {bearer: func(b *Bearer) { b.Address = netip.MustParseAddr("203.0.113.8") }, want: ErrOtherAddress},
 		"forwarded by another node":        {change: func(t *Ticket) { t.Address = nodeA }, bearer: func(b *Bearer) { b.Address = nodeB }},
-		"internal ticket, external client": {change: func(t *Ticket) { t.Address = nodeA }, want: ErrWrongBearer},
-		"external ticket, internal client": {bearer: func(b *Bearer) { b.Address = nodeB }, want: ErrWrongBearer},
-		"another player":                   {bearer: func(b *Bearer) { b.Name = "Eve" }, want: ErrWrongBearer},
-		"another network":                  {bearer: func(b *Bearer) { b.Network = "staging" }, want: ErrWrongBearer},
-		"offline ticket in online mode":    {change: func(t *Ticket) { t.Authentication = permissions.Unauthenticated }, want: ErrWrongBearer},
+		"internal ticket, external client": {change: func(t *Ticket) { t.Address = nodeA }, want: ErrOtherAddress},
+		"external ticket, internal client": {bearer: func(b *Bearer) { b.Address = nodeB }, want: ErrOtherAddress},
+		"another player and address":       {bearer: func(b *Bearer) { b.Name, b.Address = "Eve", nodeB }, want: ErrWrongBearer},
+		"from the same IPv6 /64": {
+			change: func(t *Ticket) { t.Address = netip.MustParseAddr("2001:db8::1") },
+			bearer: func(b *Bearer) { b.Address = netip.MustParseAddr("2001:db8::2") }, want: ErrOtherAddress,
+		},
+		"another player":                {bearer: func(b *Bearer) { b.Name = "Eve" }, want: ErrWrongBearer},
+		"another network":               {bearer: func(b *Bearer) { b.Network = "staging" }, want: ErrWrongBearer},
+		"offline ticket in online mode": {change: func(t *Ticket) { t.Authentication = permissions.Unauthenticated }, want: ErrWrongBearer},
 		"offline ticket with a wrong UUID": {
 			change: func(t *Ticket) { t.Authentication = permissions.Unauthenticated },
 			bearer: func(b *Bearer) { b.Authentication = permissions.Unauthenticated }, want: ErrWrongBearer,
@@ -194,6 +199,55 @@ func TestTicketIsRedeemedOnlyOnce(t *testing.T) {
 	}
 	if len(proxyA.used) != 1 {
 		t.Errorf("remembered tickets = %d, want 1", len(proxyA.used))
+	}
+}
+
+func TestResumeGrantsOnlyWhatTheLoginHasProven(t *testing.T) {
+	place, bypass := QueuePlace{Group: "survival", Server: "survival-0", Number: 7, Priority: true}, Bypass{Network: true, Group: "lobby"}
+	for name, tt := range map[string]struct {
+		mode         permissions.Authentication
+		wantPlace    QueuePlace
+		wantBypass   Bypass
+		wantUnproven bool
+		wantAtHome   error
+	}{
+		"online":  {mode: permissions.Authenticated, wantPlace: place, wantBypass: bypass, wantAtHome: ErrUsed},
+		"offline": {mode: permissions.Unauthenticated, wantPlace: QueuePlace{Group: "survival", Server: "survival-0"}, wantUnproven: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			clk, manager := clocktesting.NewFakeClock(start), &fakeUsedTickets{taken: map[uuid.UUID]bool{}}
+			proxyA, proxyB := newTestAuthority(t, clk, manager, "a"), newTestAuthority(t, clk, manager, "a")
+			id, issued, home := protocol.OfflineUUID("Ada"), adaTicket(), adaBearer()
+			issued.Profile.ID, issued.Queue, issued.Bypass = id, &place, bypass
+			issued.Authentication, home.Authentication = tt.mode, tt.mode
+			sealed, late, moved := seal(t, proxyA, issued), seal(t, proxyA, issued), home
+			moved.Address = playerAddress.Next()
+
+			if _, err := proxyA.Resume(t.Context(), sealed, moved, uuid.New()); !errors.Is(err, ErrWrongBearer) {
+				t.Errorf("another account with the same name: error = %v, want ErrWrongBearer", err)
+			}
+			got, err := proxyA.Resume(t.Context(), sealed, moved, id)
+			if err != nil {
+				t.Fatal(err)
+			}
+			want := issued
+			want.Queue, want.Bypass, want.Unproven = &tt.wantPlace, tt.wantBypass, tt.wantUnproven
+			if diff := cmp.Diff(&want, got, cmpopts.IgnoreFields(Ticket{}, "ID", "Expires"), cmpopts.EquateComparable(netip.Addr{})); diff != "" {
+				t.Error(diff)
+			}
+			for _, authority := range []*Authority{proxyA, proxyB} {
+				if _, err := authority.Resume(t.Context(), sealed, moved, id); !errors.Is(err, ErrUsed) {
+					t.Errorf("second use: error = %v, want ErrUsed", err)
+				}
+			}
+			if _, err := proxyB.Redeem(t.Context(), sealed, home); !errors.Is(err, tt.wantAtHome) {
+				t.Errorf("use at the ticket's address: error = %v, want %v", err, tt.wantAtHome)
+			}
+			clk.Step(Lifetime)
+			if _, err := proxyA.Resume(t.Context(), late, moved, id); !errors.Is(err, ErrExpired) {
+				t.Errorf("after a slow login: error = %v, want ErrExpired", err)
+			}
+		})
 	}
 }
 
