@@ -27,7 +27,7 @@ func reportAddresses(conditions *status.Conditions, group *v1alpha1.ProxyGroup, 
 	switch {
 	case logins >= minLogins && 2*hidden > logins:
 		conditions.True(v1alpha1.ConditionClientAddressHidden, v1alpha1.ReasonClusterAddresses,
-			countedPrefix+"inside the cluster or from a few private addresses, so bans and rate limits by address cannot tell players apart: "+addressAdvice(group))
+			countedPrefix+"inside the cluster or from a few shared addresses, so bans and rate limits by address cannot tell players apart: "+addressAdvice(group))
 	case logins >= minLogins:
 		conditions.False(v1alpha1.ConditionClientAddressHidden, v1alpha1.ReasonPlayerAddresses, countedPrefix+"outside of the cluster")
 	case wasCounted(conditions, group):
@@ -39,7 +39,7 @@ func reportAddresses(conditions *status.Conditions, group *v1alpha1.ProxyGroup, 
 }
 
 // countLogins returns the number of logins on all proxies, and how many of them came from cluster
-// addresses or shared private addresses.
+// addresses or shared addresses.
 func countLogins(observed observation) (int, int) {
 	logins, hidden := 0, 0
 	for _, pod := range observed.pods {
@@ -78,7 +78,7 @@ func addressAdvice(group *v1alpha1.ProxyGroup) string {
 	case expose.Type == v1alpha1.ExposeClusterIP:
 		return "the gateway in front of the Service replaces the source address; " + useProxyProtocol
 	}
-	return "something in the cluster replaces the source address; " + useProxyProtocol
+	return "a relay, a tunnel or something in the cluster replaces the source address; " + useProxyProtocol
 }
 
 // predictAddresses predicts from the expose settings whether the players' addresses are preserved.

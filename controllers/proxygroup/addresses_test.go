@@ -58,7 +58,7 @@ func TestClientAddressHiddenFollowsLogins(t *testing.T) {
 	}
 	trusting := byBalancer(v1alpha1.TrafficLocal)
 	trusting.Config.ProxyProtocol.TrustedCIDRs = []string{"192.0.2.0/28"}
-	const hidden = "most logins that were counted came from addresses inside the cluster or from a few private addresses, so bans and rate limits by " +
+	const hidden = "most logins that were counted came from addresses inside the cluster or from a few shared addresses, so bans and rate limits by " +
 		"address cannot tell players apart: "
 	const visible = "most logins that were counted came from addresses outside of the cluster"
 	const byPolicy = "externalTrafficPolicy Local preserves the players' addresses"
@@ -95,7 +95,7 @@ func TestClientAddressHiddenFollowsLogins(t *testing.T) {
 		"a host port": {
 			v1alpha1.ProxyGroupSpec{Expose: v1alpha1.Expose{Type: v1alpha1.ExposeHostPort}},
 			withLogins(sessions.Fresh, [2]int32{20, 20}),
-			"True " + hidden + "something in the cluster replaces the source address" + proxied,
+			"True " + hidden + "a relay, a tunnel or something in the cluster replaces the source address" + proxied,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

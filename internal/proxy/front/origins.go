@@ -19,14 +19,17 @@ const (
 	// originBucketWidth is the duration of each.
 	originBuckets     = 10
 	originBucketWidth = time.Minute
-	// minSharingPlayers is the number of different players that make a private address a shared one.
+	// minSharingPlayers is the number of different players that make an address a shared one.
 	minSharingPlayers = 5
-	// maxPrivateLogins limits the logins from private addresses that a bucket remembers.
-	maxPrivateLogins = 2048
+	// relayPercent is the share of logins from which shared public addresses count. Below it, they may be
+	// those of schools or of a carrier's NAT.
+	relayPercent = 90
+	// maxPlayerLogins limits the logins that a bucket remembers with their names.
+	maxPlayerLogins = 2048
 )
 
 // Origins counts the logins of the last ten minutes, and how many of them came from the
-// address of a node or a pod, or from a private address that many players share.
+// address of a node or a pod, or from another address that many players share.
 // Probes, health checks and server list pings are not counted.
 type Origins struct {
 	Clock clock.PassiveClock
@@ -41,11 +44,11 @@ type Origins struct {
 type originCount struct {
 	minute              int64 // minutes since the Unix epoch
 	logins, fromCluster int32
-	// private has the successful logins from private addresses outside the cluster.
-	private []privateLogin
+	// players has the successful logins from outside the cluster.
+	players []playerLogin
 }
 
-type privateLogin struct {
+type playerLogin struct {
 	from netip.Addr
 	name string
 }
@@ -71,8 +74,8 @@ func (o *Origins) count(from netip.Addr, cluster []string) {
 func (o *Origins) countPlayer(from netip.Addr, name string) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if bucket := o.bucket(); from.IsPrivate() && len(o.cidrs) > 0 && !o.ranges.Contains(from) && len(bucket.private) < maxPrivateLogins {
-		bucket.private = append(bucket.private, privateLogin{from, name})
+	if bucket := o.bucket(); len(o.cidrs) > 0 && !o.ranges.Contains(from) && len(bucket.players) < maxPlayerLogins {
+		bucket.players = append(bucket.players, playerLogin{from, name})
 	}
 }
 
@@ -91,33 +94,41 @@ func (o *Origins) Report() *agentv1alpha1.LoginOrigins {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	sum := &agentv1alpha1.LoginOrigins{}
-	var private []privateLogin
+	var players []playerLogin
 	for _, bucket := range o.buckets {
 		if bucket.minute > o.minute()-originBuckets {
 			sum.Logins += bucket.logins
 			sum.FromCluster += bucket.fromCluster
-			private = append(private, bucket.private...)
+			players = append(players, bucket.players...)
 		}
 	}
-	sum.FromShared = countShared(private)
+	sum.FromShared = countShared(players)
 	return sum
 }
 
-// countShared returns the number of logins from addresses that many players share.
-func countShared(logins []privateLogin) int32 {
+// countShared returns the number of logins from addresses that many players share. Public addresses
+// count only if nearly all logins come from shared addresses, as they do behind a relay.
+func countShared(logins []playerLogin) int32 {
 	players := map[netip.Addr][]string{}
 	for _, login := range logins {
 		if names := players[login.from]; len(names) < minSharingPlayers && !slices.Contains(names, login.name) {
 			players[login.from] = append(names, login.name)
 		}
 	}
-	var shared int32
+	var shared, internal int32
 	for _, login := range logins {
-		if len(players[login.from]) == minSharingPlayers {
-			shared++
+		if len(players[login.from]) < minSharingPlayers {
+			continue
+		}
+		shared++
+		if guard.IsInternal(login.from, nil) {
+			internal++
 		}
 	}
-	return shared
+	if 100*int(shared) >= relayPercent*len(logins) {
+		return shared
+	}
+	return internal
 }
 
 func (o *Origins) minute() int64 {

@@ -3,6 +3,7 @@
 package front
 
 import (
+	"fmt"
 	"net/netip"
 	"testing"
 	"time"
@@ -51,5 +52,37 @@ func TestOnlyManyPlayersMakeAPrivateAddressShared(t *testing.T) {
 	}
 	if got, want := o.Report(), (&agentv1alpha1.LoginOrigins{Logins: 23, FromCluster: 5, FromShared: 6}); !proto.Equal(got, want) {
 		t.Errorf("Report() = %v, want %v", got, want)
+	}
+}
+
+func TestAPublicAddressIsSharedOnlyIfNearlyAllPlayersUseSuchAddresses(t *testing.T) {
+	for name, tt := range map[string]struct {
+		players map[string]int
+		others  int // players with an address of their own
+		want    int32
+	}{
+		"a rented relay":              {players: map[string]int{"203.0.113.9": 24}, want: 24},
+		"a relay with IPv6":           {players: map[string]int{"2001:db8::9": 24}, want: 24},
+		"a relay with two addresses":  {players: map[string]int{"203.0.113.9": 12, "203.0.113.10": 12}, want: 24},
+		"a relay, and staff past it":  {players: map[string]int{"203.0.113.9": 18}, others: 2, want: 18},
+		"a school":                    {players: map[string]int{"203.0.113.9": 17}, others: 3},
+		"a household":                 {players: map[string]int{"203.0.113.9": 4}},
+		"Tailscale, and other routes": {players: map[string]int{"100.101.102.103": 12}, others: 8, want: 12},
+	} {
+		t.Run(name, func(t *testing.T) {
+			o := &Origins{Clock: clocktesting.NewFakeClock(time.Unix(600, 0))}
+			for i := range tt.others {
+				tt.players[fmt.Sprint("198.51.100.", i)] = 1
+			}
+			for address, count := range tt.players {
+				for i := range count {
+					o.count(netip.MustParseAddr(address), []string{"10.244.0.0/16"})
+					o.countPlayer(netip.MustParseAddr(address), fmt.Sprint(address, i))
+				}
+			}
+			if got := o.Report().GetFromShared(); got != tt.want {
+				t.Errorf("logins from shared addresses = %d, want %d", got, tt.want)
+			}
+		})
 	}
 }
