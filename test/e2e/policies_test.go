@@ -116,6 +116,21 @@ var _ = Describe("Enforced NetworkPolicies", Label("policies", slowLabel, ownTar
 		Expect(getServer(ctx, occupied).Status.Address).To(HaveSuffix(":25565"))
 	})
 
+	It("let only the tunnel of the manual reach its proxies", func(ctx SpecContext) {
+		tunnel, target := startTunnel(ctx)
+		joinThroughTunnel(ctx, tunnel)
+		apply(ctx, strangerPod)
+		DeferCleanup(kubectl, "delete", "pod", "stranger", inNetwork, "--now")
+		kubectl(ctx, "wait", "--for=condition=Ready", "pod/stranger", inNetwork, timeoutArg)
+		connect := func() string {
+			return kubectl(ctx, "exec", "stranger", inNetwork, "--", "/bin/sh", "-c",
+				"if busybox nc -w 3 "+target+" -e busybox true 2>/dev/null; then echo open; fi")
+		}
+		Eventually(ctx, connect).Should(BeEmpty())
+		kubectl(ctx, "delete", "networkpolicy", tunneled+"-from-tunnel", inNetwork)
+		Eventually(ctx, connect).Should(Equal("open\n"))
+	})
+
 	It("are named by status while one blocks the proxies", func(ctx SpecContext) {
 		resetNetwork(ctx)
 		forgetCrashes(ctx)
