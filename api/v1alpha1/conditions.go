@@ -84,7 +84,7 @@ const (
 	// ConditionProxyProtocolAccepted is False while the proxies refuse PROXY headers, and is absent otherwise.
 	ConditionProxyProtocolAccepted = "ProxyProtocolAccepted"
 	// ConditionConfigApplied indicates whether the proxies of a group have loaded all ConfigMaps
-	// that spec.config refers to.
+	// that spec.config refers to, and support all tags of its MOTD.
 	ConditionConfigApplied = "ConfigApplied"
 	// ConditionRoutesAllowed indicates whether the groups in a ProxyGroup's routing.allowedGroups
 	// exist and include all of its routes, and whether routing.refuseUnknownHosts works. It is present
@@ -265,6 +265,9 @@ const (
 	ReasonConfigMapInvalid       = "ConfigMapInvalid"
 	ReasonUpstreamSecretShared   = "UpstreamSecretShared"
 )
+
+// ReasonUnsupportedTag is a reason of the ConfigApplied and JoinRulesEnforced conditions.
+const ReasonUnsupportedTag = "UnsupportedTag"
 
 // ReasonWriteFailing is the reason of the Synced condition.
 const ReasonWriteFailing = "WriteFailing"

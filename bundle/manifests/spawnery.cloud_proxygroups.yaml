@@ -167,9 +167,10 @@ spec:
                   motd:
                     description: |-
                       motd is the text shown in the client's server list. It supports a subset of MiniMessage:
-                      colours such as <gold> or <#ffaa00>, <bold>, <italic>, <underlined>, <strikethrough>,
-                      <obfuscated> and their short forms, <newline>, <reset>, closing tags, and \< for a literal <.
-                      Other tags are shown as text. Defaults to the name of the Network.
+                      colours such as <gold> or <#ffaa00>, <gradient>, <rainbow>, <bold>, <italic>, <underlined>,
+                      <strikethrough>, <obfuscated> and their short and negated forms, <newline>, <reset>, closing
+                      tags, and \< for a literal <. The ConfigApplied condition reports other tags. Defaults to the
+                      name of the Network.
                     maxLength: 1024
                     minLength: 1
                     type: string

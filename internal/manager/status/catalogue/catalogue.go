@@ -124,6 +124,7 @@ func networkConditions() []Entry {
 	rows = append(rows, entries(kind, v1alpha1.ConditionJoinRulesEnforced,
 		isTrue(v1alpha1.ReasonRulesSent, None, "All JoinRules are sent to the connected proxies. The condition is absent while the Network has no rules."),
 		isTrue(v1alpha1.ReasonBypassConfirmed, None, "All JoinRules are sent to the proxies, but the rules do not apply to players who connect directly to a group with `expose.confirmBypass`. The message names the group."),
+		isTrue(v1alpha1.ReasonUnsupportedTag, Warning, "All JoinRules are sent to the proxies, but the `motd` of a rule has a tag that they ignore or show as text. The message names the rule and the tag."),
 		isFalse(v1alpha1.ReasonProxiesOutdated, Error, "Some proxies are too old to enforce JoinRules, or too old to enforce BanAddress rules. The message names the outdated proxies. Restart their ProxyGroup.").says("Some proxies are too old to enforce your JoinRules."),
 		isFalse(v1alpha1.ReasonTooManyRules, Error, "The JoinRules exceed the size limit for a network. The message names the rules that are not enforced."),
 		isFalse(v1alpha1.ReasonInvalidRule, Error, "Some JoinRules have a field that is missing, is malformed or has no effect. The message names the rule and the field. Everything else is enforced."),
@@ -174,6 +175,7 @@ func proxyGroupConditions() []Entry {
 	rows = append(rows, entries(kind, v1alpha1.ConditionConfigApplied,
 		isTrue(v1alpha1.ReasonConfigApplied, None, "The proxies have loaded all ConfigMaps that spec.config refers to, if any."),
 		isFalse(v1alpha1.ReasonConfigMapInvalid, Warning, "Part of a ConfigMap is missing or invalid, so the proxies ignore that part. The message gives the ConfigMap, the key, the cause and a remedy."),
+		isFalse(v1alpha1.ReasonUnsupportedTag, Warning, "`config.motd` has a tag that the proxies ignore or show as text. The message names the tag."),
 		isFalse(v1alpha1.ReasonUpstreamSecretShared, Outage, "The upstream secret equals the current or a previous value of the Network's forwarding secret, so the proxies refuse logins that are signed with the upstream secret."),
 	)...)
 	rows = append(rows, proxyLimits(kind)...)

@@ -14,9 +14,10 @@ import (
 // ProxyConfig configures the server list entry, messages, limits and commands of the proxies.
 type ProxyConfigApplyConfiguration struct {
 	// motd is the text shown in the client's server list. It supports a subset of MiniMessage:
-	// colours such as <gold> or <#ffaa00>, <bold>, <italic>, <underlined>, <strikethrough>,
-	// <obfuscated> and their short forms, <newline>, <reset>, closing tags, and \< for a literal <.
-	// Other tags are shown as text. Defaults to the name of the Network.
+	// colours such as <gold> or <#ffaa00>, <gradient>, <rainbow>, <bold>, <italic>, <underlined>,
+	// <strikethrough>, <obfuscated> and their short and negated forms, <newline>, <reset>, closing
+	// tags, and \< for a literal <. The ConfigApplied condition reports other tags. Defaults to the
+	// name of the Network.
 	MOTD *string `json:"motd,omitempty"`
 	// favicon selects the ConfigMap key with the icon for the client's server list. The icon must
 	// be a PNG of 64 by 64 pixels and at most 16 KiB. Edits take effect within about a minute. If
