@@ -96,7 +96,7 @@ func (t Text) tree(protocol int32) map[string]any {
 	} else {
 		m["text"] = t.Text
 	}
-	put("color", decodableColor(t.Color))
+	put("color", colorFor(t.Color, protocol))
 	for _, f := range formatNames {
 		if (t.Format|t.Without)&f.format != 0 {
 			m[f.name] = t.Format&f.format != 0
