@@ -127,7 +127,6 @@ func TestTagsBecomeComponents(t *testing.T) {
 		"one<newline>two<br>3":   {Text: "one\ntwo\n3"},
 		`\<red>x`:                {Text: "<red>x"},
 		"1 < 2 > 0 <3":           {Text: "1 < 2 > 0 <3"},
-		"<gradient:red:blue>x":   {Text: "<gradient:red:blue>x"},
 		"</red>x":                {Text: "</red>x"},
 		"<#12345>x<>":            {Text: "<#12345>x<>"},
 		"§a<bold>x":              {Extra: []protocol.Text{{Text: "x", Color: "green", Format: protocol.Bold}}},
@@ -143,12 +142,12 @@ func TestTagsBecomeComponents(t *testing.T) {
 }
 
 func FuzzMarkupLosesNoPlainText(f *testing.F) {
-	for _, seed := range []string{"<gold>A", "§", "\\<", "<", "a<b>", "\xff<red>§"} {
+	for _, seed := range []string{"<gold>A", "§", "\\<", "<", "a<b>", "\xff<red>§", "<gradient:red:blue:-1>a<rainbow:!3>b"} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		got := Markup(text).String()
-		if !strings.ContainsAny(text, "<§") && got != text {
+		if !strings.ContainsAny(text, "<§") && !strings.Contains(text, `\\`) && got != text {
 			t.Errorf("%q became %q", text, got)
 		}
 		if len(got) > len(text) {

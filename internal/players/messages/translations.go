@@ -132,7 +132,7 @@ func compile(source string, arguments []string, lang language.Tag) (template, er
 	if len(source) > maxTemplateBytes {
 		return nil, fmt.Errorf("the text has %d bytes; the limit is %d", len(source), maxTemplateBytes)
 	}
-	parsed := Markup(source)
+	parsed := parseMarkup(source, placeholderSize).component()
 	parts := append([]protocol.Text{{Text: parsed.Text}}, parsed.Extra...)
 	c := compiler{arguments: arguments, lang: lang}
 	for _, part := range parts {
@@ -141,6 +141,22 @@ func compile(source string, arguments []string, lang language.Tag) (template, er
 		}
 	}
 	return c.segments, nil
+}
+
+// placeholderSize keeps a gradient from splitting a placeholder, so each argument gets one color.
+func placeholderSize(text string) int {
+	if after, ok := strings.CutPrefix(text, "%"); ok {
+		_, length, _ := parsePlaceholder(after)
+		return len("%") + length
+	}
+	return characterSize(text)
+}
+
+// TemplateProblem is like MarkupProblem, but allows words such as <player> in the usage of a command.
+func TemplateProblem(source string) string {
+	return describeUnsupported(slices.DeleteFunc(parseMarkup(source, placeholderSize).unsupported, func(tag string) bool {
+		return !strings.ContainsAny(tag, ":/#!") && !slices.Contains(ignoredTags, strings.ToLower(strings.Trim(tag, "<>")))
+	}))
 }
 
 type compiler struct {
