@@ -233,7 +233,7 @@ func TestMalformedHandshakesAndLoginsAreRefused(t *testing.T) {
 		"an endless length":                {0xff, 0xff, 0xff, 0xff, 0xff, 0xff},
 		"a length of zero":                 {0},
 		"a length above the login limit":   {0xff, 0xff, 0x7f},
-		"a legacy server list ping":        {0xfe, 0x01},
+		"a truncated long handshake":       {0xfe, 0x01, 0x00},
 		"another protocol":                 []byte("GET / HTTP/1.1\r\nHost: x\r\n\r\n"),
 		"an empty handshake":               framed([]byte{0}),
 		"a negative host length":           framed([]byte{0, 1, 0xff, 0xff, 0xff, 0xff, 0x0f}),

@@ -217,7 +217,9 @@ func TestOneAddressHoldsFewUnconfirmedSeats(t *testing.T) {
 
 func TestSleepingGameKeepsItsEntryInTheServerList(t *testing.T) {
 	f := newPassFixture(newNetwork(t))
-	for _, test := range []struct{ ofProxy, ofGame, want string }{{"production", "", "survival-0"}, {"Network", "", "Network"}, {"Network", "§6Game", "Game"}} {
+	for _, test := range []struct{ ofProxy, ofGame, want string }{
+		{"production", "", "survival-0"}, {"Network", "", "Network"}, {"Network", "§6Game", "Game"}, {"Network", `<b>\\o`, `<b>\\o`},
+	} {
 		f.configure(func(s *agentv1alpha1.ProxySettings) { s.FallbackGroups, s.Motd = []string{"survival"}, test.ofProxy })
 		f.changeWorlds(func(g *agentv1alpha1.DirectoryGroup) { g.Motd, g.MaxPlayers = test.ofGame, 20 })
 		entry := serverList(t, f.proxy, 777)

@@ -71,7 +71,7 @@ func TestUnknownHostGetsNoAnswerAndWakesNoWorld(t *testing.T) {
 	if waiting := f.proxy.report().GetReport().GetWaiting(); len(waiting) > 0 || f.proxy.ready() != nil {
 		t.Errorf("waiting = %v and ready() = %v, want nobody at a ready proxy", waiting, f.proxy.ready())
 	}
-	f.proxy.expectMetric(t, `spawnery_proxy_refused_connections_total{limit="unknown_host"} 13`)
+	f.proxy.expectMetric(t, `spawnery_proxy_refused_connections_total{limit="unknown_host"} 16`)
 }
 
 func TestKnownHostIsAnsweredInEverySpelling(t *testing.T) {

@@ -110,6 +110,14 @@ func (c *Conn) Buffered() int { return c.in.Buffered() }
 // AwaitInput blocks until a byte has been received, and leaves it unread.
 func (c *Conn) AwaitInput() error { return c.in.fill() }
 
+// AwaitMore blocks until Peek returns more bytes than before.
+func (c *Conn) AwaitMore() error {
+	kept := c.TakeBuffered()
+	err := c.in.fill()
+	c.in.unread = slices.Concat(kept, c.in.unread)
+	return err
+}
+
 // Peek returns the bytes that were received but not yet read. They are valid until the next read.
 func (c *Conn) Peek() []byte { return c.in.unread }
 

@@ -66,23 +66,24 @@ func (s *Server) passThrough(ctx context.Context, in *incoming) (func(), error) 
 	return connection.Run, nil
 }
 
-// passStatus lets a running game answer a server list ping. Otherwise the proxy answers, for any version.
-func (s *Server) passStatus(ctx context.Context, in *incoming) error {
+// passStatus lets a running game answer a server list ping. It returns false if the proxy must answer.
+func (s *Server) passStatus(ctx context.Context, in *incoming) bool {
+	return maintenanceOf(s.Store.View(), []string{in.passedTo}, s.Clock.Now()) == nil && s.PassThrough.RelayStatus(ctx, s.passedClient(in))
+}
+
+// passedListEntry returns the proxy's answer in place of the game's, for any version.
+func (s *Server) passedListEntry(in *incoming) serverlist.Info {
 	view, groups := s.Store.View(), []string{in.passedTo}
-	if maintenanceOf(view, groups, s.Clock.Now()) == nil && s.PassThrough.RelayStatus(ctx, s.passedClient(in)) {
-		return nil
-	}
-	return serverlist.Serve(in.packets, in.handshake.Protocol, func() serverlist.Info {
-		info := s.listEntry(view, groups)
-		if maintenanceOf(view, groups, s.Clock.Now()) == nil {
-			showGame(&info, view, in.passedTo)
-		}
-		info.Clients = directory.Clients{Protocols: []int32{in.handshake.Protocol}, Versions: view.GameVersion(in.passedTo)}
-		if info.Notice == nil && passthrough.WorldOf(view, in.passedTo).State() == directory.Down && maintenanceOf(view, groups, s.Clock.Now()) == nil {
-			info.Notice = new(s.Players.Localizer.Render("", messages.Text(messages.JoinNone)))
-		}
+	info := s.listEntry(view, groups)
+	info.Clients = directory.Clients{Protocols: []int32{in.handshake.Protocol}, Versions: view.GameVersion(in.passedTo)}
+	if maintenanceOf(view, groups, s.Clock.Now()) != nil {
 		return info
-	})
+	}
+	showGame(&info, view, in.passedTo)
+	if info.Notice == nil && passthrough.WorldOf(view, in.passedTo).State() == directory.Down {
+		info.Notice = new(s.Players.Localizer.Render("", messages.Text(messages.JoinNone)))
+	}
+	return info
 }
 
 // showGame gives an entry the MOTD and the limit that the game shows while it runs. An older manager
@@ -96,6 +97,7 @@ func showGame(info *serverlist.Info, view *directory.View, name string) {
 		// The ProxyGroup has no MOTD either. The game's default is the name of its server.
 		info.MOTD = world.Name
 	}
-	info.MOTD, info.Limit = cmp.Or(group.GetMotd(), info.MOTD), int(group.GetMaxPlayers())
+	// The game knows no tags.
+	info.MOTD, info.Limit = cmp.Or(messages.Escape(group.GetMotd()), info.MOTD), int(group.GetMaxPlayers())
 	info.Online = int(world.Server.GetPlayers())
 }

@@ -39,6 +39,8 @@ const (
 	firstByteTimeout = 30 * time.Second
 	// statusTimeout limits the handshake and a server list ping, from their first byte.
 	statusTimeout = 10 * time.Second
+	// legacyPingTimeout is the wait for further bytes after the start of a legacy ping.
+	legacyPingTimeout = 250 * time.Millisecond
 	// headerTimeout limits the wait for a PROXY protocol header.
 	headerTimeout = 5 * time.Second
 	// disconnectGrace is the time that a disconnected client gets to read the reason.
@@ -227,6 +229,8 @@ type incoming struct {
 	entryPort int32
 	// handshake is set once it is read.
 	handshake protocol.Handshake
+	// legacyPing is set if the client has sent one in place of a handshake.
+	legacyPing *serverlist.LegacyPing
 	// passedTo is the group whose game logs the client in. It is empty if the proxy does.
 	passedTo string
 	// claimedName is set once the Login Start is read.
@@ -271,6 +275,15 @@ func readHandshake(in *incoming) (protocol.Handshake, error) {
 	if guard.StartsHeader(in.packets.Peek()) {
 		return protocol.Handshake{}, errUntrustedHeader
 	}
+	if serverlist.MayBeLegacy(in.packets.Peek()) {
+		if err := in.conn.SetReadTimeout(legacyPingTimeout); err != nil {
+			return protocol.Handshake{}, err
+		}
+		if ping, ok := serverlist.ReadLegacyPing(in.packets); ok {
+			in.legacyPing = &ping
+			return ping.Handshake(), nil
+		}
+	}
 	if err := in.conn.SetReadTimeout(statusTimeout); err != nil {
 		return protocol.Handshake{}, err
 	}
@@ -282,15 +295,22 @@ func (s *Server) serveStatus(ctx context.Context, in *incoming) error {
 		return err
 	}
 	s.Metrics.StatusRequests.Inc()
-	if in.passedTo != "" {
-		return s.passStatus(ctx, in)
-	}
-	return serverlist.Serve(in.packets, in.handshake.Protocol, func() serverlist.Info {
+	entry := func() serverlist.Info {
+		if in.passedTo != "" {
+			return s.passedListEntry(in)
+		}
 		if group := s.Store.Settings().GetUpstream().GroupAt(in.entryPort); group != "" {
 			return s.groupListEntry(group)
 		}
 		return s.ServerListEntry(in.handshake.Hosts()...)
-	})
+	}
+	switch {
+	case in.legacyPing != nil:
+		return in.legacyPing.Answer(in.conn, entry())
+	case in.passedTo != "" && s.passStatus(ctx, in):
+		return nil
+	}
+	return serverlist.Serve(in.packets, in.handshake.Protocol, entry)
 }
 
 // beginSession logs the client in, and returns the function that runs the player's session.
@@ -396,5 +416,5 @@ func (s *Server) motd(view *directory.View, forced []string) string {
 	case rule.GetMotd() != "":
 		return rule.GetMotd()
 	}
-	return s.Players.Localizer.Render("", messages.Text(messages.RuleMOTD)).String()
+	return messages.Escape(s.Players.Localizer.Render("", messages.Text(messages.RuleMOTD)).String())
 }

@@ -92,6 +92,11 @@ func withNotice(motd, notice protocol.Text) protocol.Text {
 		// Tools that read the server list know no translations.
 		notice = protocol.Text{Text: notice.String(), Color: "gray"}
 	}
+	return protocol.Text{Extra: append(firstLine(motd), protocol.Plain("\n"), notice)}
+}
+
+// firstLine returns the parts of a result of messages.Markup up to the first line break.
+func firstLine(motd protocol.Text) []protocol.Text {
 	var parts []protocol.Text
 	for _, part := range append([]protocol.Text{protocol.Plain(motd.Text)}, motd.Extra...) {
 		var isLast bool
@@ -100,17 +105,20 @@ func withNotice(motd, notice protocol.Text) protocol.Text {
 			break
 		}
 	}
-	return protocol.Text{Extra: append(parts, protocol.Plain("\n"), notice)}
+	return parts
 }
 
-// encode encodes the status response as JSON. client is the client's protocol number. If it is
-// accepted, the response repeats it. Otherwise the response has the newest accepted number, or 0, so
-// that the client's server list shows the network as incompatible.
-func (info Info) encode(client int32, motd protocol.Text) string {
-	shown := client
-	if !slices.Contains(info.Clients.Protocols, client) {
-		shown = slices.Max(append([]int32{0}, info.Clients.Protocols...))
+// shownProtocol repeats the client's protocol number if it is accepted. Otherwise it returns the newest
+// accepted number, or 0, so that the client's server list shows the network as incompatible.
+func (info Info) shownProtocol(client int32) int32 {
+	if slices.Contains(info.Clients.Protocols, client) {
+		return client
 	}
+	return slices.Max(append([]int32{0}, info.Clients.Protocols...))
+}
+
+// encode encodes the status response as JSON. client is the client's protocol number.
+func (info Info) encode(client int32, motd protocol.Text) string {
 	type version struct {
 		Name     string `json:"name"`
 		Protocol int32  `json:"protocol"`
@@ -125,7 +133,7 @@ func (info Info) encode(client int32, motd protocol.Text) string {
 		Description json.RawMessage `json:"description"`
 		Favicon     string          `json:"favicon,omitempty"`
 	}{
-		Version:     version{Name: info.Clients.Versions, Protocol: shown},
+		Version:     version{Name: info.Clients.Versions, Protocol: info.shownProtocol(client)},
 		Players:     players{Max: info.Limit, Online: info.Online},
 		Description: json.RawMessage(motd.JSON(client)),
 		Favicon:     info.Favicon,

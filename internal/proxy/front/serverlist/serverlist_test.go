@@ -14,6 +14,7 @@ func TestFaviconIsDroppedFromOversizedResponse(t *testing.T) {
 		shown bool
 	}{
 		"two lines":                   {"<gold>A network<newline><gray>with everything", true},
+		"two lines of a gradient":     {"<b><rainbow>" + strings.Repeat("m", 120), true},
 		"longest plain MOTD":          {strings.Repeat("m", 1024), true},
 		"as many colours as possible": {strings.Repeat("§am§dn", 170), false},
 	} {
@@ -31,5 +32,13 @@ func TestOversizedMOTDIsSentWithoutFormatting(t *testing.T) {
 	response := Info{MOTD: motd}.json(769)
 	if len(response) > maxResponse || !strings.Contains(response, strings.Repeat("x", 338)) {
 		t.Errorf("response has %d bytes, want the plain MOTD within the limit: %.200s", len(response), response)
+	}
+}
+
+func TestClientsBefore116GetNamedColors(t *testing.T) {
+	for client, want := range map[int32]string{5: "gold", 47: "gold", 578: "gold", 735: "#ffa010", 769: "#ffa010", 0: "#ffa010", -1: "#ffa010"} {
+		if response := (Info{MOTD: "<#ffa010>A network"}).json(client); !strings.Contains(response, `"color":"`+want+`"`) {
+			t.Errorf("protocol %d got %s, want the color %s", client, response, want)
+		}
 	}
 }
