@@ -85,3 +85,33 @@ func TestLoadedPackIsNotReloadedInConfiguration(t *testing.T) {
 	}
 	n.expectNoViolations()
 }
+
+// Every server sends the same two packs in the same order, so a switch needs no reload.
+func TestStackedPacksAreNotReloadedAfterSwitch(t *testing.T) {
+	items := protocol.ResourcePackPush{
+		ID: uuid.MustParse("00000000-0000-4000-8000-000000000002"), URL: "http://127.0.0.1:1/items.zip", Hash: strings.Repeat("b", 40),
+	}
+	n := newNetwork(t)
+	lobby, survival := n.addServer("lobby-a", withoutPack), n.addServer("survival-0", withoutPack)
+	b := n.join(n.startProxy(), "Ada", "lobby-a")
+	pushBoth := func(on *server) {
+		for _, pack := range []protocol.ResourcePackPush{networkPack, items} {
+			if err := on.PushPackTo("Ada", pack); err != nil {
+				t.Fatal(err)
+			}
+		}
+		for range 2 {
+			b.ClearLines()
+			n.runCommand(b, "list")
+			n.expectChat(b, "players online")
+		}
+	}
+	pushBoth(lobby)
+	n.runCommand(b, "server survival-0")
+	n.waitForServer(b, "survival-0")
+	pushBoth(survival)
+	if got := b.Stats().Packs; got != 2 {
+		t.Errorf("the client loaded %d packs, want 2", got)
+	}
+	n.expectNoViolations()
+}

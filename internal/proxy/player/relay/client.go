@@ -68,7 +68,7 @@ type Client struct {
 	queries     pendingQueries
 	info        clientInfo
 	commandTree commandTree
-	pack        topPack
+	packs       packStack
 	probe       sharedProbe
 	chatQueue   sendQueue[protocol.Text] // chat lines from QueueChat
 	locale      atomic.Pointer[string]   // nil until the client sends it

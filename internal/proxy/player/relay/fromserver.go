@@ -54,7 +54,7 @@ func (s *Server) onFinish(f *protocol.Frame) error {
 // onStartConfiguration handles a server that sends the client back to the configuration phase. The
 // server sends nothing more until the client acknowledges.
 func (s *Server) onStartConfiguration(f *protocol.Frame) error {
-	s.readState = protocol.StateConfiguration
+	s.readState, s.pushedPacks = protocol.StateConfiguration, nil
 	s.client.queries.add(query{kind: queryConfiguration}, querySender{server: s})
 	s.client.mu.Lock()
 	defer s.client.mu.Unlock()

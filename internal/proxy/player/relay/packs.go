@@ -4,6 +4,7 @@ package relay
 
 import (
 	"fmt"
+	"slices"
 	"sync"
 
 	"github.com/google/uuid"
@@ -11,49 +12,81 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 )
 
-// sha1Chars is the length of the SHA-1 hash with which the client verifies a resource pack.
-const sha1Chars = 40
+const (
+	// sha1Chars is the length of the SHA-1 hash with which the client verifies a resource pack.
+	sha1Chars = 40
+	// maxPacks limits the packs that the proxy remembers. It forgets the lowest ones.
+	maxPacks = 32
+)
 
-// topPack tracks the resource pack that a server sent last, which overrides all other packs. The
-// client keeps its packs across a server switch, but reloads all resources whenever a pack is
-// pushed (ServerPackManager of 1.21.3). Pushing the top pack again changes nothing if it is already
-// loaded. The proxy therefore answers such a push itself, like Velocity 69ee655
-// (ConfigSessionHandler).
-type topPack struct {
-	mu     sync.Mutex
+// packStack tracks the client's resource packs. The client keeps them across a server switch, but a
+// push always moves a pack to the top and reloads all resources (ServerPackManager of 1.21.3). The
+// proxy therefore answers the push of a loaded pack itself, like Velocity 69ee655
+// (ConfigSessionHandler). Unlike Velocity, it relays the push if the server needs another order.
+type packStack struct {
+	mu    sync.Mutex
+	packs []stackedPack // a pack overrides those before it
+}
+
+type stackedPack struct {
 	id     uuid.UUID
 	hash   string
 	loaded bool
+	// base holds the packs that the last server to push this one had pushed before it.
+	base []uuid.UUID
 }
 
-// push makes pack the top pack and reports whether the client needs to load it.
-func (t *topPack) push(pack protocol.ResourcePackPush) bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	// A pack without a hash never counts as loaded, because the file behind its URL may have
-	// changed.
-	t.loaded = t.loaded && t.id == pack.ID && t.hash == pack.Hash && len(pack.Hash) == sha1Chars
-	t.id, t.hash = pack.ID, pack.Hash
-	return !t.loaded
+// push reports whether the client needs to load a pack. before holds the packs that the same server
+// has pushed already, and must not change afterwards.
+func (s *packStack) push(pack protocol.ResourcePackPush, before []uuid.UUID) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if i := s.index(pack.ID); i >= 0 {
+		// A pack without a hash never counts as loaded, because the file behind its URL may have
+		// changed.
+		if known := &s.packs[i]; known.loaded && known.hash == pack.Hash && len(pack.Hash) == sha1Chars && s.mayStay(i, before) {
+			known.base = before
+			return false
+		}
+		s.packs = slices.Delete(s.packs, i, i+1)
+	}
+	s.packs = append(lastPacks(s.packs), stackedPack{id: pack.ID, hash: pack.Hash, base: before})
+	return true
 }
 
-// report records a resource pack status from the client. If any pack fails, the top pack no longer
-// counts as loaded, because the failure may have unloaded it.
-func (t *topPack) report(status protocol.ResourcePackStatus) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if status.Result == protocol.PackLoaded {
-		t.loaded = t.loaded || status.ID == t.id
-	} else if status.Result.Final() {
-		t.loaded = false
+// mayStay reports whether the pack at an index may stay below those above it. Each of them must have been
+// sent to override it, and not by the present server, which now wants the opposite.
+func (s *packStack) mayStay(index int, before []uuid.UUID) bool {
+	return !slices.ContainsFunc(s.packs[index+1:], func(above stackedPack) bool {
+		return !slices.Contains(above.base, s.packs[index].id) || slices.Contains(before, above.id)
+	})
+}
+
+func (s *packStack) index(id uuid.UUID) int {
+	return slices.IndexFunc(s.packs, func(pack stackedPack) bool { return pack.id == id })
+}
+
+// lastPacks returns the end of a list, with room for one more pack.
+func lastPacks[T any](list []T) []T { return list[max(0, len(list)-maxPacks+1):] }
+
+// report records a resource pack status from the client. A failed reload may have unloaded any pack.
+func (s *packStack) report(status protocol.ResourcePackStatus) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for i := range s.packs {
+		if pack := &s.packs[i]; pack.id == status.ID && status.Result.Final() || status.Result == protocol.PackReloadFailed {
+			pack.loaded = status.Result == protocol.PackLoaded
+		}
 	}
 }
 
-// reset forgets the top pack. It is called when a server removes resource packs from the client.
-func (t *topPack) reset() {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.id, t.hash, t.loaded = uuid.Nil, "", false
+// pop forgets the pack that a server removes from the client. A packet without an ID removes all packs.
+func (s *packStack) pop(payload []byte) {
+	r := protocol.NewReader(payload)
+	hasID, id := r.Bool(), r.UUID()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.packs = slices.DeleteFunc(s.packs, func(pack stackedPack) bool { return !hasID || pack.id == id })
 }
 
 func (s *Server) onPackPush(f *protocol.Frame) error {
@@ -61,7 +94,9 @@ func (s *Server) onPackPush(f *protocol.Frame) error {
 	if err != nil {
 		return err
 	}
-	if !s.client.pack.push(pack) {
+	before := s.pushedPacks
+	s.pushedPacks = slices.Concat(lastPacks(before), []uuid.UUID{pack.ID})
+	if !s.client.packs.push(pack, before) {
 		return s.confirmPack(pack.ID)
 	}
 	// Forget the earlier pushes of this pack by other servers. The client never responds to them,
@@ -87,7 +122,11 @@ func (s *Server) confirmPack(pack uuid.UUID) error {
 }
 
 func (s *Server) onPackPop(f *protocol.Frame) error {
-	s.client.pack.reset()
+	payload, err := f.Payload()
+	if err != nil {
+		return err
+	}
+	s.client.packs.pop(payload)
 	return s.client.relay(f)
 }
 
@@ -98,7 +137,7 @@ func (r *clientReader) onPackStatus(f *protocol.Frame) error {
 	if err != nil {
 		return err
 	}
-	r.client.pack.report(status)
+	r.client.packs.report(status)
 	find := r.client.queries.peek
 	if status.Result.Final() {
 		find = r.client.queries.take

@@ -31,6 +31,9 @@ func TestOnlyRedundantPackPushIsSkipped(t *testing.T) {
 		return slices.Concat(push(p), reports(p, protocol.PackLoaded))
 	}
 	pop := []step{{server: mustFrame(t, ids.PlayClient.ResourcePackPop, []byte{0})}}
+	popOne := func(p protocol.ResourcePackPush) []step {
+		return []step{{server: mustFrame(t, ids.PlayClient.ResourcePackPop, append([]byte{1}, p.ID[:]...))}}
+	}
 
 	for name, tt := range map[string]struct {
 		before     []step
@@ -47,6 +50,8 @@ func TestOnlyRedundantPackPushIsSkipped(t *testing.T) {
 		"declined":                      {slices.Concat(push(pack), reports(pack, protocol.PackDeclined)), pack, true},
 		"a later reload failed":         {slices.Concat(load(pack), reports(other, protocol.PackReloadFailed)), pack, true},
 		"removed":                       {slices.Concat(load(pack), pop), pack, true},
+		"removed by its ID":             {slices.Concat(load(pack), popOne(pack)), pack, true},
+		"the pack on top was removed":   {slices.Concat(load(pack), load(other), popOne(other)), pack, false},
 		"removed while loading":         {slices.Concat(push(pack), pop, reports(pack, protocol.PackLoaded)), pack, true},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -55,9 +60,51 @@ func TestOnlyRedundantPackPushIsSkipped(t *testing.T) {
 				p.conn, l.conn = packetConn(&fakeConn{in: s.client, repeat: 1}), packetConn(&fakeConn{in: s.server, repeat: 1})
 				_, _ = l.relayAll(), p.reader.run()
 			}
-			if got := p.pack.push(tt.push); got != tt.wantNeeded {
+			if got := p.packs.push(tt.push, l.pushedPacks); got != tt.wantNeeded {
 				t.Errorf("push() = %v, want %v", got, tt.wantNeeded)
 			}
 		})
+	}
+}
+
+// Each letter is a pack, and each word is what one server pushes.
+func TestPacksAreReloadedOnlyForAnotherOrder(t *testing.T) {
+	for servers, want := range map[string]string{
+		"ab ab ab":  "ab",
+		"abc abc":   "abc",
+		"ab a ab":   "ab",
+		"a b a":     "aba",
+		"ab ba":     "aba",
+		"ab ac ab":  "abcb",
+		"ab cab":    "abcab",
+		"ab c ab":   "abcab",
+		"abc ac bc": "abcbc",
+	} {
+		var stack packStack
+		loaded := ""
+		for server := range strings.FieldsSeq(servers) {
+			var before []uuid.UUID
+			for _, name := range server {
+				pack := protocol.ResourcePackPush{ID: uuid.UUID{byte(name)}, Hash: strings.Repeat("a", sha1Chars)}
+				if stack.push(pack, before) {
+					loaded += string(name)
+					stack.report(protocol.ResourcePackStatus{ID: pack.ID, Result: protocol.PackLoaded})
+				}
+				before = append(before, pack.ID)
+			}
+		}
+		if loaded != want {
+			t.Errorf("for the servers %q, the client has loaded %q, want %q", servers, loaded, want)
+		}
+	}
+}
+
+func TestRememberedPacksAreLimited(t *testing.T) {
+	var stack packStack
+	for range 2 * maxPacks {
+		stack.push(protocol.ResourcePackPush{ID: uuid.New()}, nil)
+	}
+	if len(stack.packs) != maxPacks {
+		t.Errorf("%d packs are remembered, want %d", len(stack.packs), maxPacks)
 	}
 }

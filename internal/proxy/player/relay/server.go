@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/google/uuid"
 	"golang.org/x/time/rate"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
@@ -47,6 +48,7 @@ type Server struct {
 	readState     protocol.State // state of the packets from the server
 	joined        bool           // the player has entered the world
 	pluginLimiter *rate.Limiter  // limits plugin messages to the proxy
+	pushedPacks   []uuid.UUID    // resource packs since the start of the last configuration
 	end           End
 }
 
