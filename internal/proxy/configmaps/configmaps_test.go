@@ -198,6 +198,7 @@ func TestProtocolsSkipOnlyInvalidRows(t *testing.T) {
 	}{
 		"a row":               {files: map[string]string{"27.json": row(t, "9001")}, known: []int32{9001}},
 		"a list of rows":      {files: map[string]string{"27.json": "[" + row(t, "9001") + ", " + row(t, "9002") + "]"}, known: []int32{9001, 9002}},
+		"a byte-order mark":   {files: map[string]string{"27.json": "\uFEFF" + row(t, "9001")}, known: []int32{9001}},
 		"several keys":        {files: map[string]string{"a": row(t, "9001"), "b": row(t, "9002")}, known: []int32{9001, 9002}},
 		"a built-in protocol": {files: map[string]string{"a": row(t, newestNumber)}},
 		"no keys": {

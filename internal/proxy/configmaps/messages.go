@@ -3,7 +3,6 @@
 package configmaps
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"path"
@@ -79,6 +78,8 @@ func (s *translationState) addFile(key string, content []byte, origin map[string
 			s.addProblem(key, fmt.Sprintf("%s%s: %s", item.line, item.key, item.invalid))
 		} else if err := s.table.Add(locale, messages.Key(item.key), item.text); err != nil {
 			s.addProblem(key, item.line+err.Error())
+		} else if problem := messages.TemplateProblem(item.text); problem != "" {
+			s.addProblem(key, fmt.Sprintf("%s%s %s", item.line, item.key, problem))
 		}
 	}
 }
@@ -123,7 +124,7 @@ func parseYAML(content []byte) ([]entry, error) {
 // parseJSON parses a JSON object that maps message keys to texts.
 func parseJSON(content []byte) ([]entry, error) {
 	var object map[string]any
-	if err := json.Unmarshal(content, &object); err != nil {
+	if err := unmarshalJSON(content, &object); err != nil {
 		return nil, err
 	}
 	var entries []entry

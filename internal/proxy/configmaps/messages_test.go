@@ -3,6 +3,7 @@
 package configmaps
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -27,6 +28,20 @@ func TestTranslationsSkipOnlyInvalidMessages(t *testing.T) {
 		"a locale in another spelling": {files: map[string]string{"de-DE.yaml": full}, wantText: "BedWars ist voll."},
 		"an empty key":                 {files: map[string]string{"de_de.yaml": ""}, wantText: "This round is full."},
 		"the fallback":                 {files: map[string]string{"fr_fr.yaml": full}, fallback: "fr_fr", wantText: "BedWars ist voll."},
+		"JSON with a byte-order mark":  {files: map[string]string{"de.json": "\uFEFF" + `{"spawnery.join.full": "%s ist überfüllt."}`}, wantText: "BedWars ist überfüllt."},
+		"JSON in UTF-16": {
+			files:    map[string]string{"de.json": "\xff\xfe" + strings.Join(strings.Split(`{"spawnery.join.full": "voll"}`, ""), "\x00") + "\x00"},
+			wantText: "voll",
+		},
+		"JSON in Latin-1": {
+			files: map[string]string{"de.json": "{\"spawnery.join.full\": \"\xfcberf\xfcllt\"}"}, wantText: "This round is full.",
+			want: []string{`messages de.json: skipped: the file must be saved as UTF-8; write one line per message, such as spawnery.join.full: "%s is full."`},
+		},
+		"an unsupported tag": {
+			files: map[string]string{"de.yaml": "spawnery.join.full: <font:uniform>voll"}, wantText: "voll",
+			want: []string{`messages de.yaml: line 1: spawnery.join.full has unsupported, invalid or unmatched tags: "<font:uniform>"; ` +
+				`correct or remove them, or write \< to show a < as text`},
+		},
 		"no keys": {
 			files: map[string]string{}, wantText: "This round is full.",
 			want: []string{"messages : the ConfigMap does not exist or has no keys; create it in the group's namespace"},

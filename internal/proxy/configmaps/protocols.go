@@ -37,7 +37,7 @@ func (s *protocolState) reload(dir string, builtIn *protocol.Table) bool {
 // version, or an array of such objects.
 func (s *protocolState) addFile(key string, content []byte) {
 	var single json.RawMessage
-	if err := json.Unmarshal(content, &single); err != nil {
+	if err := unmarshalJSON(content, &single); err != nil {
 		s.addProblem(key, fmt.Sprintf("invalid JSON (%v); use the format of the built-in table", err))
 		return
 	}
