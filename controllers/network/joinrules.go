@@ -16,6 +16,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 	"github.com/spawnery/spawnery-operator/internal/objects/joinrules"
+	"github.com/spawnery/spawnery-operator/internal/players/messages"
 )
 
 // rulesPerServer is the number of JoinRules that lengthen the interval between routine reconciles as
@@ -75,11 +76,26 @@ func reportRules(conditions *status.Conditions, network *v1alpha1.Network, obser
 			reason = v1alpha1.ReasonBypassConfirmed
 		}
 	}
+	if motd := motdProblem(observed.rules); motd != "" {
+		reason, notes = v1alpha1.ReasonUnsupportedTag, ". Note that "+motd+notes
+	}
 	if len(problems) == 0 {
 		conditions.True(v1alpha1.ConditionJoinRulesEnforced, reason, "all JoinRules are sent to the connected proxies"+notes)
 		return
 	}
 	conditions.False(v1alpha1.ConditionJoinRulesEnforced, reasons[0], strings.Join(problems, "; ")+notes)
+}
+
+// motdProblem describes the first MOTD with an unsupported tag, or returns "".
+func motdProblem(rules []v1alpha1.JoinRule) string {
+	for i := range rules {
+		if motd := rules[i].Spec.MOTD; motd != "" {
+			if problem := messages.MarkupProblem(motd); problem != "" {
+				return "spec.motd of JoinRule " + rules[i].Name + " " + problem
+			}
+		}
+	}
+	return ""
 }
 
 // invalidRules returns the name of each invalid rule with its problem.

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/secretdigest"
@@ -14,6 +16,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/players/messages"
 	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
@@ -24,9 +27,18 @@ const (
 	maxProblemLength = 600
 )
 
-// reportConfig sets the ConfigApplied condition from the proxies' reports, because only the proxies
-// read the ConfigMaps. The previous condition is kept while no up-to-date proxy is reporting.
+// reportConfig sets the ConfigApplied condition. Any other problem takes precedence over the MOTD's tags.
 func reportConfig(conditions *status.Conditions, group *v1alpha1.ProxyGroup, observed observation) {
+	reportProxyConfig(conditions, group, observed)
+	other, _ := conditions.Get(v1alpha1.ConditionConfigApplied)
+	if problem := messages.MarkupProblem(group.Spec.Config.MOTD); problem != "" && other.Status != metav1.ConditionFalse {
+		conditions.False(v1alpha1.ConditionConfigApplied, v1alpha1.ReasonUnsupportedTag, "spec.config.motd "+problem)
+	}
+}
+
+// reportProxyConfig sets the condition from the proxies' reports, because only the proxies read the
+// ConfigMaps. Their previous result is kept while no up-to-date proxy is reporting.
+func reportProxyConfig(conditions *status.Conditions, group *v1alpha1.ProxyGroup, observed observation) {
 	refs := referencedConfigMaps(group.Spec.Config)
 	if observed.sharesUpstreamSecret() {
 		conditions.False(v1alpha1.ConditionConfigApplied, v1alpha1.ReasonUpstreamSecretShared, "the Secret in spec.upstream.secretRef contains "+
@@ -49,7 +61,9 @@ func reportConfig(conditions *status.Conditions, group *v1alpha1.ProxyGroup, obs
 	lines = slices.Compact(lines)
 	switch {
 	case reporting == 0:
-		conditions.Keep(v1alpha1.ConditionConfigApplied)
+		if before, _ := conditions.Previous(v1alpha1.ConditionConfigApplied); before.Reason != v1alpha1.ReasonUnsupportedTag {
+			conditions.Keep(v1alpha1.ConditionConfigApplied)
+		}
 	case len(lines) == 0:
 		conditions.True(v1alpha1.ConditionConfigApplied, v1alpha1.ReasonConfigApplied, "the proxies have applied all ConfigMaps that spec.config references")
 	default:

@@ -56,3 +56,25 @@ func TestSharedUpstreamSecretIsReported(t *testing.T) {
 		}
 	}
 }
+
+func TestUnsupportedTagIsReportedUntilItIsRemoved(t *testing.T) {
+	const condition = v1alpha1.ConditionConfigApplied
+	icon := v1alpha1.FaviconSource{Name: "icon"}
+	for name, row := range map[string]struct {
+		config       v1alpha1.ProxyConfig
+		before, want string
+	}{
+		"a gradient":                     {v1alpha1.ProxyConfig{MOTD: "<gradient:red:blue>A"}, v1alpha1.ReasonUnsupportedTag, v1alpha1.ReasonConfigApplied},
+		"a typo":                         {v1alpha1.ProxyConfig{MOTD: "<glod>A"}, "", v1alpha1.ReasonUnsupportedTag},
+		"a typo while no proxy reports":  {v1alpha1.ProxyConfig{MOTD: "<glod>A", Favicon: icon}, v1alpha1.ReasonUnsupportedTag, v1alpha1.ReasonUnsupportedTag},
+		"removed while no proxy reports": {v1alpha1.ProxyConfig{Favicon: icon}, v1alpha1.ReasonUnsupportedTag, ""},
+		"beside an invalid ConfigMap":    {v1alpha1.ProxyConfig{MOTD: "<glod>A", Favicon: icon}, v1alpha1.ReasonConfigMapInvalid, v1alpha1.ReasonConfigMapInvalid},
+	} {
+		conditions := status.NewConditions([]metav1.Condition{{Type: condition, Status: metav1.ConditionFalse, Reason: row.before}}, 1, time.Unix(0, 0))
+		reportConfig(conditions, &v1alpha1.ProxyGroup{Spec: v1alpha1.ProxyGroupSpec{Config: row.config}}, observation{})
+		got, _ := conditions.Get(condition)
+		if got.Reason != row.want || strings.Contains(got.Message, `spec.config.motd has`) != (row.want == v1alpha1.ReasonUnsupportedTag) {
+			t.Errorf("%s: the condition is %+v, want the reason %q", name, got, row.want)
+		}
+	}
+}
