@@ -41,7 +41,7 @@ updates:
     open-pull-requests-limit: 0
 
   - package-ecosystem: maven
-    directories: [/sdk/java, /examples/minestom, /test/javareaders, /tools/checkstyle]
+    directories: [/sdk/java, /examples/minestom, /test/javareaders, /test/peers/minimessage, /tools/checkstyle]
     schedule: {interval: monthly}
     commit-message: {prefix: deps}
     groups:
