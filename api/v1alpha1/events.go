@@ -37,6 +37,10 @@ const (
 	EventJoinRuleRemoved = "JoinRuleRemoved"
 	// EventPlayerSent records that a player was sent to another server on request.
 	EventPlayerSent = "PlayerSent"
+	// EventPlayerKicked records that staff kicked a player in the game.
+	EventPlayerKicked = "PlayerKicked"
+	// EventAnnounced records that staff made an announcement in the game.
+	EventAnnounced = "Announced"
 	// EventAskRefused records that a request, such as a plugin's request for a boost, was refused
 	// because it exceeds a limit.
 	EventAskRefused = "AskRefused"
@@ -61,5 +65,7 @@ const (
 	EventActionRule     = "Rule"
 	EventActionRefuse   = "Refuse"
 	EventActionSend     = "Send"
+	EventActionKick     = "Kick"
+	EventActionAnnounce = "Announce"
 	EventActionRecord   = "Record"
 )

@@ -151,7 +151,7 @@ func (s *scrubber) redactObject(object map[string]any) {
 func hasPrivateNote(reason string) bool {
 	return slices.Contains([]string{
 		v1alpha1.EventBoostAdded, v1alpha1.EventBoostEnded, v1alpha1.EventPlayerSent, v1alpha1.EventAskRefused,
-		v1alpha1.EventJoinRuleAdded, v1alpha1.EventJoinRuleRemoved, v1alpha1.EventWorldAssigned,
+		v1alpha1.EventJoinRuleAdded, v1alpha1.EventJoinRuleRemoved, v1alpha1.EventWorldAssigned, v1alpha1.EventPlayerKicked, v1alpha1.EventAnnounced,
 		"FailedPreStopHook", "FailedPostStartHook", "Unhealthy", "ProbeWarning",
 	}, reason)
 }
