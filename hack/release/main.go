@@ -17,6 +17,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -127,13 +128,28 @@ func cutRelease(version, date string) error {
 }
 
 // storeChannel saves the current gRPC protocol of the manager, agents and proxies under version, so
-// that later versions can be tested against it.
+// that later versions can be tested against it. If an earlier version has the same protocol, it
+// saves an alias.
 func storeChannel(version string) error {
 	content, err := channels.Encode(agentv1alpha1.File_api_agent_v1alpha1_channel_proto)
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(filepath.Join(channelFolder, channels.FileName(version)), content, 0o644)
+	// channels.FileName would follow an alias, to the file of another version.
+	file, alias := filepath.Join(channelFolder, version+".json"), filepath.Join(channelFolder, version+".alias")
+	if err := errors.Join(os.RemoveAll(file), os.RemoveAll(alias)); err != nil {
+		return err
+	}
+	others, err := filepath.Glob(filepath.Join(channelFolder, "*.json"))
+	if err != nil {
+		return err
+	}
+	for _, other := range others {
+		if stored, err := os.ReadFile(other); err == nil && bytes.Equal(stored, content) {
+			return os.WriteFile(alias, []byte(strings.TrimSuffix(filepath.Base(other), ".json")+"\n"), 0o644)
+		}
+	}
+	return os.WriteFile(file, content, 0o644)
 }
 
 // storeBaseline saves the public interfaces of a source tree under version, so that later versions

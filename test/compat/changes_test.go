@@ -133,7 +133,7 @@ func TestBreaksAreFoundAndAdditionsPass(t *testing.T) {
 
 func TestEditedOrIncompleteBaselineIsRejected(t *testing.T) {
 	for _, file := range []string{"lines.txt", "schemas.yaml", "sums.yaml"} {
-		folder := t.TempDir()
+		folder := filepath.Join(t.TempDir(), "0.1.0")
 		if err := (&compat.Surface{Lines: []string{"make build"}}).Store(folder); err != nil {
 			t.Fatal(err)
 		}

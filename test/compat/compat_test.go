@@ -23,7 +23,7 @@ const root = "../.."
 
 // releasedCommits lists commits that have no version or bundle, but with which this tree must stay
 // compatible.
-var releasedCommits = []string{"615ca04", "12d35fd", "6827a56", "624a052", "ec442a7"}
+var releasedCommits = []string{"615ca04", "12d35fd", "6827a56", "624a052", "ec442a7", "8edb5c08"}
 
 // accepted maps each reported breaking change that must not fail the test to the reason why it is
 // accepted. docs/development/release.md lists those that can affect a user.
