@@ -89,11 +89,11 @@ test-ci: ## Run what CI runs after make test. It needs root.
 	@hack/stages.sh $(CI_PARTS)
 
 .PHONY: nightly
-nightly: ## Run the tests that CI leaves out, for hours (PART=NAME: one part of hack/nightly.txt). It needs root.
+nightly: ## Run the tests that CI leaves out, for hours (PART=NAME: one part of hack/nightly.txt; PART=changed: those that are out of date). It needs root.
 	@hack/nightly.sh
 
 .PHONY: test-tiers
-test-tiers: test-tools ## Check that CI or make nightly runs every test.
+test-tiers: test-tools ## Check that CI or make nightly runs every test, and that each package belongs to a part.
 	@hack/run-tests.sh tiers
 
 .PHONY: verify

@@ -97,10 +97,10 @@ named_version = [[ '$(origin VERSION)' = 'command line' ]] || { echo 'make $@ VE
 RELEASE_TESTS = nightly
 
 .PHONY: release
-release: tools protoc olm-tools test-crd-upgrade ## Prepare the release VERSION=x.y.z in the working tree, after make nightly (PASSED='a b' leaves out parts). It commits nothing.
+release: tools protoc olm-tools test-crd-upgrade ## Prepare the release VERSION=x.y.z in the working tree, after make nightly PART=changed (PASSED='a b' leaves out parts). It commits nothing.
 	@$(named_version)
 	@go run ./hack/release check $(VERSION)
-	@for test in $(RELEASE_TESTS); do $(MAKE) --no-print-directory $$test RUN= PART= VERSION=$$(cat VERSION); done
+	@for test in $(RELEASE_TESTS); do $(MAKE) --no-print-directory $$test RUN= PART=changed VERSION=$$(cat VERSION); done
 	@hack/debian-packages.sh default-jdk-headless
 	@env $(BUNDLE_SETTINGS) hack/release.sh $(VERSION)
 

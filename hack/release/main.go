@@ -40,6 +40,7 @@ const (
 	changelogFile = "CHANGELOG.md"
 	storeFolder   = "bundles"
 	channelFolder = "api/agent/v1alpha1/released"
+	nightlyRecord = "hack/nightly-passed.txt"
 )
 
 func main() {
@@ -92,8 +93,9 @@ func checkRelease(ctx context.Context, version string) error {
 }
 
 // checkReleasable returns an error if the tree has uncommitted changes, or version is not the newest.
+// The record of the nightly parts does not count, because make release writes it.
 func checkReleasable(ctx context.Context, version string) error {
-	status, err := git(ctx, "status", "--porcelain")
+	status, err := git(ctx, "status", "--porcelain", "--", ":!"+nightlyRecord)
 	if err != nil {
 		return err
 	}

@@ -52,6 +52,7 @@ func TestCheckFailsUntilTreeIsReady(t *testing.T) {
 	r.write("main.go", "package main\n")
 	expectError(t, checkRelease(t.Context(), "0.2.0"), "not committed; commit or stash them first:\n?? main.go")
 	r.commit("main.go")
+	r.write(nightlyRecord, "")
 	expectError(t, checkRelease(t.Context(), "0.2.0"), "")
 	if err := cutRelease("0.2.0", "2026-03-04"); err != nil {
 		t.Fatal(err)

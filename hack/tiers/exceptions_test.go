@@ -34,3 +34,12 @@ var conditional = map[string]string{
 	"test/packaging/olm/olm_test.go":                      "run-tests.sh olm",
 	"test/packaging/released/released_test.go":            "run-tests.sh released",
 }
+
+// withoutPart has the folders whose packages no part of make nightly depends on, except for race. Only
+// CI or a benchmark uses them.
+var withoutPart = []string{
+	"api/agent/v1alpha1/released", "hack/dashboards", "hack/flags", "hack/imports", "hack/links", "hack/pins", "hack/reference-docs",
+	"hack/split-roles", "hack/suites", "hack/tiers", "hack/trim-crds", "tools/crdify", "tools/lint",
+	"test/agentbench", "test/backupbench", "test/compat", "test/javareaders", "test/proxybench", "test/scale",
+	"test/integration/cli", "test/integration/decoding", "test/integration/doctor", "test/integration/operator", "test/integration/rbac",
+}

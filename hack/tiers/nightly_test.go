@@ -7,38 +7,123 @@ package tiers_test
 import (
 	"os"
 	"os/exec"
+	"regexp"
 	"testing"
 	"testing/fstest"
 
 	"github.com/google/go-cmp/cmp"
 )
 
-func TestNightlyRunsTheChosenParts(t *testing.T) {
+// standIn replaces the project's Makefile. The target flaky fails if BROKEN is set.
+const standIn = `nightly: ; @hack/nightly.sh
+fail: ; @false
+say: ; @echo 'ran $(TEXT)$(VERSION)'
+flaky: ; @test -z '$(BROKEN)' && echo '2 passed, 0 failed' && echo 'the cluster is down'
+hook: ; @$(HOOK)
+`
+
+// inRepository runs a script in a new git repository that has these parts and paths. The script can call commit.
+func inRepository(t *testing.T, parts, paths, script string) (string, error) {
+	t.Helper()
 	project := t.TempDir()
 	err := os.CopyFS(project, fstest.MapFS{
-		"hack/nightly.sh":  {Data: []byte(read(t, "hack/nightly.sh")), Mode: 0o700},
-		"hack/nightly.txt": {Data: []byte("# A comment.\nbad  fail\nbad  say TEXT=after\ngood  say TEXT='a && !b'\n")},
-		"Makefile":         {Data: []byte("nightly: ; @hack/nightly.sh\nfail: ; @false\nsay: ; @echo 'ran $(TEXT)$(VERSION)'\n")},
+		"hack/nightly.sh":         {Data: []byte(read(t, "hack/nightly.sh")), Mode: 0o700},
+		"hack/nightly.txt":        {Data: []byte(parts)},
+		"hack/nightly-paths.txt":  {Data: []byte(paths)},
+		"hack/nightly-passed.txt": {},
+		"Makefile":                {Data: []byte(standIn)},
+		"a/code":                  {Data: []byte("code")},
+		"b/code":                  {},
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
+	command := exec.CommandContext(t.Context(), "bash", "-ec",
+		"commit() { git add -A; git -c user.name=a -c user.email=a@example.com commit -qm message; }; git init -q; commit\n"+script)
+	command.Dir, command.Env = project, []string{"PATH=" + os.Getenv("PATH")}
+	output, err := command.CombinedOutput()
+	return string(output), err
+}
+
+func TestNightlyRunsTheChosenParts(t *testing.T) {
+	const parts = "# A comment.\nbad  fail\nbad  say TEXT=after\ngood  say TEXT='a && !b'\n"
 	for name, tc := range map[string]struct {
-		variables, wantRuns []string
-		wantFailure         bool
+		variables   string
+		wantRuns    []string
+		wantFailure bool
 	}{
 		"all rows run despite a failure":      {wantRuns: []string{"after", "a && !b"}, wantFailure: true},
-		"PART selects a part":                 {variables: []string{"PART=good"}, wantRuns: []string{"a && !b"}},
-		"PASSED leaves parts out":             {variables: []string{"PASSED=bad,good"}},
-		"a release's version reaches no part": {variables: []string{"PASSED=bad", "VERSION=9.9.9"}, wantRuns: []string{"a && !b"}},
-		"a mistyped name runs nothing":        {variables: []string{"PASSED=bda"}, wantFailure: true},
+		"PART selects a part":                 {variables: "PART=good", wantRuns: []string{"a && !b"}},
+		"PASSED leaves parts out":             {variables: "PASSED=bad,good"},
+		"PASSED overrides the record":         {variables: "PART=changed PASSED=bad", wantRuns: []string{"a && !b"}},
+		"a release's version reaches no part": {variables: "PASSED=bad VERSION=9.9.9", wantRuns: []string{"a && !b"}},
+		"a mistyped name runs nothing":        {variables: "PASSED=bda", wantFailure: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			command := exec.CommandContext(t.Context(), "make", append(tc.variables, "-C", project, "nightly")...)
-			command.Env = []string{"PATH=" + os.Getenv("PATH")}
-			output, err := command.CombinedOutput()
-			if diff := cmp.Diff(tc.wantRuns, findAll(`(?m)^ran (.*)`, string(output))); diff != "" || (err != nil) != tc.wantFailure {
+			output, err := inRepository(t, parts, "bad a/\ngood b/\n", "make nightly "+tc.variables)
+			if diff := cmp.Diff(tc.wantRuns, findAll(`(?m)^ran (.*)`, output)); diff != "" || (err != nil) != tc.wantFailure {
 				t.Errorf("error: %v, runs (-want +got):\n%s\n%s", err, diff, output)
+			}
+		})
+	}
+}
+
+const (
+	twoParts = "a  hook say TEXT=a\nb  say TEXT=b flaky\n"
+	twoPaths = "@shared  shared/\na  @shared a/ !a/*_test\nb  @shared\nb  b/ a/kept_test\n"
+)
+
+func TestNightlyRunsThePartsThatAreOutOfDate(t *testing.T) {
+	// Both parts have passed before each script.
+	for name, tc := range map[string]struct {
+		script string
+		want   []string
+	}{
+		"no change":                   {"", nil},
+		"a committed record":          {"commit", nil},
+		"a path of no part":           {"touch notes; commit", nil},
+		"an excluded path":            {"touch a/code_test; commit", nil},
+		"a path that one part keeps":  {"touch a/kept_test; commit", []string{"b"}},
+		"a commit":                    {"echo new >a/code; commit", []string{"a"}},
+		"an uncommitted change":       {"echo new >b/code", []string{"b"}},
+		"a new file in a set":         {"mkdir shared; touch 'shared/ä b'", []string{"a", "b"}},
+		"a file that moved away":      {"git mv a/code moved; commit", []string{"a"}},
+		"a changed row":               {"echo 'b hook' >>hack/nightly.txt; commit", []string{"b"}},
+		"a commit of another clone":   {"rm -rf .git; git init -q; commit", []string{"a", "b"}},
+		"a second pass":               {"touch a/new b/new; commit; make nightly PART=changed", nil},
+		"a pass on a dirty tree":      {"touch a/new; commit; touch notes; make nightly; rm notes", []string{"a"}},
+		"an edit during the run":      {"touch a/new; commit; HOOK='touch notes' make nightly; rm notes", []string{"a"}},
+		"a part that PASSED named":    {"touch a/new; commit; make nightly PASSED=a", []string{"a"}},
+		"a failure after a change":    {"touch b/new; commit; ! BROKEN=1 make nightly", []string{"b"}},
+		"a failure without a change":  {"! BROKEN=1 make nightly", []string{"b"}},
+		"a failure in an undone edit": {"touch notes; ! BROKEN=1 make nightly; rm notes", nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			output, err := inRepository(t, twoParts, twoPaths,
+				"{ make nightly\n"+tc.script+"\n} >/dev/null\nhack/nightly.sh --changed | sed 's/^/listed /'; make nightly PART=changed")
+			for _, verb := range []string{"listed", "ran"} {
+				if diff := cmp.Diff(tc.want, findAll(`(?m)^`+verb+` (\w+)`, output)); diff != "" || err != nil {
+					t.Errorf("error: %v, %s (-want +got):\n%s\n%s", err, verb, diff, output)
+				}
+			}
+		})
+	}
+}
+
+func TestNightlyReports(t *testing.T) {
+	for name, tc := range map[string]struct{ script, want string }{
+		"the record": {
+			`make nightly; sed "s/$(git rev-parse HEAD)/HEAD/" hack/nightly-passed.txt`,
+			`\na +HEAD +\d+  ran a\nb +HEAD +\d+  2 passed, 0 failed\n$`,
+		},
+		"the parts of a folder or of a new file": {"hack/nightly.sh --affected a ./shared/new notes", `^a: a\n./shared/new: a b\nnotes:\n$`},
+		"a part without paths":                   {"echo 'c say' >>hack/nightly.txt; ! make nightly", `^The part c has no paths`},
+		"an unknown set":                         {"echo 'a @typo' >>hack/nightly-paths.txt; ! make nightly", `does not define this set above a`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if output, err := inRepository(t, twoParts, twoPaths, tc.script); err != nil || !regexp.MustCompile(tc.want).MatchString(output) {
+				t.Errorf("error: %v, output:\n%s\nwant a match for %q", err, output, tc.want)
 			}
 		})
 	}

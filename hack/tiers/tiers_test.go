@@ -146,7 +146,13 @@ func readSpecs(t *testing.T, report string) types.SpecReports {
 
 func testFiles(t *testing.T) []string {
 	t.Helper()
-	return strings.Fields(run(t, ".", "git", "grep", "--untracked", "-l", "^package ", "--", "*_test.go", ":!*/testdata/*"))
+	return filesWith(t, "^package ", "*_test.go")
+}
+
+// filesWith returns the files among the paths in which a line matches the pattern, except for test data.
+func filesWith(t *testing.T, pattern string, paths ...string) []string {
+	t.Helper()
+	return strings.Fields(run(t, ".", "git", append([]string{"grep", "--untracked", "-l", pattern, "--", ":!*/testdata/*"}, paths...)...))
 }
 
 // run runs a program in a folder of the project, and returns its output.
