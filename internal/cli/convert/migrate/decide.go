@@ -15,6 +15,8 @@ const (
 	// returned is "true" once a rollback has taken the claim back, and settled once the old server is to continue.
 	returned = v1alpha1.GroupName + "/returned"
 	settled  = "settled"
+	// movedFrom names the old server for which the claim was created.
+	movedFrom = v1alpha1.GroupName + "/moved-from"
 	// oldDigest identifies the old server's files at the hand-over.
 	oldDigest = v1alpha1.GroupName + "/old-digest"
 	// copiedFor is the UID of the group that got a new copy. Only that group's status shows whether a game has used it.

@@ -147,6 +147,45 @@ func TestTwoWorldsNeedAChoiceAndBothAreKept(t *testing.T) {
 	}
 }
 
+func TestAnotherServerOfTheSameNameIsRefused(t *testing.T) {
+	for name, row := range map[string]struct{ first, second, directory string }{
+		"a folder of another project":  {inFolder, inFolder, "other"},
+		"a volume of another project":  {inVolume, inVolume, "other"},
+		"another folder of a project":  {inFolder, composeFile("./other/w:/data"), "."},
+		"a project after a Deployment": {inPod, inFolder, "."},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := start(t, row.first)
+			h.succeeds(forward)
+			tree{house: "another house"}.Write(t, "other/w")
+			t.Chdir(row.directory)
+			h.convert(row.second)
+			for _, flags := range []string{forward, forward + " --keep mc=old", back, "--yes --finalize"} {
+				h.fails(flags, "the claim mc-world was created for ", "another namespace")
+			}
+			h.expectFile(filepath.Join(h.claim, house), "house")
+		})
+	}
+}
+
+func TestAProjectThatHasMovedContinuesAfterTheSuggestedCommand(t *testing.T) {
+	h := start(t, inFolder)
+	h.succeeds(forward)
+	h.play()
+	h.must(os.Mkdir("moved", 0o700), os.Rename("w", "moved/w"), os.Rename("spawnery.yaml", "moved/spawnery.yaml"), os.Symlink("moved", "link"))
+	t.Chdir("link")
+	suggested := regexp.MustCompile(`kubectl annotate pvc mc-world --overwrite '([^=]+)=(.+)' -n games`).FindStringSubmatch(h.runFor(forEver, back))
+	if suggested == nil {
+		t.Fatal("no command is suggested")
+	}
+	claim := h.worldClaim()
+	claim.Annotations[suggested[1]] = suggested[2]
+	h.must(h.store.Update(t.Context(), claim))
+	t.Chdir("../moved")
+	h.succeeds(back)
+	h.expectOn(oldSide)
+}
+
 func TestAFailedStartShowsTheWayBackAndTheOldWorldIsCopiedAgain(t *testing.T) {
 	h := newHarness(t, inFolder, "", tree{"w/world/removed": ""})
 	h.broken = true

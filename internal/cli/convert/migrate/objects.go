@@ -155,7 +155,9 @@ func (m *move) createClaims(ctx context.Context, w *world) error {
 		if claim.Name == w.Claim {
 			claim.Size = *w.Group.Spec.Storage.Size
 		}
-		return m.create(ctx, "claim", &corev1.PersistentVolumeClaim{ObjectMeta: m.meta(claim.Name), Spec: w.claimSpec(claim.Size)})
+		object := &corev1.PersistentVolumeClaim{ObjectMeta: m.meta(claim.Name), Spec: w.claimSpec(claim.Size)}
+		object.Annotations = map[string]string{movedFrom: m.origin(w)}
+		return m.create(ctx, "claim", object)
 	})
 }
 

@@ -3,10 +3,12 @@
 package migrate
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -117,10 +119,25 @@ func (m *move) checkOwners(w *world) error {
 	if owner := w.claim.Labels[v1alpha1.LabelWorldOf]; owner != "" && owner != w.name {
 		return fmt.Errorf("the claim %s belongs to the ServerGroup %s; choose another namespace with -n, or rename the old server", w.Claim, owner)
 	}
-	if w.IsCopied {
-		return checkCreated("claim", w.claim)
+	if !w.IsCopied {
+		return nil
 	}
-	return nil
+	if other := w.claim.Annotations[movedFrom]; other != "" && other != m.origin(w) {
+		return fmt.Errorf("the claim %s was created for %s, not for %s; choose another namespace with -n, or rename the old server.\nIf both are the same server, run: %s",
+			w.Claim, other, m.origin(w), m.Kubectl("annotate", "pvc", w.Claim, "--overwrite", movedFrom+"="+m.origin(w)))
+	}
+	return checkCreated("claim", w.claim)
+}
+
+// origin tells old servers of the same name apart. Compose names a project after the directory of its file.
+func (m *move) origin(w *world) string {
+	if m.Compose == nil {
+		return w.Old.Ref().String()
+	}
+	host, _ := os.Hostname()
+	place, _ := filepath.Abs(cmp.Or(w.folder(), filepath.Dir(m.File)))
+	resolved, _ := filepath.EvalSymlinks(place)
+	return w.Old.Name + " in " + cmp.Or(resolved, place) + " on " + host
 }
 
 // checkDeletion stops every mode, because a claim that is being deleted lasts only as long as its last pod.
