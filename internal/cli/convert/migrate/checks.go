@@ -75,6 +75,10 @@ func (m *move) checkChoice(_ context.Context, w *world) error {
 		return nil
 	}
 	keep := func(choice side) string { return m.repeat("--keep", w.name+"="+string(choice)) }
+	if w.state == absent || w.state == unused {
+		return fmt.Errorf("%s has no claim, and its pod has restarted since its world was archived, so it may have an empty world. Nothing was changed. "+
+			"Choose the world to continue with. The other one is kept.\nThe running pod's world: %s\nThe world in %s: %s", w.Old.Name, keep(oldSide), w.latest(worldArchive), keep(newSide))
+	}
 	var caveat string
 	if w.state == takenBack && m.Compose != nil {
 		caveat = " A rollback has not finished, so the old server's files may be incomplete."

@@ -126,8 +126,7 @@ func list(ctx context.Context, s *remote.Session) ([]string, error) {
 }
 
 func (m *move) copyToClaim(ctx context.Context, w *world) error {
-	// Only a pod without a claim that an earlier run has stopped gives no new archive.
-	if m.Compose == nil && !w.oldRuns {
+	if m.Compose == nil && !w.keepsPod {
 		w.archive = w.latest(worldArchive)
 	}
 	return m.files(ctx, w, "put", "--tar", w.archive, "/")
@@ -151,7 +150,7 @@ func (m *move) handOver(ctx context.Context, w *world) error {
 		err = fmt.Errorf("the ServerGroup %s has been deleted", w.name)
 	}
 	if err == nil && m.Compose != nil && w.digest == "" {
-		_, err = m.survey(ctx, w, discard)
+		_, err = m.survey(ctx, w, io.Discard)
 	}
 	if err != nil {
 		return err

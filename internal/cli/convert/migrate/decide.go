@@ -78,6 +78,8 @@ type facts struct {
 	state state
 	// oldRan and newRan are true unless that server is known not to have run since the copy.
 	oldRan, newRan bool
+	// oldRestarted is true if a world without a claim runs in another pod than the one that was archived.
+	oldRestarted bool
 	// choice is the owner's, from --keep.
 	choice    side
 	goingBack bool
@@ -89,6 +91,8 @@ func decide(f facts) side {
 	switch {
 	case f.state == superseded && f.choice == newSide && !f.goingBack:
 		return newSide
+	case f.oldRestarted && f.choice == undecided:
+		return undecided
 	case !f.state.hasOwnWorld():
 		return oldSide
 	case f.choice != undecided && (f.oldRan || f.goingBack):

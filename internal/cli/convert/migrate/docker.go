@@ -54,8 +54,8 @@ func (m *move) inOldGame(ctx context.Context, w *world, stdout io.Writer, words 
 	if m.Compose != nil {
 		return m.compose(ctx, nil, stdout, append([]string{"exec", "-T", w.Old.Name}, words...)...)
 	}
-	err := m.exec(ctx, podexec.Process{Pod: w.oldPod, Container: w.Old.Game().Name, Command: words, Stdout: stdout, Stderr: m.errOut})
-	return wrap(err, "running %s in the pod %s", words[0], w.oldPod)
+	err := m.exec(ctx, podexec.Process{Pod: w.oldPod.Name, Container: w.Old.Game().Name, Command: words, Stdout: stdout, Stderr: m.errOut})
+	return wrap(err, "running %s in the pod %s", words[0], w.oldPod.Name)
 }
 
 // setRestart changes the policy always, with which a stopped container starts again when Docker does

@@ -30,6 +30,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/runtime/serializer"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/uuid"
 	utilyaml "k8s.io/apimachinery/pkg/util/yaml"
 	"k8s.io/client-go/discovery"
 	fakediscovery "k8s.io/client-go/discovery/fake"
@@ -223,7 +224,8 @@ func (h *harness) ensure(wanted bool, object client.Object) {
 func (h *harness) settle() {
 	if old := find[appsv1.Deployment](h, "mc"); h.result.Compose == nil {
 		h.oldRuns = old != nil && *old.Spec.Replicas > 0 && len(old.Spec.Template.Spec.NodeSelector) == 0
-		h.ensure(h.oldRuns, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "mc-old", Labels: map[string]string{"app": "mc"}}, Status: corev1.PodStatus{Phase: corev1.PodRunning}})
+		pod := metav1.ObjectMeta{Name: "mc-old", UID: uuid.NewUUID(), Labels: map[string]string{"app": "mc"}}
+		h.ensure(h.oldRuns, &corev1.Pod{ObjectMeta: pod, Status: corev1.PodStatus{Phase: corev1.PodRunning}})
 	}
 	h.settleNew()
 }

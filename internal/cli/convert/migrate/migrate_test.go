@@ -301,6 +301,47 @@ func TestAWorldWithoutAClaimIsArchivedBeforeItsPodStops(t *testing.T) {
 	h.expectOn(newSide)
 }
 
+func TestARestartedPodDoesNotReplaceItsArchivedWorld(t *testing.T) {
+	killWhile := func(h *harness, holds func() bool) {
+		for effects := 1; holds(); effects++ {
+			h.runFor(effects, forward)
+		}
+	}
+	for name, restart := range map[string]func(*harness){
+		"a rollback before the hand-over": func(h *harness) {
+			killWhile(h, func() bool { return h.oldRuns })
+			h.succeeds(back)
+		},
+		"an eviction before the stop": func(h *harness) {
+			killWhile(h, func() bool { return len(h.kept()) == 0 })
+			h.ensure(false, find[corev1.Pod](h, "mc-old"))
+			h.settle()
+		},
+		"a start by hand after a failed start": func(h *harness) {
+			h.broken = true
+			h.runFor(forEver, "--yes --timeout=1ms")
+			h.add(inPod)
+		},
+	} {
+		for chosen, want := range map[string]string{"old": "empty", "new": "house"} {
+			t.Run(name+" keeps "+chosen, func(t *testing.T) {
+				h := start(t, inPod)
+				restart(h)
+				h.build("w", "empty")
+				h.fails(forward, "--keep mc=old", "--keep mc=new")
+				for effects := 1; h.oldRuns; effects++ {
+					h.runFor(effects, forward+" --keep mc="+chosen)
+				}
+				h.broken, h.built = false, want
+				h.succeeds(forward)
+				if h.expectOn(newSide); !slices.Contains(h.kept(), "house") || !slices.Contains(h.kept(), "empty") {
+					t.Errorf("the archives hold only %q", h.kept())
+				}
+			})
+		}
+	}
+}
+
 // begin leaves what the steps of 0.6.0 leave after the copy, with these labels on the claim.
 func (h *harness) begin(marks string) {
 	filetree.Read(h, os.DirFS("w")).Write(h, h.claim)

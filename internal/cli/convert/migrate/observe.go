@@ -7,9 +7,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -35,7 +37,9 @@ type world struct {
 	keep  side
 	// oldRuns is true if the old game runs now. In a cluster, oldPod is its pod.
 	oldRuns bool
-	oldPod  string
+	oldPod  *corev1.Pod
+	// keepsPod is true if the world of oldPod is the one to copy. Otherwise that of the newest archive is.
+	keepsPod bool
 	// digest is that of the stopped old server's files, or "" if they were not read.
 	digest string
 	// pinned is the image that this run has chosen, and archive the last one that it has written.
@@ -90,14 +94,27 @@ func (m *move) observe(ctx context.Context) error {
 		if w.state == takenBack && w.wasReturnedBySteps() {
 			w.state = superseded
 		}
-		f := facts{state: w.state, choice: side(m.keep[w.name]), goingBack: m.rollback}
-		if w.state.hasOwnWorld() {
-			f.newRan = w.newRan()
-			f.oldRan, err = m.oldRan(ctx, w)
-		}
-		w.keep = decide(f)
-		return err
+		return m.chooseWorld(ctx, w)
 	})
+}
+
+func (m *move) chooseWorld(ctx context.Context, w *world) error {
+	var err error
+	f := facts{state: w.state, choice: side(m.keep[w.name]), goingBack: m.rollback, oldRestarted: !m.rollback && w.hasRestarted()}
+	if w.state.hasOwnWorld() {
+		// In a cluster, the stop has deleted the original, so even an unused copy is a world of its own.
+		f.newRan = m.Compose == nil || w.newRan()
+		f.oldRan, err = m.oldRan(ctx, w)
+	}
+	w.keep = decide(f)
+	w.keepsPod = w.oldPod != nil && w.keep == oldSide && (!f.oldRestarted || f.choice == oldSide)
+	return err
+}
+
+// hasRestarted reads the name of the newest archive, which has the UID of its pod.
+func (w *world) hasRestarted() bool {
+	archive := w.latest(worldArchive)
+	return w.oldPod != nil && archive != "" && !strings.Contains(archive, string(w.oldPod.UID))
 }
 
 // wasReturnedBySteps recognizes the end of a rollback with the steps of 0.6.0. An archive that is older than
@@ -171,8 +188,8 @@ func (m *move) findOld(ctx context.Context, w *world) error {
 	at := slices.IndexFunc(pods, func(pod corev1.Pod) bool {
 		return pod.Status.Phase == corev1.PodRunning && pod.DeletionTimestamp == nil
 	})
-	if w.oldRuns = at >= 0; w.oldRuns {
-		w.oldPod = pods[at].Name
+	if w.oldRuns, w.oldPod = at >= 0, nil; w.oldRuns {
+		w.oldPod = &pods[at]
 	}
 	return err
 }
@@ -198,7 +215,7 @@ func (m *move) oldRan(ctx context.Context, w *world) (bool, error) {
 	if err := m.checkContainer(ctx, w); err != nil {
 		return true, err
 	}
-	newest, err := m.survey(ctx, w, discard)
+	newest, err := m.survey(ctx, w, io.Discard)
 	recorded := w.claim.Annotations[oldDigest]
 	isAfterNewest := func(file string) bool {
 		info, err := os.Stat(file)

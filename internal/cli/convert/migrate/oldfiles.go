@@ -25,7 +25,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 )
 
-// The kinds of archives: the old server's files, a claim before its hand-over or reuse, and a claim in a rollback.
+// The kinds of archives: the old server's files, a world that is converted in place or replaced, and a claim in a rollback.
 const (
 	worldArchive  = "-world"
 	backupArchive = "-backup"
@@ -36,8 +36,9 @@ const (
 // in UTC, because latest sorts the names.
 func (w *world) newName(kind, extension string) string {
 	for now := time.Now().UTC(); ; now = now.Add(time.Second) {
-		if name := w.name + kind + now.Format(".20060102-150405") + extension; !exists(name) {
-			return name
+		stem := w.name + kind + now.Format(".20060102-150405")
+		if taken, _ := filepath.Glob(stem + "*"); len(taken) == 0 {
+			return stem + extension
 		}
 	}
 }
@@ -162,58 +163,64 @@ func (m *move) eachOnHost(source string, visit visitor) error {
 	})
 }
 
-func discard(*tar.Header) (io.Writer, error) { return io.Discard, nil }
-
-// survey reads all files of the old server, and copies each to the writer that open returns. It sets the
-// world's digest, and returns the time of the last change. Mounts outside the data directory count for neither.
-func (m *move) survey(ctx context.Context, w *world, open func(*tar.Header) (io.Writer, error)) (time.Time, error) {
+// survey writes all files of the old server to out, as a tar stream. It sets the world's digest, and returns
+// the time of the last change. Mounts outside the data directory count for neither.
+func (m *move) survey(ctx context.Context, w *world, out io.Writer) (time.Time, error) {
 	var digest files.Digest
 	var newest time.Time
+	archive := tar.NewWriter(out)
 	err := each(w.Old.Folders, func(folder setup.Folder) error {
 		return m.eachIn(ctx, w, folder, func(header *tar.Header, content io.Reader) error {
 			modified := header.ModTime
-			out, err := open(header)
-			switch {
+			header.Format, header.ModTime = tar.FormatPAX, modified.Truncate(time.Second)
+			switch err := archive.WriteHeader(header); {
 			case err != nil || header.Typeflag != tar.TypeReg:
 				return err
 			case !folder.IsInData():
-				_, err := io.Copy(out, content)
+				_, err := io.Copy(archive, content)
 				return err
 			case modified.After(newest):
 				newest = modified
 			}
-			return digest.Add(header.Name, io.TeeReader(content, out))
+			return digest.Add(header.Name, io.TeeReader(content, archive))
 		})
 	})
 	w.digest = hex.EncodeToString(digest[:])
-	return newest, err
+	return newest, cmp.Or(err, archive.Close())
 }
 
-// archiveOld gives the archive its name only when it is complete.
 func (m *move) archiveOld(ctx context.Context, w *world) error {
+	return m.save(w, w.newName(worldArchive, ".tar"), func(out io.Writer) error {
+		_, err := m.survey(ctx, w, out)
+		return err
+	})
+}
+
+// archivePod also keeps a world that the owner has not chosen, but under a name that no later run copies.
+func (m *move) archivePod(ctx context.Context, w *world) error {
+	name := w.newName(backupArchive, ".tar")
+	if w.keepsPod {
+		name = w.newName(worldArchive, "."+string(w.oldPod.UID)+".tar")
+	}
+	return m.save(w, name, func(file io.Writer) error {
+		packer := files.NewPacker(file)
+		return pipe(func(out io.Writer) error {
+			return m.inOldGame(ctx, w, out, "tar", "-cf", "-", "-C", setup.DataDir, ".")
+		}, func(in io.Reader) error { return cmp.Or(files.EachEntry(in, packer.Copy), packer.Close()) })
+	})
+}
+
+// save gives an archive its name only when it is complete and on the disk. The next run replaces an incomplete one.
+func (m *move) save(w *world, name string, write func(io.Writer) error) error {
 	file, err := os.OpenFile(w.name+worldArchive+".part", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = os.Remove(file.Name()) }()
-	if m.Compose == nil {
-		packer := files.NewPacker(file)
-		err = pipe(func(out io.Writer) error {
-			return m.inOldGame(ctx, w, out, "tar", "-cf", "-", "-C", setup.DataDir, ".")
-		},
-			func(in io.Reader) error { return cmp.Or(files.EachEntry(in, packer.Copy), packer.Close()) })
-	} else {
-		archive := tar.NewWriter(file)
-		_, err = m.survey(ctx, w, func(header *tar.Header) (io.Writer, error) {
-			header.Format, header.ModTime = tar.FormatPAX, header.ModTime.Truncate(time.Second)
-			return archive, archive.WriteHeader(header)
-		})
-		err = cmp.Or(err, archive.Close())
-	}
-	if err := cmp.Or(err, file.Sync(), file.Close()); err != nil {
+	if err := cmp.Or(write(file), file.Sync(), file.Close()); err != nil {
 		return err
 	}
-	w.archive = w.newName(worldArchive, ".tar")
-	m.note("Saved " + w.archive)
-	return os.Rename(file.Name(), w.archive)
+	w.archive = name
+	m.note("Saved " + name)
+	return os.Rename(file.Name(), name)
 }

@@ -44,7 +44,7 @@ func (m *move) planMove() *plan {
 	m.planPreparation(p)
 	if m.Compose == nil {
 		for _, w := range m.worldsWhere(func(w *world) bool { return w.IsCopied && w.oldRuns }) {
-			p.addf(bind(m.archiveOld, w), "Archive the world of %s, which is not on a claim", w.Old.Name)
+			p.addf(bind(m.archivePod, w), "Archive the world of %s, which is not on a claim", w.Old.Name)
 		}
 	}
 	p.addf(m.stopForMove, "Stop %s. The downtime starts here", strings.Join(m.oldNames(), ", "))
