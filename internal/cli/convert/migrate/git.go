@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 
@@ -100,9 +101,11 @@ func (m *move) require(ctx context.Context, tasks *setup.Texts, in setup.Install
 	}
 }
 
-func mustCommit(tasks setup.Texts, advice string) error {
-	if len(tasks) == 0 {
-		return nil
+// mustCommit does not fail a dry run, which has not protected anything against the commit yet.
+func (m *move) mustCommit(tasks setup.Texts, advice string) error {
+	if m.dryRun || len(tasks) == 0 {
+		_, err := io.WriteString(m.out, steps.Bullets("Without --dry-run, migrate stops before the downtime and asks for this. Do not commit it earlier:", tasks))
+		return err
 	}
 	return errors.New("a change in Git must come first. No server was stopped." + steps.Bullets("Commit and push this, and wait until your GitOps tool has applied it:", tasks) + advice)
 }
@@ -131,7 +134,7 @@ func (m *move) awaitRemovalFromGit(ctx context.Context) error {
 			m.require(ctx, &tasks, in, workload, removal(refs...))
 		}
 	}
-	return mustCommit(tasks, "If a manifest in Git sets the annotation "+setup.KustomizePrefix+"prune or "+setup.ArgoPrefix+"sync-options, first add disabled or Prune=false,Delete=false to it.")
+	return m.mustCommit(tasks, "If a manifest in Git sets the annotation "+setup.KustomizePrefix+"prune or "+setup.ArgoPrefix+"sync-options, first add disabled or Prune=false,Delete=false to it.")
 }
 
 // awaitManifestLeavingGit keeps a tool from creating the deleted groups again.
@@ -146,5 +149,5 @@ func (m *move) awaitManifestLeavingGit(ctx context.Context) error {
 			m.require(ctx, &tasks, setup.Installer{Tool: tool, Source: source}, group, "In Git, remove "+m.manifest+".")
 		}
 	}
-	return mustCommit(tasks, "The downtime starts when the tool deletes the group. Keep "+m.manifest+" in this directory.")
+	return m.mustCommit(tasks, "The downtime starts when the tool deletes the group. Keep "+m.manifest+" in this directory.")
 }

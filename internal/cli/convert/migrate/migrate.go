@@ -101,6 +101,8 @@ type plan struct {
 	// before and after are the owner's tasks. final lists what cannot be undone.
 	before, final, after []string
 	actions              []action
+	// previews are the functions of the actions that change nothing. A dry run calls them.
+	previews []func(context.Context) error
 }
 
 func (p *plan) addf(run func(context.Context) error, format string, arguments ...any) {
@@ -121,8 +123,8 @@ func (m *move) run(ctx context.Context) error {
 	p := build()
 	m.show(p)
 	if m.dryRun {
-		m.say("\nAll checks have passed. Nothing was changed, because this is a dry run.")
-		return nil
+		defer m.say("\nNothing was changed, because this is a dry run.")
+		return inOrder(ctx, p.previews...)
 	}
 	if err := m.confirm(ctx); err != nil {
 		return err

@@ -537,13 +537,18 @@ func TestEachToolLetsGoBeforeTheOldServerStops(t *testing.T) {
 	} {
 		t.Run(marks, func(t *testing.T) {
 			h := newHarness(t, marked(marks), row.before, nil)
+			if h.succeeds("--dry-run", "Do not commit it earlier", row.want, row.flags); len(h.owners) > 0 {
+				t.Error("a dry run has changed the cluster")
+			}
 			h.fails(forward, "In Git, ", row.want, row.flags)
 			for _, object := range []metav1.Object{h.worldClaim(), find[corev1.Service](h, "mc"), find[appsv1.Deployment](h, "mc")} {
 				if object.GetAnnotations()[row.protection] == "" {
 					t.Errorf("%T is not protected against pruning", object)
 				}
 			}
-			h.add(row.after)
+			if h.add(row.after); strings.Contains(h.succeeds("--dry-run"+row.flags), "Do not commit") {
+				t.Error("a dry run asks for a commit that has been applied")
+			}
 			h.succeeds(forward+row.flags, "In Git, add spawnery.yaml")
 			h.expectOn(newSide)
 			// Flux removes the fields of the managers whose name starts with kubectl.
@@ -554,6 +559,7 @@ func TestEachToolLetsGoBeforeTheOldServerStops(t *testing.T) {
 				group := find[v1alpha1.ServerGroup](h, "mc")
 				group.Labels = h.worldClaim().Labels
 				h.must(h.store.Update(t.Context(), group))
+				h.succeeds("--rollback --dry-run", "In Git, remove spawnery.yaml")
 				h.fails(back, "In Git, remove spawnery.yaml")
 				h.add(row.before)
 			}

@@ -90,6 +90,7 @@ func (m *move) planDetachment(p *plan) {
 	if m.UsesGit() && !m.isMoved() {
 		p.addf(bind(m.protect, m.Workloads()...), "Protect the old server and %s against pruning", setup.Join(m.Kept()))
 		p.addf(m.awaitRemovalFromGit, "Check that Git no longer manages the old server, or say what to commit")
+		p.previews = append(p.previews, m.awaitRemovalFromGit)
 	}
 	if len(m.releases) > 0 {
 		p.addf(m.hideReleases, "Hide the release from Helm, so that Helm cannot delete the claim or the namespace")
@@ -125,6 +126,7 @@ func (m *move) planRollback() *plan {
 	returning := m.worldsWhere(func(w *world) bool { return m.Compose != nil && w.keep == newSide })
 	if m.UsesGit() {
 		p.addf(m.awaitManifestLeavingGit, "Check that Git does not have %s, or say what to commit", m.manifest)
+		p.previews = append(p.previews, m.awaitManifestLeavingGit)
 		p.after = []string{"In Git, revert the remaining commits that you made for the migration. The annotations that prevent pruning remain until you remove them."}
 	}
 	if len(returning) > 0 {
