@@ -127,12 +127,7 @@ func (in *invocation) request(operation files.Operation, given ...string) (files
 }
 
 func (in *invocation) with(ctx context.Context, access remote.Access, work func(*remote.Session) error) error {
-	session, err := in.connector.Open(ctx, in.target.Name, access)
-	if err != nil {
-		return err
-	}
-	defer session.Close(ctx)
-	return work(session)
+	return in.connector.With(ctx, in.target.Name, access, work)
 }
 
 func (in *invocation) read(ctx context.Context, request files.Request, talk func(files.Stream) error) error {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/spawnery/spawnery-operator/internal/cli/files/remote"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 	"github.com/spawnery/spawnery-operator/internal/files"
 )
@@ -26,24 +27,18 @@ func listCommand(in *invocation) (*cobra.Command, action) {
 			return err
 		}
 		request.Folder = *sizes
-		return in.read(ctx, request, func(stream files.Stream) error { return in.printList(stream, request) })
-	}
-}
-
-func (in *invocation) printList(stream files.Stream, request files.Request) error {
-	rows := [][]string{{"SIZE", "MODIFIED", "NAME"}}
-	for {
-		var reply files.Reply
-		if err := stream.Receive(&reply); err != nil {
+		return in.with(ctx, remote.Read, func(s *remote.Session) error {
+			entries, err := s.List(ctx, request)
+			if err != nil {
+				return err
+			}
+			rows := [][]string{{"SIZE", "MODIFIED", "NAME"}}
+			for _, entry := range entries {
+				rows = append(rows, rowOf(entry, request))
+			}
+			_, err = io.WriteString(cmd.OutOrStdout(), terminal.Table(rows))
 			return err
-		}
-		if len(reply.Entries) == 0 {
-			_, err := io.WriteString(in.cmd.OutOrStdout(), terminal.Table(rows))
-			return err
-		}
-		for _, entry := range reply.Entries {
-			rows = append(rows, rowOf(entry, request))
-		}
+		})
 	}
 }
 

@@ -26,26 +26,39 @@ type source struct {
 	paths, worlds []files.Entry
 }
 
-// inspectPath follows a link that the owner has named. It opens each file, so that an unreadable one changes nothing.
-func (in *invocation) inspectPath(local string) (source, error) {
+// WithLocal opens a folder on this machine, or the folder of a file. work gets the path's name in that
+// folder. If the path is a link, it is followed.
+func WithLocal(local string, work func(dir *files.Dir, name string) error) error {
 	folder, err := filepath.EvalSymlinks(local)
 	if err != nil {
-		return source{}, err
+		return err
 	}
 	name := "."
 	if info, err := os.Stat(folder); err == nil && !info.IsDir() {
 		folder, name = filepath.Dir(folder), filepath.Base(folder)
 	}
-	withDir := func(work func(*files.Dir) error) error {
-		dir, err := files.Open(folder)
-		if err != nil {
-			return err
-		}
-		defer dir.Close()
-		return work(dir)
+	dir, err := files.Open(folder)
+	if err != nil {
+		return err
 	}
+	defer dir.Close()
+	return work(dir, name)
+}
+
+// EachInArchive is files.EachEntry for a tar archive on this machine.
+func EachInArchive(local string, visit func(*tar.Header, io.Reader) error) error {
+	archive, err := os.Open(local)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = archive.Close() }()
+	return files.EachEntry(archive, visit)
+}
+
+// inspectPath opens each file, so that an unreadable one changes nothing.
+func (in *invocation) inspectPath(local string) (source, error) {
 	found := source{pack: func(p files.Packer, as string) error {
-		return withDir(func(dir *files.Dir) error {
+		return WithLocal(local, func(dir *files.Dir, name string) error {
 			dir.Note = in.note
 			return dir.Pack(p, name, as)
 		})
@@ -53,7 +66,7 @@ func (in *invocation) inspectPath(local string) (source, error) {
 	if found.Name = filepath.Base(local); !filepath.IsLocal(found.Name) {
 		found.Name = "."
 	}
-	err = withDir(func(dir *files.Dir) error {
+	err := WithLocal(local, func(dir *files.Dir, name string) error {
 		return found.survey(func(visit files.Visitor) error { return dir.Each(name, visit) })
 	})
 	return found, err
@@ -61,16 +74,8 @@ func (in *invocation) inspectPath(local string) (source, error) {
 
 // inspectTar reads the whole archive, so that a damaged one changes nothing.
 func inspectTar(local string) (source, error) {
-	each := func(visit func(*tar.Header, io.Reader) error) error {
-		archive, err := os.Open(local)
-		if err != nil {
-			return err
-		}
-		defer func() { _ = archive.Close() }()
-		return files.EachEntry(archive, visit)
-	}
 	found := source{Entry: files.Entry{Name: "."}, pack: func(p files.Packer, as string) error {
-		return each(func(header *tar.Header, content io.Reader) error {
+		return EachInArchive(local, func(header *tar.Header, content io.Reader) error {
 			header.Name, header.Format = path.Join(as, header.Name), tar.FormatPAX
 			if header.Typeflag == tar.TypeLink {
 				header.Linkname = path.Join(as, header.Linkname)
@@ -80,7 +85,7 @@ func inspectTar(local string) (source, error) {
 	}}
 	sizes := map[string]int64{}
 	err := found.survey(func(visit files.Visitor) error {
-		return each(func(header *tar.Header, content io.Reader) error {
+		return EachInArchive(local, func(header *tar.Header, content io.Reader) error {
 			entry := files.EntryOf(header.Name, header.FileInfo())
 			if header.Typeflag == tar.TypeLink {
 				// A hard link becomes a copy.

@@ -9,7 +9,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -93,11 +92,8 @@ func (o *operation) confirm(ctx context.Context, risk string) error {
 	if !terminal.IsTerminal(o.Cmd.InOrStdin()) {
 		return &RiskError{risk}
 	}
-	o.Cmd.PrintErrf("%s\nContinue? [y/N] ", terminal.ColoursFor(o.Cmd.ErrOrStderr()).Yellow(terminal.Clean(risk)))
-	if answer := strings.ToLower(terminal.ReadAnswer(ctx, o.Cmd.InOrStdin())); answer == "y" || answer == "yes" {
-		return nil
-	}
-	return errors.New("canceled; nothing was changed")
+	o.Cmd.PrintErr(terminal.ColoursFor(o.Cmd.ErrOrStderr()).Yellow(terminal.Clean(risk)))
+	return terminal.Confirm(ctx, o.Cmd.InOrStdin(), o.Cmd.ErrOrStderr())
 }
 
 // stage is how far an operation is.

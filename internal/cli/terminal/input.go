@@ -5,6 +5,7 @@ package terminal
 import (
 	"bufio"
 	"context"
+	"errors"
 	"io"
 	"os"
 	"strings"
@@ -24,6 +25,15 @@ func ReadAnswer(ctx context.Context, in io.Reader) string {
 	case <-ctx.Done():
 		return ""
 	}
+}
+
+// Confirm asks whether to continue, and fails unless the answer is yes.
+func Confirm(ctx context.Context, in io.Reader, out io.Writer) error {
+	_, _ = io.WriteString(out, "\nContinue? [y/N] ")
+	if answer := strings.ToLower(ReadAnswer(ctx, in)); answer != "y" && answer != "yes" {
+		return errors.New("canceled; nothing was changed")
+	}
+	return nil
 }
 
 // ReadFile reads the file that an argument names. The name - means stdin.

@@ -41,13 +41,8 @@ func (m *move) files(ctx context.Context, w *world, verb string, args ...string)
 	return m.call(ctx, filescommand.NewCommandThrough(m.client, m.exec), io.Discard, append([]string{verb, "pvc/" + w.Claim}, args...)...)
 }
 
-func (m *move) onClaim(ctx context.Context, w *world, access remote.Access, work func(*remote.Session) error) error {
-	session, err := remote.Connector{Client: m.client, Run: m.exec, Note: m.note}.Open(ctx, "pvc/"+w.Claim, access)
-	if err != nil {
-		return err
-	}
-	defer session.Close(ctx)
-	return work(session)
+func (m *move) onClaim(ctx context.Context, w *world, work func(*remote.Session) error) error {
+	return remote.Connector{Client: m.client, Run: m.exec, Note: m.note}.With(ctx, "pvc/"+w.Claim, remote.Write, work)
 }
 
 // markClaim changes labels and annotations in one request, so that no interruption separates them.
@@ -66,10 +61,7 @@ func (m *move) checkAccess(ctx context.Context, w *world) error {
 	if slices.Contains(w.claim.Spec.AccessModes, corev1.ReadWriteOncePod) {
 		return nil
 	}
-	return m.onClaim(ctx, w, remote.Read, func(s *remote.Session) error {
-		_, err := s.Revision(ctx)
-		return err
-	})
+	return m.files(ctx, w, "ls")
 }
 
 func (m *move) archiveClaim(ctx context.Context, w *world, kind string) error {
@@ -86,9 +78,13 @@ func (m *move) archiveClaim(ctx context.Context, w *world, kind string) error {
 // unused copy. No session stays open meanwhile, because an idle one ends after files.Lease.
 func (m *move) emptyClaim(ctx context.Context, w *world) error {
 	var names []string
-	err := m.onClaim(ctx, w, remote.Write, func(s *remote.Session) error {
-		var err error
-		names, err = list(ctx, s)
+	err := m.onClaim(ctx, w, func(s *remote.Session) error {
+		entries, err := s.List(ctx, files.Request{Operation: files.List, Paths: []string{"."}})
+		for _, entry := range entries {
+			if entry.Name != "lost+found" {
+				names = append(names, entry.Name)
+			}
+		}
 		return err
 	})
 	marks := fields{copying: "true"}
@@ -101,28 +97,11 @@ func (m *move) emptyClaim(ctx context.Context, w *world) error {
 	if err := m.markClaim(ctx, w, marks, nil); err != nil || len(names) == 0 {
 		return err
 	}
-	return m.onClaim(ctx, w, remote.Write, func(s *remote.Session) error {
+	return m.onClaim(ctx, w, func(s *remote.Session) error {
 		// The directory has the mount points of the group's other volumes.
 		s.Place.OtherVolumes = nil
 		return s.Call(ctx, files.Request{Operation: files.Remove, Paths: names, Folder: true}, func(stream files.Stream) error { return stream.Receive(&files.Reply{}) })
 	})
-}
-
-// list returns the escaped names in the world's directory.
-func list(ctx context.Context, s *remote.Session) ([]string, error) {
-	var names []string
-	err := s.Call(ctx, files.Request{Operation: files.List, Paths: []string{"."}}, func(stream files.Stream) error {
-		for {
-			var reply files.Reply
-			if err := stream.Receive(&reply); err != nil || len(reply.Entries) == 0 {
-				return err
-			}
-			for _, entry := range reply.Entries {
-				names = append(names, entry.Name)
-			}
-		}
-	})
-	return slices.DeleteFunc(names, func(name string) bool { return name == "lost+found" }), err
 }
 
 func (m *move) copyToClaim(ctx context.Context, w *world) error {

@@ -16,6 +16,8 @@ import (
 	"slices"
 
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
+	"github.com/spawnery/spawnery-operator/internal/cli/convert/translate"
+	filescommand "github.com/spawnery/spawnery-operator/internal/cli/files"
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
@@ -42,21 +44,6 @@ func ownerOf(folder string) (int, int, error) {
 	return header.Uid, header.Gid, nil
 }
 
-func (w *world) oldOwner() (int, int) {
-	var uid, gid int
-	_, _ = fmt.Sscanf(w.OldOwner, "%d:%d", &uid, &gid)
-	return uid, gid
-}
-
-func eachInArchive(name string, visit visitor) error {
-	file, err := os.Open(name)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = file.Close() }()
-	return files.EachEntry(file, visit)
-}
-
 // withOldKeys takes the operator's keys from the old server.properties, and all other lines from the new one.
 func withOldKeys(current, old []byte) []byte {
 	var merged []byte
@@ -80,7 +67,7 @@ func (w *world) eachReturned(archive string, properties []byte, visit visitor) e
 	} else if err := os.WriteFile(saved, properties, 0o600); err != nil {
 		return err
 	}
-	return eachInArchive(archive, func(header *tar.Header, content io.Reader) error {
+	return filescommand.EachInArchive(archive, func(header *tar.Header, content io.Reader) error {
 		if header.Name != datadir.PropertiesFile || header.Typeflag != tar.TypeReg || properties == nil {
 			return visit(header, content)
 		}
@@ -170,7 +157,7 @@ func (m *move) throughDocker(ctx context.Context, w *world, archive string) erro
 		return err
 	}
 	var properties []byte
-	if err := eachInArchive(w.archive, func(header *tar.Header, content io.Reader) error {
+	if err := filescommand.EachInArchive(w.archive, func(header *tar.Header, content io.Reader) error {
 		var err error
 		if header.Name == datadir.PropertiesFile {
 			properties, err = io.ReadAll(content)

@@ -48,6 +48,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/steps"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/translate"
+	filescommand "github.com/spawnery/spawnery-operator/internal/cli/files"
 	"github.com/spawnery/spawnery-operator/internal/cli/podexec"
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
@@ -542,7 +543,7 @@ func (h *harness) kept() []string {
 		if content, err := os.ReadFile(filepath.Join(file, house)); err == nil {
 			versions = append(versions, string(content))
 		} else if path.Ext(file) == ".tar" {
-			h.must(eachInArchive(file, func(header *tar.Header, in io.Reader) error {
+			h.must(filescommand.EachInArchive(file, func(header *tar.Header, in io.Reader) error {
 				if content, _ := io.ReadAll(in); header.Name == house {
 					versions = append(versions, string(content))
 				}

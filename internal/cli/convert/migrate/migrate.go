@@ -223,9 +223,8 @@ func (m *move) confirm(ctx context.Context) error {
 	case m.in == nil:
 		return errors.New("there is no terminal to ask for confirmation, so nothing was changed; add --yes")
 	}
-	_, _ = io.WriteString(m.out, "\nContinue? [y/N] ")
-	if answer := strings.ToLower(terminal.ReadAnswer(ctx, m.in)); answer != "y" && answer != "yes" {
-		return errors.New("canceled; nothing was changed")
+	if err := terminal.Confirm(ctx, m.in, m.out); err != nil {
+		return err
 	}
 	// Either server may have run while the question was open.
 	sides := func() string {

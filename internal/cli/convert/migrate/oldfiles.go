@@ -21,6 +21,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/translate"
+	filescommand "github.com/spawnery/spawnery-operator/internal/cli/files"
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 )
@@ -140,26 +141,15 @@ func (m *move) eachIn(ctx context.Context, w *world, folder setup.Folder, visit 
 
 // eachOnHost follows a link that is the source of a mount, as Docker does.
 func (m *move) eachOnHost(source string, visit visitor) error {
-	source, err := filepath.EvalSymlinks(source)
-	if err != nil {
-		return err
-	}
-	top := "."
-	if info, err := os.Stat(source); err == nil && !info.IsDir() {
-		source, top = filepath.Dir(source), filepath.Base(source)
-	}
-	dir, err := files.Open(source)
-	if err != nil {
-		return err
-	}
-	defer dir.Close()
-	dir.KeepsAnyLink, dir.Note = true, m.note
-	own := m.ownFiles(dir.Root.Name())
-	return dir.Each(top, func(entry files.Entry, content io.Reader) error {
-		if own.MatchString(entry.Name) {
-			return nil
-		}
-		return visit(files.HeaderOf(entry), content)
+	return filescommand.WithLocal(source, func(dir *files.Dir, top string) error {
+		dir.KeepsAnyLink, dir.Note = true, m.note
+		own := m.ownFiles(dir.Root.Name())
+		return dir.Each(top, func(entry files.Entry, content io.Reader) error {
+			if own.MatchString(entry.Name) {
+				return nil
+			}
+			return visit(files.HeaderOf(entry), content)
+		})
 	})
 }
 

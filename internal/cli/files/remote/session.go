@@ -54,6 +54,16 @@ func (c Connector) Open(ctx context.Context, argument string, access Access) (*S
 	return session, err
 }
 
+// With lets work use a Session, and closes it.
+func (c Connector) With(ctx context.Context, argument string, access Access, work func(*Session) error) error {
+	session, err := c.Open(ctx, argument, access)
+	if err != nil {
+		return err
+	}
+	defer session.Close(ctx)
+	return work(session)
+}
+
 func (c Connector) open(ctx context.Context, argument string, access Access) (*Session, error) {
 	t, err := Find(ctx, c.Client, argument)
 	if err != nil {
@@ -107,6 +117,21 @@ func (s *Session) Call(ctx context.Context, request files.Request, talk func(fil
 		return s.Target.withRescue(err)
 	}
 	return err
+}
+
+// List carries out a request of files.List.
+func (s *Session) List(ctx context.Context, request files.Request) ([]files.Entry, error) {
+	var entries []files.Entry
+	err := s.Call(ctx, request, func(stream files.Stream) error {
+		for {
+			var reply files.Reply
+			if err := stream.Receive(&reply); err != nil || len(reply.Entries) == 0 {
+				return err
+			}
+			entries = append(entries, reply.Entries...)
+		}
+	})
+	return entries, err
 }
 
 func (s *Session) renew(ctx context.Context) {
