@@ -12,7 +12,6 @@ import (
 	"io/fs"
 	"maps"
 	"os"
-	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -26,6 +25,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
+	"github.com/spawnery/spawnery-operator/internal/cli/convert/translate"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
@@ -217,16 +217,11 @@ func (m *move) checkOnlineMode(ctx context.Context, w *world) error {
 	return nil
 }
 
-func isReserved(keys []gameconfig.ReservedKey, name string) bool {
-	return slices.ContainsFunc(keys, func(key gameconfig.ReservedKey) bool {
-		matches, _ := path.Match(key.Name, name)
-		return matches
-	})
-}
-
 // checkVariables reads the sources of envFrom that the input lacks.
 func (m *move) checkVariables(ctx context.Context, w *world) error {
-	reserved := append(gameconfig.ReservedVariables(), gameconfig.ReservedKey{Name: "MEMORY"}, gameconfig.ReservedKey{Name: "INIT_MEMORY"}, gameconfig.ReservedKey{Name: "MAX_MEMORY"})
+	isAllowed := func(name string) bool {
+		return translate.WhyReserved(gameconfig.ReservedVariables(), name) == "" && !slices.Contains([]string{"MEMORY", "INIT_MEMORY", "MAX_MEMORY"}, name)
+	}
 	return each(w.Unread, func(source string) error {
 		kind, name, _ := strings.Cut(source, "/")
 		object, err := m.read(ctx, setup.Ref{Kind: kind, Name: name})
@@ -234,7 +229,7 @@ func (m *move) checkVariables(ctx context.Context, w *world) error {
 			return client.IgnoreNotFound(err)
 		}
 		data, _ := object.Object["data"].(map[string]any)
-		if names := slices.DeleteFunc(slices.Sorted(maps.Keys(data)), func(key string) bool { return !isReserved(reserved, key) }); len(names) > 0 {
+		if names := slices.DeleteFunc(slices.Sorted(maps.Keys(data)), isAllowed); len(names) > 0 {
 			return fmt.Errorf("%s sets %s, which the manifest must account for; add that object to the input, and run convert again", source, strings.Join(names, ", "))
 		}
 		return nil

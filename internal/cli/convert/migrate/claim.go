@@ -113,7 +113,8 @@ func (m *move) copyToClaim(ctx context.Context, w *world) error {
 
 // stopForMove records the start of the downtime, unless an interrupted run has begun it.
 func (m *move) stopForMove(ctx context.Context) error {
-	if m.downSince = m.downtime(); m.worlds[0].oldRuns || m.downSince.IsZero() && !m.isMoved() {
+	m.downSince, _ = time.Parse(time.RFC3339Nano, cmp.Or(m.worlds[0].claim, &corev1.PersistentVolumeClaim{}).Annotations[downSince])
+	if m.worlds[0].oldRuns || m.downSince.IsZero() && !m.isMoved() {
 		m.downSince, m.isMeasured = time.Now(), true
 		if err := m.markClaim(ctx, m.worlds[0], nil, fields{downSince: m.downSince.UTC().Format(time.RFC3339Nano)}); err != nil {
 			return err

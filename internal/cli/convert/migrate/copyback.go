@@ -50,7 +50,7 @@ func withOldKeys(current, old []byte) []byte {
 	for i, content := range [][]byte{current, old} {
 		for line := range bytes.Lines(content) {
 			key := bytes.TrimSpace(line[:max(0, bytes.IndexAny(line, "=:"))])
-			if isReserved(gameconfig.ReservedProperties(), string(key)) == (i == 1) {
+			if isReserved := translate.WhyReserved(gameconfig.ReservedProperties(), string(key)) != ""; isReserved == (i == 1) {
 				merged = append(append(merged, bytes.TrimSuffix(line, []byte("\n"))...), '\n')
 			}
 		}
@@ -130,7 +130,7 @@ func (w *world) unpack(ctx context.Context, archive, stage string) error {
 	}
 	uid, gid, err := ownerOf(w.folder())
 	if uid == 0 {
-		uid, gid = w.oldOwner()
+		uid, gid = w.OldUID, w.OldGID
 	}
 	if err := cmp.Or(err, os.RemoveAll(stage), os.Mkdir(stage, 0o700)); err != nil {
 		return err
@@ -169,7 +169,7 @@ func (m *move) throughDocker(ctx context.Context, w *world, archive string) erro
 	return pipe(func(out io.Writer) error {
 		packer := files.NewPacker(out)
 		if err := w.eachReturned(archive, properties, func(header *tar.Header, content io.Reader) error {
-			header.Uid, header.Gid = w.oldOwner()
+			header.Uid, header.Gid = w.OldUID, w.OldGID
 			header.Format = tar.FormatPAX
 			return packer.Copy(header, content)
 		}); err != nil {

@@ -12,7 +12,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -223,13 +222,4 @@ func (m *move) oldRan(ctx context.Context, w *world) (bool, error) {
 	}
 	unchanged := w.digest == recorded || recorded == "" && isAfterNewest(w.name+".moved") || w.state == takenBack && isAfterNewest(w.latest(returnArchive))
 	return !unchanged, err
-}
-
-// downtime returns the recorded start of the downtime, or the zero time.
-func (m *move) downtime() time.Time {
-	if claim := m.worlds[0].claim; claim != nil {
-		since, _ := time.Parse(time.RFC3339Nano, claim.Annotations[downSince])
-		return since
-	}
-	return time.Time{}
 }

@@ -82,13 +82,6 @@ func pipe(write func(io.Writer) error, read func(io.Reader) error) error {
 	}
 }
 
-func placeOf(folder setup.Folder) string {
-	if folder.Target == setup.DataDir {
-		return "."
-	}
-	return translate.PlaceOf(folder)
-}
-
 // ownFiles matches what a move leaves in a data folder: always its stages, and the rest if it runs in that folder.
 func (m *move) ownFiles(folder string) *regexp.Regexp {
 	var names []string
@@ -108,13 +101,14 @@ func (m *move) ownFiles(folder string) *regexp.Regexp {
 
 // eachIn visits what the old game sees of one mount, under the names that it gets on the claim.
 func (m *move) eachIn(ctx context.Context, w *world, folder setup.Folder, visit visitor) error {
-	place := placeOf(folder)
+	place := translate.PlaceOf(folder)
 	placed := func(header *tar.Header, content io.Reader) error {
 		if header.Name = path.Join(place, header.Name); header.Typeflag == tar.TypeLink {
 			header.Linkname = path.Join(place, header.Linkname)
 		}
 		isHidden := slices.ContainsFunc(w.Old.Folders, func(other setup.Folder) bool {
-			return placeOf(other) != place && datadir.Within(placeOf(other), place) && datadir.Within(header.Name, placeOf(other))
+			over := translate.PlaceOf(other)
+			return over != place && datadir.Within(over, place) && datadir.Within(header.Name, over)
 		})
 		if isHidden || ctx.Err() != nil {
 			return ctx.Err()

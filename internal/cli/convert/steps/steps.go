@@ -16,15 +16,8 @@ import (
 // ManifestFile is the file in which the steps expect the manifest.
 const ManifestFile = "spawnery.yaml"
 
-// Step is one instruction. Command may be empty.
-type Step struct{ Text, Command string }
-
-// Instructions are what convert prints beside the manifest.
-type Instructions struct {
-	Warnings, Notes, Routine []string
-	// Move leads to the new servers. After it, Back returns to the old ones, or Finish removes them.
-	Move, Back, Finish []Step
-}
+// step is one instruction. Its command may be empty.
+type step struct{ text, command string }
 
 // Writer writes the steps for one result.
 type Writer struct {
@@ -57,16 +50,16 @@ func (w Writer) SaveObjects(file string, policies []string) string {
 	return w.Kubectl("get", strings.Join(kinds, ","), "--show-managed-fields", "-o", "yaml") + " > " + terminal.Shell(file)
 }
 
-// Instructions returns the notes and the steps.
-func (w Writer) Instructions() Instructions {
-	in := Instructions{Warnings: w.Warnings, Notes: w.Notes, Routine: w.Routine}
+// Instructions returns what convert prints beside the manifest: the notes, and the steps to move in, go back and stay.
+func (w Writer) Instructions() string {
+	var move []step
 	switch {
 	case w.File == "-" && w.Compose != nil:
 		w.File = "compose.yaml"
-		in.Move = []Step{{Text: "Save the input of convert as " + w.File + " in this directory, unless it is there already."}}
+		move = []step{{text: "Save the input of convert as " + w.File + " in this directory, unless it is there already."}}
 	case w.File == "-":
 		w.File = w.Worlds[0].Group.Name + "-old.yaml"
-		in.Move = []Step{{"Save the old server's objects, which are the input of migrate.", w.SaveObjects(w.File, w.PolicyNames)}}
+		move = []step{{"Save the old server's objects, which are the input of migrate.", w.SaveObjects(w.File, w.PolicyNames)}}
 	}
 	var flags []string
 	for _, folder := range w.Folders() {
@@ -76,10 +69,10 @@ func (w Writer) Instructions() Instructions {
 	if slices.ContainsFunc(w.Worlds, func(world translate.World) bool { return world.JavaImage != "" }) {
 		java = "The image's tag follows the newest Java, which can break mods, so migrate locks it to the Java of the running server. "
 	}
-	in.Move = slices.Concat(in.Move, byHand(w.TasksBefore()), []Step{
+	move = slices.Concat(move, byHand(w.TasksBefore()), []step{
 		{"Move the server. The manifest must be in " + ManifestFile + ", with any edits that you have made. " + java +
 			"To only run the checks and see the plan, add --dry-run. To be asked before the downtime starts, omit --yes.", w.Migrate(append(flags, "--yes")...)},
-		{Text: `Join the new server as your players do, and check your buildings and your inventory. After migrate has printed "Hand the claim over", ` +
+		{text: `Join the new server as your players do, and check your buildings and your inventory. After migrate has printed "Hand the claim over", ` +
 			"start the old server only with the steps to go back."},
 	}, byHand(w.TasksAfter()))
 
@@ -91,15 +84,20 @@ func (w Writer) Instructions() Instructions {
 		}
 		back, finish = "Stop the new server, restore the Services, and scale "+strings.Join(scales, " and ")+".", "Delete the old workload."
 	}
-	in.Back = append(byHand(w.TasksBeforeRollback()), Step{back, w.Migrate(append(flags, "--rollback", "--yes")...)})
-	in.Finish = append([]Step{{finish, w.Migrate("--finalize", "--yes")}}, byHand(w.TasksAfterFinalize())...)
-	return in
+	text := Bullets("WARNINGS:", w.Warnings) + Bullets("Notes:", w.Notes)
+	if len(w.Routine) > 0 {
+		text += "\nRoutine: " + terminal.Clean(strings.Join(w.Routine, " ")) + "\n"
+	}
+	text += numbered("To move in, save these steps and run them. If a command fails, stop, fix the cause, and start again at step 1.", move)
+	text += numbered("To go back:", append(byHand(w.TasksBeforeRollback()), step{back, w.Migrate(append(flags, "--rollback", "--yes")...)}))
+	text += numbered("To stay on Spawnery permanently:", append([]step{{finish, w.Migrate("--finalize", "--yes")}}, byHand(w.TasksAfterFinalize())...))
+	return strings.TrimPrefix(text, "\n")
 }
 
-func byHand(tasks setup.Texts) []Step {
-	list := make([]Step, len(tasks))
+func byHand(tasks setup.Texts) []step {
+	list := make([]step, len(tasks))
 	for i, task := range tasks {
-		list[i].Text = task
+		list[i].text = task
 	}
 	return list
 }
@@ -116,29 +114,14 @@ func Bullets(title string, items []string) string {
 	return "\n" + title + "\n" + text.String()
 }
 
-// String returns the notes and the numbered steps for a terminal. Each command has a line of its own,
-// which starts with five spaces.
-func (in Instructions) String() string {
+// numbered returns steps below a title. Each command has a line of its own, which starts with five spaces.
+func numbered(title string, steps []step) string {
 	var text strings.Builder
-	text.WriteString(Bullets("WARNINGS:", in.Warnings) + Bullets("Notes:", in.Notes))
-	if len(in.Routine) > 0 {
-		fmt.Fprintf(&text, "\nRoutine: %s\n", terminal.Clean(strings.Join(in.Routine, " ")))
-	}
-	for _, part := range []struct {
-		title string
-		steps []Step
-	}{
-		{"To move in, save these steps and run them. If a command fails, stop, fix the cause, and start again at step 1.", in.Move},
-		{"To go back:", in.Back},
-		{"To stay on Spawnery permanently:", in.Finish},
-	} {
-		fmt.Fprintf(&text, "\n%s\n", part.title)
-		for i, step := range part.steps {
-			fmt.Fprintf(&text, "%2d. %s\n", i+1, terminal.Clean(step.Text))
-			if step.Command != "" {
-				fmt.Fprintf(&text, "     %s\n", terminal.Clean(step.Command))
-			}
+	for i, s := range steps {
+		fmt.Fprintf(&text, "%2d. %s\n", i+1, terminal.Clean(s.text))
+		if s.command != "" {
+			fmt.Fprintf(&text, "     %s\n", terminal.Clean(s.command))
 		}
 	}
-	return strings.TrimPrefix(text.String(), "\n")
+	return "\n" + title + "\n" + text.String()
 }

@@ -50,7 +50,7 @@ type group struct {
 	wasProxied     bool
 	hidesAddresses bool
 	user           v1alpha1.ServerUser
-	oldOwner       string
+	oldUID, oldGID int
 	world          world
 	// These are the keys of the new Secrets.
 	passwords, repository, rcon, upstream []SecretKey

@@ -32,7 +32,7 @@ func (g *group) findUser() error {
 		uid, gid = g.settings.id("UID"), g.settings.id("GID")
 	}
 	fsGroup := cmp.Or(ptr.Deref(pod.FSGroup, 0), gid)
-	g.oldOwner = fmt.Sprintf("%d:%d", max(uid, 0), max(gid, 0))
+	g.oldUID, g.oldGID = int(max(uid, 0)), int(max(gid, 0))
 	if g.options.User != "" {
 		user, group, _ := strings.Cut(g.options.User, ":")
 		if uid, gid = int64(setup.Number(user)), int64(setup.Number(group)); uid == 0 || gid == 0 {

@@ -94,8 +94,8 @@ type World struct {
 	HidesAddresses bool
 	// JavaImage is set if the image's tag pins no Java. With the number of a release of Java appended, it does.
 	JavaImage string
-	// OldOwner is the UID:GID of the old game.
-	OldOwner string
+	// OldUID and OldGID are those of the old game.
+	OldUID, OldGID int
 	// Unread are the game's sources of variables that the input lacks.
 	Unread []string
 }
@@ -131,7 +131,7 @@ const (
 
 func (g *group) result() World {
 	world := World{
-		Old: g.old, Group: g.object(), Claim: g.world.claim, IsCopied: g.world.isCopied, NewClaims: g.newClaims, JavaImage: g.javaImage(), OldOwner: g.oldOwner,
+		Old: g.old, Group: g.object(), Claim: g.world.claim, IsCopied: g.world.isCopied, NewClaims: g.newClaims, JavaImage: g.javaImage(), OldUID: g.oldUID, OldGID: g.oldGID,
 		AssumesOnline: g.assumesOnline, WasProxied: g.wasProxied, HidesAddresses: g.hidesAddresses, Unread: g.unreadSources(),
 	}
 	for _, secret := range []NewSecret{

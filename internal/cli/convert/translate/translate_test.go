@@ -54,7 +54,7 @@ func mustConvert(t *testing.T, in setup.Input) *translate.Result {
 func stdin(text string) setup.Input { return setup.Input{File: "-", Stdin: strings.NewReader(text)} }
 
 func output(result *translate.Result) string {
-	return result.Manifest + "\n" + steps.Writer{Result: result, File: "input.yaml"}.Instructions().String()
+	return result.Manifest + "\n" + steps.Writer{Result: result, File: "input.yaml"}.Instructions()
 }
 
 func readFile(t *testing.T, path string) string {

@@ -87,8 +87,8 @@ var replaced = []string{
 	"ENABLE_AUTOPAUSE", "ENABLE_AUTOSTOP", "AUTOPAUSE_TIMEOUT_EST", "AUTOSTOP_TIMEOUT_EST",
 }
 
-// reserved returns why a name is reserved, or "".
-func reserved(keys []gameconfig.ReservedKey, name string) string {
+// WhyReserved returns why a name is reserved, or "".
+func WhyReserved(keys []gameconfig.ReservedKey, name string) string {
 	for _, key := range keys {
 		if prefix, wildcard := strings.CutSuffix(key.Name, "*"); name == key.Name || wildcard && strings.HasPrefix(name, prefix) {
 			return key.Hint
@@ -107,7 +107,7 @@ func (g *group) whyLeftOut(name string) string {
 	case strings.HasPrefix(name, "FABRIC_PROXY_SECRET"):
 		return "the Network has the forwarding secret"
 	}
-	return reserved(gameconfig.ReservedVariables(), name)
+	return WhyReserved(gameconfig.ReservedVariables(), name)
 }
 
 func (g *group) addVariables() {
@@ -141,7 +141,7 @@ func (g *group) withoutReservedProperties(variable corev1.EnvVar) corev1.EnvVar 
 	}
 	variable.Value = strings.Join(slices.DeleteFunc(slices.Collect(strings.Lines(variable.Value)), func(line string) bool {
 		key, _, _ := strings.Cut(line, "=")
-		why := reserved(gameconfig.ReservedProperties(), strings.TrimSpace(key))
+		why := WhyReserved(gameconfig.ReservedProperties(), strings.TrimSpace(key))
 		if why != "" {
 			g.notef("%s is left out of %s: %s.", strings.TrimSpace(key), variable.Name, why)
 		}

@@ -18,6 +18,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
@@ -87,8 +88,8 @@ func isBelow(target, directory string) bool { return strings.HasPrefix(target, d
 
 // PlaceOf returns the path of a Compose service's folder in the world's directory.
 func PlaceOf(folder setup.Folder) string {
-	if isBelow(folder.Target, setup.DataDir) {
-		return strings.TrimPrefix(folder.Target, setup.DataDir+"/")
+	if folder.IsInData() {
+		return datadir.Below(folder.Target, setup.DataDir)
 	}
 	return mountsDir + folder.Target
 }
