@@ -244,7 +244,7 @@ var _ = Describe("The steps of kubectl spawnery convert", Label("import", slowLa
 		m.write("my world/arena/level.dat", "")
 		const migrate = "kubectl spawnery migrate compose.yaml -n from-compose --only old --online-mode=false --expose NodePort --size 16Mi --yes"
 		Expect(m.run(ctx, "sed s/double:dev/double:missing/ spawnery.yaml > broken.yaml && ! "+migrate+" -f broken.yaml --timeout 15s")).
-			To(SatisfyAll(ContainSubstring("Wait for the new server"), ContainSubstring("To go back: ")))
+			To(SatisfyAll(ContainSubstring("stopped waiting for servergroup/old"), ContainSubstring("To go back: ")))
 		m.run(ctx, "rm 'my world/island/removed.txt'")
 
 		m.follow(ctx, "To move in")
