@@ -185,6 +185,10 @@ func writeLocal(local string, like files.Entry, write func(io.Writer) error) err
 	if err := write(pending); err != nil {
 		return pending.Explain(err)
 	}
+	// The next command may delete the original.
+	if err := pending.Sync(); err != nil {
+		return pending.Explain(err)
+	}
 	pending.Modified = like.Modified
 	return pending.Commit()
 }
