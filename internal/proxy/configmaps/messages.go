@@ -57,7 +57,7 @@ func (s *translationState) reload(dir, fallback string) bool {
 func (s *translationState) addFile(key string, content []byte, origin map[string]string) {
 	extension := path.Ext(key)
 	locale := strings.ToLower(strings.TrimSuffix(key, extension))
-	parse := map[string]func([]byte) ([]entry, error){".yaml": parseYAML, ".yml": parseYAML, ".json": parseJSON}[extension]
+	parse := map[string]func([]byte) ([]entry, error){".yaml": parseYAML, ".yml": parseYAML, ".json": parseJSON}[strings.ToLower(extension)]
 	if parse == nil || !localeName.MatchString(locale) {
 		s.addProblem(key, "skipped: the key must be a locale followed by .yaml or .json, such as de_de.yaml")
 		return

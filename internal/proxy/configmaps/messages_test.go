@@ -25,7 +25,7 @@ func TestTranslationsSkipOnlyInvalidMessages(t *testing.T) {
 		"YAML in a block":              {files: map[string]string{"de_de.yml": "spawnery.join.full: |-\n  %s\n  ist voll."}, wantText: "BedWars\nist voll."},
 		"JSON":                         {files: map[string]string{"de_de.json": "{\n\t\"spawnery.join.full\": \"%s ist voll.\"\n}"}, wantText: "BedWars ist voll."},
 		"a language":                   {files: map[string]string{"de.yaml": full}, wantText: "BedWars ist voll."},
-		"a locale in another spelling": {files: map[string]string{"de-DE.yaml": full}, wantText: "BedWars ist voll."},
+		"a locale in another spelling": {files: map[string]string{"de-DE.YAML": full}, wantText: "BedWars ist voll."},
 		"an empty key":                 {files: map[string]string{"de_de.yaml": ""}, wantText: "This round is full."},
 		"the fallback":                 {files: map[string]string{"fr_fr.yaml": full}, fallback: "fr_fr", wantText: "BedWars ist voll."},
 		"JSON with a byte-order mark":  {files: map[string]string{"de.json": "\uFEFF" + `{"spawnery.join.full": "%s ist überfüllt."}`}, wantText: "BedWars ist überfüllt."},
