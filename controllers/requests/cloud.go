@@ -57,6 +57,10 @@ func (h *Handler) handleStaffRequest(ctx context.Context, request sessions.Reque
 		h.moves.Go(func() { h.handleMove(ctx, sender) })
 		return
 	}
+	if request.Cloud.GetKickPlayer() != nil || request.Cloud.GetAnnounce() != nil {
+		h.moves.Go(func() { h.Sessions.RespondCloud(request, h.notify(ctx, sender)) })
+		return
+	}
 	requestCtx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	response, err := h.dispatchStaffRequest(requestCtx, sender)
@@ -94,6 +98,8 @@ func (h *Handler) dispatchStaffRequest(ctx context.Context, sender staffRequest)
 		return h.removeRules(ctx, sender, body.RemoveRule)
 	case *agentv1alpha1.CloudAsk_NamePlayers:
 		return h.Players.ListPlayers(sender.Request), nil
+	case *agentv1alpha1.CloudAsk_FindPlayer:
+		return h.Players.FindPlayer(sender.Request), nil
 	}
 	return newCloudResponse(agentv1alpha1.Verdict_VERDICT_MALFORMED, unsupportedRequest), nil
 }
@@ -187,8 +193,12 @@ func (h *Handler) eventSubject(ctx context.Context, sender staffRequest, destina
 	if notFound == nil {
 		return group, err
 	}
+	return h.networkOf(ctx, sender)
+}
+
+func (h *Handler) networkOf(ctx context.Context, sender staffRequest) (*v1alpha1.Network, error) {
 	var network v1alpha1.Network
-	err = h.Client.Get(ctx, client.ObjectKey{Namespace: sender.Proxy.Pod.Namespace, Name: sender.Proxy.Network}, &network)
+	err := h.Client.Get(ctx, client.ObjectKey{Namespace: sender.Proxy.Pod.Namespace, Name: sender.Proxy.Network}, &network)
 	return &network, kube.Wrap(err, "read network %s", sender.Proxy.Network)
 }
 

@@ -48,7 +48,7 @@ type Sessions interface {
 	RespondCloud(request sessions.Request, response *agentv1alpha1.CloudAnswer)
 }
 
-// Players lists and moves the players on the proxies.
+// Players lists, moves and notifies the players on the proxies.
 type Players interface {
 	// Connect orders a proxy to move a player and waits for the result. It also returns the moved
 	// player.
@@ -60,6 +60,10 @@ type Players interface {
 	MoveParty(ctx context.Context, request sessions.Request, onWait func(*agentv1alpha1.Answer)) *agentv1alpha1.Answer
 	// ListPlayers lists the players on each server.
 	ListPlayers(request sessions.Request) *agentv1alpha1.CloudAnswer
+	// FindPlayer says where a player is.
+	FindPlayer(request sessions.Request) *agentv1alpha1.CloudAnswer
+	// Notify orders proxies to carry out a kick or an announcement, and waits for the result.
+	Notify(ctx context.Context, request sessions.Request) *agentv1alpha1.CloudAnswer
 }
 
 // Handler handles requests while this manager is the leader.
@@ -76,7 +80,7 @@ type Handler struct {
 	Events   recorder.EventRecorder
 	Clock    clock.PassiveClock
 
-	// moves tracks the goroutines that wait for proxies to move players. Their number is bounded,
+	// moves tracks the goroutines that wait for proxies to move or notify players. Their number is bounded,
 	// because each session may have only a limited number of open requests. The exceptions are a move
 	// of many players and a waiting party, which continue after their response is sent.
 	moves sync.WaitGroup

@@ -26,6 +26,10 @@ const (
 	SendPlayer Verb = "send"
 	// SendParty moves players of any proxies to one server together, and returns them. It needs the manager.
 	SendParty Verb = "send-party"
+	// KickPlayer disconnects a player, and returns that player.
+	KickPlayer Verb = "kick"
+	// Announce shows a message to the proxy's players, and returns them.
+	Announce Verb = "announce"
 )
 
 // Request is a request to a proxy.
@@ -37,6 +41,10 @@ type Request struct {
 	Party []string `json:"party,omitempty"`
 	// To is the server or the group that SendPlayer and SendParty move the players to.
 	To string `json:"to,omitempty"`
+	// Text is the reason of KickPlayer, or the message of Announce.
+	Text string `json:"text,omitempty"`
+	// By names the author of KickPlayer and Announce, for the proxy's log.
+	By string `json:"by,omitempty"`
 	// Addresses asks for the players' IP addresses.
 	Addresses bool `json:"addresses,omitempty"`
 }
@@ -78,7 +86,8 @@ type Player struct {
 	Passed bool `json:"passed,omitempty"`
 	// Stuck is set if the player must leave Server, but no other server has a free seat.
 	Stuck bool `json:"stuck,omitempty"`
-	// Problem says why a player of a party did not arrive with the others.
+	// Problem says why a player of a party did not arrive with the others, or why an announcement did
+	// not reach the player.
 	Problem string `json:"problem,omitempty"`
 	// Address is the player's IP address, if it was requested.
 	Address string `json:"address,omitempty"`

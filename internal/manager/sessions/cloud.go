@@ -86,7 +86,7 @@ func validateCloudRequest(request *agentv1alpha1.CloudAsk) *agentv1alpha1.CloudA
 			return cloudResponse(request, agentv1alpha1.Verdict_VERDICT_MALFORMED, fmt.Sprintf("the group or server name is too long (%d bytes)", len(name)))
 		}
 	}
-	for _, player := range []*agentv1alpha1.Player{request.GetBy(), move.GetPlayer()} {
+	for _, player := range []*agentv1alpha1.Player{request.GetBy(), move.GetPlayer(), request.GetKickPlayer().GetPlayer(), request.GetFindPlayer().GetPlayer()} {
 		if len(player.GetName()) > maxPlayerNameLength {
 			return cloudResponse(request, agentv1alpha1.Verdict_VERDICT_MALFORMED, fmt.Sprintf("the player name is too long (%d bytes)", len(player.GetName())))
 		}

@@ -82,7 +82,7 @@ func TestCloudAndPluginRequestsOfOneGroupAreSerialized(t *testing.T) {
 }
 
 func TestEveryCloudRequestHasATarget(t *testing.T) {
-	changeNoObject := []protoreflect.Name{"move_players", "name_players"}
+	changeNoObject := []protoreflect.Name{"move_players", "name_players", "kick_player", "announce", "find_player"}
 	fields := new(agentv1alpha1.CloudAsk).ProtoReflect().Descriptor().Oneofs().ByName("ask").Fields()
 	for i := range fields.Len() {
 		field, request := fields.Get(i), &agentv1alpha1.CloudAsk{}

@@ -58,6 +58,8 @@ type relayOrigin struct {
 	queue *relayQueue
 	id    string
 	at    time.Time
+	// result replaces queue for a request of the manager itself. It has a buffer of one.
+	result chan<- *agentv1alpha1.ErrandResult
 }
 
 func newRelayQueue(p *proxy) relayQueue {
@@ -178,16 +180,20 @@ func (q *relayQueue) toPlayer(request *agentv1alpha1.Errand, player *agentv1alph
 	if entry == nil || q.proxy.scope().hides(entry) {
 		return relayFailure(agentv1alpha1.Verdict_VERDICT_NOT_FOUND, "player "+describePlayer(player)+" was not found on any proxy")
 	}
-	holder := &entry.proxy.relay
-	maps.DeleteFunc(holder.pending, func(_ string, other relayOrigin) bool { return now.Sub(other.at) >= relayTimeout })
-	if !holder.accepts() || len(holder.pending) >= maxQueuedRelays {
-		return relayFailure(agentv1alpha1.Verdict_VERDICT_REFUSED, fmt.Sprintf(
-			"proxy %s (version %s) does not support relayed requests or has too many pending requests", entry.proxy.pod.Pod.Name, entry.proxy.version))
-	}
 	relayed := proto.CloneOf(request)
 	relayed.Id = string(q.proxy.pod.UID) + "/" + request.GetId()
-	holder.pending[relayed.GetId()] = relayOrigin{q, request.GetId(), now}
-	holder.add(relayed)
+	return entry.proxy.relay.addPending(relayed, relayOrigin{queue: q, id: request.GetId(), at: now})
+}
+
+// addPending queues a request whose result goes to origin. It returns a failure if the proxy cannot take it.
+func (q *relayQueue) addPending(request *agentv1alpha1.Errand, origin relayOrigin) *agentv1alpha1.ErrandResult {
+	maps.DeleteFunc(q.pending, func(_ string, other relayOrigin) bool { return origin.at.Sub(other.at) >= relayTimeout })
+	if !q.accepts() || len(q.pending) >= maxQueuedRelays {
+		return relayFailure(agentv1alpha1.Verdict_VERDICT_REFUSED, fmt.Sprintf(
+			"proxy %s (version %s) does not support relayed requests or has too many pending requests", q.proxy.pod.Pod.Name, q.proxy.version))
+	}
+	q.pending[request.GetId()] = origin
+	q.add(request)
 	return nil
 }
 
@@ -239,10 +245,13 @@ func (q *relayQueue) toServers(wanted *agentv1alpha1.PluginPayload) *agentv1alph
 	return &agentv1alpha1.ErrandResult{Verdict: agentv1alpha1.Verdict_VERDICT_DONE}
 }
 
-// handleResult returns this proxy's result to the proxy that sent the request.
+// handleResult returns this proxy's result to the sender of the request.
 func (q *relayQueue) handleResult(result *agentv1alpha1.ErrandResult) {
-	if origin, found := q.pending[result.GetId()]; found {
-		delete(q.pending, result.GetId())
+	origin, found := q.pending[result.GetId()]
+	delete(q.pending, result.GetId())
+	if origin.result != nil {
+		origin.result <- result
+	} else if found {
 		origin.queue.addResult(origin.id, &agentv1alpha1.ErrandResult{Verdict: result.GetVerdict(), Detail: result.GetDetail(), Address: result.GetAddress()})
 	}
 }

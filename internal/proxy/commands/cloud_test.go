@@ -167,9 +167,10 @@ func TestInvalidArgumentsShowUsage(t *testing.T) {
 		"cloud scale", "cloud scale lobby", "cloud scale lobby many", "cloud scale lobby 3 for", "cloud scale lobby 3 for ever",
 		"cloud scale lobby 3 until 9", "cloud start lobby reset", "cloud start lobby 1 for 0d", "cloud stop", "cloud retire", "cloud unretire a b",
 		"cloud send Ben", "send Ben", "send a b c", "cloud info", "cloud events", "cloud events maybe", "cloud assign islands ours",
+		"cloud find", "cloud find Ada Ben", "cloud kick", "cloud announce",
 	} {
 		c := newTestConsole(t, "spawnery.cloud.read", "spawnery.cloud.scale", "spawnery.cloud.retire", "spawnery.cloud.send", "spawnery.cloud.events",
-			"spawnery.cloud.assign", "spawnery.command.send")
+			"spawnery.cloud.assign", "spawnery.command.send", "spawnery.cloud.find", "spawnery.cloud.kick", "spawnery.cloud.announce")
 		manager := &fakeManager{}
 		c.Manager = manager
 		if got := run(t, c, &fakeCaller{}, line); len(got) != 1 || !strings.HasPrefix(got[0], "Usage: /") || manager.request != nil {
@@ -180,12 +181,15 @@ func TestInvalidArgumentsShowUsage(t *testing.T) {
 
 func TestNoPermissionImpliesAnother(t *testing.T) {
 	lines := map[string][]string{
-		"spawnery.cloud.read":   {"list", "info", "status"},
-		"spawnery.cloud.scale":  {"scale", "start", "stop"},
-		"spawnery.cloud.retire": {"retire", "unretire"},
-		"spawnery.cloud.send":   {"send"},
-		"spawnery.cloud.events": {"events"},
-		"spawnery.cloud.assign": {"assign"},
+		"spawnery.cloud.read":     {"list", "info", "status"},
+		"spawnery.cloud.scale":    {"scale", "start", "stop"},
+		"spawnery.cloud.retire":   {"retire", "unretire"},
+		"spawnery.cloud.send":     {"send"},
+		"spawnery.cloud.events":   {"events"},
+		"spawnery.cloud.assign":   {"assign"},
+		"spawnery.cloud.find":     {"find"},
+		"spawnery.cloud.kick":     {"kick"},
+		"spawnery.cloud.announce": {"announce"},
 	}
 	for node := range lines {
 		c := newTestConsole(t, node)

@@ -88,7 +88,7 @@ func verdictOf(err error) agentv1alpha1.Verdict {
 	return agentv1alpha1.Verdict_VERDICT_REFUSED
 }
 
-// executeRelayed executes a relayed request. For FindPlayer it sets the address in result.
+// executeRelayed executes a relayed request. For FindPlayer and for an announcement, it completes result.
 func (o *Orders) executeRelayed(ctx context.Context, request *agentv1alpha1.Errand, result *agentv1alpha1.ErrandResult) error {
 	switch body := request.GetErrand().(type) {
 	case *agentv1alpha1.Errand_FindPlayer:
@@ -99,7 +99,7 @@ func (o *Orders) executeRelayed(ctx context.Context, request *agentv1alpha1.Erra
 	case *agentv1alpha1.Errand_SendPlayer:
 		return o.withPlayer(body.SendPlayer.GetPlayer(), func(p *player.Player) error { return SendPlayer(ctx, p, body.SendPlayer.GetTo()) })
 	case *agentv1alpha1.Errand_TellPlayers:
-		return o.tell(body.TellPlayers)
+		return o.tell(body.TellPlayers, result)
 	case *agentv1alpha1.Errand_PluginPayload:
 		if !o.Roster.Deliver(body.PluginPayload) {
 			return errNoCarrier
@@ -108,10 +108,10 @@ func (o *Orders) executeRelayed(ctx context.Context, request *agentv1alpha1.Erra
 	case *agentv1alpha1.Errand_DisconnectPlayer:
 		return o.withPlayer(body.DisconnectPlayer.GetPlayer(), func(p *player.Player) error {
 			reason, err := protocol.ParseTextJSON(body.DisconnectPlayer.GetReason())
-			if err == nil {
-				p.Disconnect(reason)
+			if err != nil {
+				return err
 			}
-			return err
+			return p.Kick(reason)
 		})
 	}
 	return fmt.Errorf("%w: this proxy does not support the request", protocol.ErrMalformed)
@@ -124,10 +124,20 @@ func (o *Orders) withPlayer(ref *agentv1alpha1.Player, do func(*player.Player) e
 	return errPlayerNotFound
 }
 
-func (o *Orders) tell(body *agentv1alpha1.TellPlayers) error {
+func (o *Orders) tell(body *agentv1alpha1.TellPlayers, result *agentv1alpha1.ErrandResult) error {
 	line, err := protocol.ParseTextJSON(body.GetText())
 	if err != nil {
 		return err
+	}
+	if body.GetAnnouncement() {
+		players := o.Roster.All()
+		for _, p := range players {
+			if !p.Announce(line) {
+				result.Missed = append(result.Missed, p.Profile().Name)
+			}
+		}
+		result.Reached = new(int32(len(players) - len(result.GetMissed())))
+		return nil
 	}
 	if body.GetPlayer() == nil {
 		o.Roster.Broadcast(line)

@@ -153,7 +153,7 @@ func disconnectCause(p leaver, err error) string {
 var disconnectMessages = []messages.Key{
 	messages.HoldEnded, messages.HoldFull, messages.JoinDenied, messages.JoinFailed, messages.JoinFull, messages.JoinNone,
 	messages.JoinUnsafe, messages.LimitPackets, messages.LimitProtocol, messages.LoginElsewhere, messages.Lost, messages.Shutdown,
-	messages.LoginBanned, messages.LoginNotAllowed, messages.LoginMaintenance, messages.JoinMaintenance, messages.JoinUnchecked,
+	messages.LoginBanned, messages.LoginNotAllowed, messages.LoginMaintenance, messages.JoinMaintenance, messages.JoinUnchecked, messages.Kicked,
 }
 
 // New registers the metrics.

@@ -138,10 +138,13 @@ func (r *Relay) Players() []Player {
 // Report adds the connections to a report. All that wait from one address count as one player.
 func (r *Relay) Report(report *agentv1alpha1.ProxyReport) {
 	type target struct{ group, world string }
-	passed, awaited := map[string]int32{}, map[target]map[netip.Prefix]bool{}
+	passed, names, awaited := map[string]int32{}, map[string][]string{}, map[target]map[netip.Prefix]bool{}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for c, at := range r.stages {
+		if at == confirmed {
+			names[c.world] = append(names[c.world], c.claim.Name)
+		}
 		if at != waiting {
 			passed[c.world]++
 			continue
@@ -153,7 +156,8 @@ func (r *Relay) Report(report *agentv1alpha1.ProxyReport) {
 		awaited[key][guard.PrefixOf(c.client.From)] = true
 	}
 	for _, world := range slices.Sorted(maps.Keys(passed)) {
-		report.Passed = append(report.Passed, &agentv1alpha1.PassedConnections{Server: world, Connections: passed[world]})
+		slices.Sort(names[world])
+		report.Passed = append(report.Passed, &agentv1alpha1.PassedConnections{Server: world, Connections: passed[world], Names: names[world]})
 	}
 	for _, key := range slices.SortedFunc(maps.Keys(awaited), func(a, b target) int { return cmp.Compare(a.group, b.group) }) {
 		report.Waiting = append(report.Waiting, &agentv1alpha1.WaitingPlayers{Group: key.group, Server: key.world, Players: int32(len(awaited[key]))})

@@ -4,6 +4,7 @@ package player
 
 import (
 	"context"
+	"errors"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/players/messages"
@@ -21,6 +22,17 @@ func (p *Player) Leaving() bool { return p.client.Ending() }
 
 // Disconnect sends the reason to the client. The session ends soon afterwards.
 func (p *Player) Disconnect(reason protocol.Text) { p.disconnect(reason, nil) }
+
+// Kick is like Disconnect. It returns an error if the session was already ending, because a player who
+// is being transferred continues on another proxy.
+func (p *Player) Kick(reason protocol.Text) error {
+	leaving := p.Leaving()
+	p.Disconnect(reason)
+	if leaving {
+		return errors.New("the player is leaving or changing proxies; try again in a moment")
+	}
+	return nil
+}
 
 // DisconnectForShutdown disconnects the player because the proxy is stopping. Behind an upstream
 // proxy, the player may return to the same server and waits through another proxy.

@@ -181,6 +181,15 @@ func (p *Player) SendChat(lines ...protocol.Text) { p.client.SendChat(lines...) 
 // QueueChat is SendChat without blocking. Lines are dropped if the client reads too slowly.
 func (p *Player) QueueChat(line protocol.Text) { p.client.QueueChat(line) }
 
+// Announce is like QueueChat, and reports whether the player gets the line. A player who waits at the
+// proxy has no chat yet, and sees the line in the dialog meanwhile.
+func (p *Player) Announce(line protocol.Text) bool {
+	if p.Server() == "" {
+		p.client.SetDialogNote(line)
+	}
+	return !p.Leaving() && p.client.TryChat(line)
+}
+
 // RefreshCommands updates the proxy commands that the client knows. It needs
 // Dependencies.KeepCommandTrees, and it blocks while the client does not read.
 func (p *Player) RefreshCommands() { p.client.RefreshCommands() }

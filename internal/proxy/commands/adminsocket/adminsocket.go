@@ -39,7 +39,9 @@ const (
 	timeout = 10 * time.Second
 )
 
-// Server lists and moves this proxy's players.
+var errLeft = errors.New("the player has left this proxy")
+
+// Server lists, moves and kicks this proxy's players, and shows them announcements.
 type Server struct {
 	Roster *fleet.Roster
 	Passed *passthrough.Relay
@@ -109,6 +111,10 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 	case request.Verb == admin.SendParty:
 		response.Players, err = s.sendParty(r.Context(), request)
+	case request.Verb == admin.KickPlayer:
+		response.Players, err = s.kick(request)
+	case request.Verb == admin.Announce:
+		response.Players, err = s.announce(request)
 	default:
 		err = fmt.Errorf("this proxy does not support the command %q; restart the ProxyGroup to update the proxy", request.Verb)
 	}
@@ -180,7 +186,7 @@ func (s *Server) sendPlayer(ctx context.Context, request admin.Request) error {
 		return errors.New("the player's world has server.authentication: Game, so no proxy can move its players")
 	}
 	if p == nil {
-		return errors.New("the player has left this proxy")
+		return errLeft
 	}
 	current := p.Server()
 	if current == "" {

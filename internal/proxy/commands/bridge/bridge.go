@@ -60,10 +60,8 @@ func (m *Manager) Names() []string {
 
 // AddressOf implements commands.Manager.
 func (m *Manager) AddressOf(ctx context.Context, nameOrID string) (netip.Addr, error) {
-	wanted := &agentv1alpha1.Player{Name: nameOrID}
-	if id, err := uuid.Parse(nameOrID); err == nil {
-		wanted = &agentv1alpha1.Player{Uuid: id[:]}
-	} else if !protocol.ValidName(nameOrID) {
+	wanted := commands.PlayerRef(nameOrID)
+	if wanted.GetUuid() == nil && !protocol.ValidName(nameOrID) {
 		return netip.Addr{}, commands.ErrNotOnline
 	}
 	if local := m.Roster.Find(wanted); local != nil {

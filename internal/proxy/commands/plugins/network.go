@@ -12,6 +12,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/players/directory"
+	"github.com/spawnery/spawnery-operator/internal/players/notices"
 	"github.com/spawnery/spawnery-operator/internal/proxy/commands/bungee"
 	"github.com/spawnery/spawnery-operator/internal/proxy/fleet"
 	"github.com/spawnery/spawnery-operator/internal/proxy/player"
@@ -155,16 +156,12 @@ func (h *Handler) playerList(via player.ServerConn, r bungee.Request) result {
 	})
 }
 
-// textProtocol is the Minecraft protocol version in whose JSON format proxies send chat text to
-// each other. All proxies support it.
-const textProtocol = 766
-
 func (h *Handler) message(via player.ServerConn, r bungee.Request) result {
 	line, err := parseText(r)
 	if err != nil {
 		return malformed
 	}
-	chat := &agentv1alpha1.TellPlayers{Text: line.JSON(textProtocol)}
+	chat := &agentv1alpha1.TellPlayers{Text: line.JSON(notices.TextProtocol)}
 	if r.Player == bungee.All {
 		if !h.Broadcasts.AllowN(h.Clock.Now(), 1) {
 			return refused
@@ -192,7 +189,7 @@ func (h *Handler) kick(via player.ServerConn, r bungee.Request) result {
 		})
 	}
 	return h.relay(via, r, notFound, &agentv1alpha1.Errand{Errand: &agentv1alpha1.Errand_DisconnectPlayer{
-		DisconnectPlayer: &agentv1alpha1.DisconnectPlayer{Player: byName(r.Player), Reason: reason.JSON(textProtocol)},
+		DisconnectPlayer: &agentv1alpha1.DisconnectPlayer{Player: byName(r.Player), Reason: reason.JSON(notices.TextProtocol)},
 	}})
 }
 

@@ -58,7 +58,10 @@ func (c *Client) SendChat(lines ...protocol.Text) {
 
 // QueueChat queues a chat line and does not block. Lines keep their order. They are dropped if the
 // client reads too slowly.
-func (c *Client) QueueChat(line protocol.Text) { c.chatQueue.put(line, len(line.String())) }
+func (c *Client) QueueChat(line protocol.Text) { c.TryChat(line) }
+
+// TryChat is like QueueChat, and returns false if the line was dropped.
+func (c *Client) TryChat(line protocol.Text) bool { return c.chatQueue.put(line, len(line.String())) }
 
 // ChatInNextWorld keeps a line for the next world, even if the player is in a world now.
 func (c *Client) ChatInNextWorld(line protocol.Text) {
@@ -100,6 +103,7 @@ func (c *Client) writeChat(lines []protocol.Text) error {
 // (Gui.onDisconnected).
 func (c *Client) enterWorld() error {
 	c.phase = phasePlaying
+	c.dialogNote.Store(nil)
 	if c.worldsEntered++; c.worldsEntered > 1 || c.config.Ticket != nil {
 		reset := protocol.NewWriter().Bool(true).Bytes()
 		if err := c.conn.QueuePacket(c.version.PlayClient.ClearTitles, reset); err != nil {

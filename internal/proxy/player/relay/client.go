@@ -70,8 +70,9 @@ type Client struct {
 	commandTree commandTree
 	packs       packStack
 	probe       sharedProbe
-	chatQueue   sendQueue[protocol.Text] // chat lines from QueueChat
-	locale      atomic.Pointer[string]   // nil until the client sends it
+	chatQueue   sendQueue[protocol.Text]      // chat lines from QueueChat
+	locale      atomic.Pointer[string]        // nil until the client sends it
+	dialogNote  atomic.Pointer[protocol.Text] // set by SetDialogNote
 	clientState
 
 	spawn   func(work func(context.Context)) // runs work in a new goroutine

@@ -33,6 +33,9 @@ func (c *Client) ShowDialog(title protocol.Text, body ...protocol.Text) {
 	for _, line := range body {
 		notice.Body = append(notice.Body, c.Localize(line))
 	}
+	if note := c.dialogNote.Load(); note != nil {
+		notice.Body = append(notice.Body, c.Localize(*note))
+	}
 	c.withLock(func() error {
 		if c.ending.Load() {
 			return nil
@@ -41,6 +44,9 @@ func (c *Client) ShowDialog(title protocol.Text, body ...protocol.Text) {
 		return c.conn.WritePacket(ids.ShowDialog, notice.Payload(c.version.Number))
 	})
 }
+
+// SetDialogNote sets the last line of the following dialogs, until the player enters a world.
+func (c *Client) SetDialogNote(line protocol.Text) { c.dialogNote.Store(&line) }
 
 // closeOwnDialog closes the proxy's dialog before a server can show another one.
 func (c *Client) closeOwnDialog() {

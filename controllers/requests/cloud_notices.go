@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package requests
+
+import (
+	"context"
+	"fmt"
+
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/players/notices"
+)
+
+var (
+	kickedEvent    = status.Event{Reason: v1alpha1.EventPlayerKicked, Action: v1alpha1.EventActionKick}
+	announcedEvent = status.Event{Reason: v1alpha1.EventAnnounced, Action: v1alpha1.EventActionAnnounce}
+)
+
+// notify carries out a kick or an announcement, and records an event that names the staff member.
+func (h *Handler) notify(ctx context.Context, sender staffRequest) *agentv1alpha1.CloudAnswer {
+	requestCtx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	// The Network is read first, so that nothing happens without a record.
+	network, err := h.networkOf(requestCtx, sender)
+	if err != nil {
+		return newCloudResponse(agentv1alpha1.Verdict_VERDICT_FAILED, fmt.Sprintf("nothing was done: %v", err))
+	}
+	response := h.Players.Notify(requestCtx, sender.Request)
+	if response.GetVerdict() != agentv1alpha1.Verdict_VERDICT_DONE {
+		return response
+	}
+	event, note := announcedEvent, announcementNote(sender, response)
+	if sender.Cloud.GetKickPlayer() != nil {
+		event, note = kickedEvent, kickNote(sender, response)
+	}
+	// With the ID, the recorder does not merge events that have different texts.
+	event.RecordForPart(ctx, h.Events, network, sender.eventRef(fmt.Sprintf("notices{%s}", sender.Cloud.GetId())), note)
+	return response
+}
+
+func kickNote(sender staffRequest, response *agentv1alpha1.CloudAnswer) string {
+	verb := "kicked"
+	if response.GetReached() == 0 {
+		verb = "tried to kick"
+	}
+	note := fmt.Sprintf("%s %s %s in the game", sender.displayName(), verb, response.GetLocation().GetPlayer().GetName())
+	if reason := notices.Clean(sender.Cloud.GetKickPlayer().GetReason()); reason != "" {
+		note += fmt.Sprintf(", with the reason %q", reason)
+	}
+	return note
+}
+
+func announcementNote(sender staffRequest, response *agentv1alpha1.CloudAnswer) string {
+	players := response.GetReached()
+	for _, missed := range response.GetUnreached() {
+		players += missed.GetPlayers()
+	}
+	return fmt.Sprintf("%s announced in the game, to %d of %s: %q",
+		sender.displayName(), response.GetReached(), notices.Who(nil, int(players)), notices.Clean(sender.Cloud.GetAnnounce().GetText()))
+}
