@@ -105,6 +105,8 @@ func addCommands(root *cobra.Command, connection *cluster.Connection) {
 	addGroup(root, "Work with players and servers:",
 		players.NewCommand(connection),
 		players.NewSendCommand(connection),
+		players.NewKickCommand(connection),
+		players.NewAnnounceCommand(connection),
 		playerlists.NewBanCommand(connection),
 		playerlists.NewUnbanCommand(connection),
 		playerlists.NewBanAddressCommand(connection),

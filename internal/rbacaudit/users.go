@@ -89,7 +89,7 @@ func adminPermissions() []Permission {
 		},
 		{
 			Scope: Cluster, Resource: "pods/exec", Verbs: []string{"get", "create"},
-			Reason: "`players`, `send`, `exec`, `console`, `files` and `why` run a program in a pod. A WebSocket request needs the `get` verb, " +
+			Reason: "`players`, `send`, `kick`, `announce`, `exec`, `console`, `files` and `why` run a program in a pod. A WebSocket request needs the `get` verb, " +
 				"and an SPDY request needs the `create` verb.",
 		},
 		{Scope: Cluster, Resource: "pods/log", Verbs: []string{"get"}, Reason: "`logs` and `report` read logs. `backup` and `restore` use logs to show their progress."},

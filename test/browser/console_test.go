@@ -41,6 +41,7 @@ func TestConsole(t *testing.T) {
 		{"a boost by keyboard creates the ScaleBoost, and the page follows", boostByKeyboard},
 		{"an action counts its players and asks first", actionsAsk},
 		{"the actions change worlds, players and rules", actionsWork},
+		{"a kick and an announcement reach the proxies with their author", kicksAndAnnounces},
 		{"the allowlist and the bans of addresses can be edited", rulesCanBeEdited},
 		{"an update keeps the focus, typed text and open details", updatesKeepState},
 		{"pages show labels, titles and the players of one server", showsDetails},

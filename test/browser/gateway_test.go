@@ -11,6 +11,7 @@ import (
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -35,6 +36,8 @@ type gateway struct {
 	paths []string
 	// players holds the players of each proxy.
 	players map[string][]admin.Player
+	// notices holds the kicks and announcements that the proxies have got.
+	notices []admin.Request
 	log     []string
 	// logStart is the first line of the game's current run.
 	logStart int
@@ -99,7 +102,7 @@ func (g *gateway) exec(w http.ResponseWriter, r *http.Request) {
 	response := admin.Response{Answer: "The game ran: " + last}
 	var request admin.Request
 	if text, isProxy := strings.CutPrefix(last, "--"+admin.ProxyFlag+"="); isProxy && json.Unmarshal([]byte(text), &request) == nil {
-		g.change(func() { response = askProxy(g.players[parts[len(parts)-2]], request) })
+		g.change(func() { response = g.askProxy(parts[len(parts)-2], request) })
 	}
 	connection, err := websocket.Accept(w, r, &websocket.AcceptOptions{Subprotocols: []string{"v5.channel.k8s.io"}})
 	if err != nil {
@@ -114,8 +117,9 @@ func (g *gateway) exec(w http.ResponseWriter, r *http.Request) {
 	_ = connection.Close(websocket.StatusNormalClosure, "")
 }
 
-func askProxy(players []admin.Player, request admin.Request) admin.Response {
+func (g *gateway) askProxy(proxy string, request admin.Request) admin.Response {
 	var response admin.Response
+	players := g.players[proxy]
 	for i := range players {
 		if player := &players[i]; request.Player == "" || request.Player == player.Name || request.Player == player.UUID {
 			if request.Verb == admin.SendPlayer {
@@ -123,6 +127,12 @@ func askProxy(players []admin.Player, request admin.Request) admin.Response {
 			}
 			response.Players = append(response.Players, *player)
 		}
+	}
+	if request.Verb == admin.KickPlayer || request.Verb == admin.Announce {
+		g.notices = append(g.notices, request)
+	}
+	if request.Verb == admin.KickPlayer {
+		g.players[proxy] = slices.DeleteFunc(players, func(p admin.Player) bool { return p.UUID == request.Player })
 	}
 	return response
 }

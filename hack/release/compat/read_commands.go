@@ -17,7 +17,7 @@ var subcommands = map[string][]string{
 	"kubectl-spawnery": {
 		"init", "import", "simulate", "status", "why", "orphans", "boost", "pin", "unboost", "retire", "unretire", "drain", "restart",
 		"ui", "ban", "unban", "ban-ip", "unban-ip", "allowlist", "maintenance",
-		"players", "send", "exec", "console", "logs", "backup", "backups", "drill", "restore", "recover", "doctor", "report", "uninstall", "version",
+		"players", "send", "kick", "announce", "exec", "console", "logs", "backup", "backups", "drill", "restore", "recover", "doctor", "report", "uninstall", "version",
 	},
 }
 

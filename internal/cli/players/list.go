@@ -76,9 +76,24 @@ func findProxies(ctx context.Context, c *cluster.Client, scope client.Object) (p
 	return found, nil
 }
 
-// list asks every proxy for its players, and sorts them by server and name.
+// list asks every proxy for its players.
 func (p proxies) list(ctx context.Context, request admin.Request) list {
 	request.Verb = admin.ListPlayers
+	return p.askAll(ctx, request)
+}
+
+// find returns the sessions of one player. During a transfer, two proxies know the player. The session
+// without a server sorts first.
+func (p proxies) find(ctx context.Context, name string) ([]player, error) {
+	if name == "" {
+		return nil, errors.New("PLAYER is empty; use a name or a UUID")
+	}
+	found := p.list(ctx, admin.Request{Player: name})
+	return found.Players, found.check(name)
+}
+
+// askAll sends a request to every proxy, and sorts the players in their responses by server and name.
+func (p proxies) askAll(ctx context.Context, request admin.Request) list {
 	answers, errs := make([][]admin.Player, len(p.names)), make([]error, len(p.names))
 	// After an interrupt, each remaining request fails, so that its proxy counts as unreachable.
 	workqueue.ParallelizeUntil(context.WithoutCancel(ctx), concurrency, len(p.names), func(i int) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package players has the commands that list and move players. They ask the proxies, so only the
-// move of a party needs the manager.
+// Package players has the commands that list, move and kick players, and that make announcements.
+// They ask the proxies, so only the move of a party needs the manager.
 package players
 
 import (

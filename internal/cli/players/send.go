@@ -140,15 +140,11 @@ func hasPrivateWorlds(ctx context.Context, c *cluster.Client, name string) bool 
 
 // send finds a player's proxy and lets it move the player. It returns where the player is then.
 func (p proxies) send(ctx context.Context, name, to string) (player, error) {
-	if name == "" {
-		return player{}, errors.New("PLAYER is empty; use a name or a UUID")
-	}
-	found := p.list(ctx, admin.Request{Player: name})
-	if err := found.check(name); err != nil {
+	found, err := p.find(ctx, name)
+	if err != nil {
 		return player{}, err
 	}
-	// During a transfer, two proxies know the player. The session without a server sorts first.
-	before := found.Players[len(found.Players)-1]
+	before := found[len(found)-1]
 	after, err := p.run.AskProxy(ctx, before.Proxy, admin.Request{Verb: admin.SendPlayer, Player: before.UUID, To: to})
 	if err != nil {
 		return player{}, errors.New(terminal.Clean(terminal.Plain(fmt.Sprintf("sending %s to %s: %s", before.Name, to, p.explain(err, before)))))

@@ -168,6 +168,15 @@ var actions = map[string]action{
 		Label: "Send", Help: "Moves the player to a server, or to any server of a group.", command: players.NewSendCommand, words: "send", needs: mayAskPods,
 		Fields: []field{{Name: "to", Label: "To", Hint: "A group or a server.", Type: "destination"}}, effect: "The player is moved if a seat is free.",
 	},
+	"kick": {
+		Label: "Kick", Help: "Disconnects the player from the network.", Disrupts: true, command: players.NewKickCommand, words: "kick", needs: mayAskPods,
+		Fields: []field{{Name: "--reason", Label: "Reason", Hint: "The player sees it as plain text."}}, effect: "The player is disconnected, and can join again.",
+	},
+	"announce": {
+		Label: "Announce", title: "Announce to all players", Help: "Shows a message in the chat of the players of all proxies.",
+		command: players.NewAnnounceCommand, words: "announce", needs: mayAskPods,
+		Fields: []field{{Name: "message", Label: "Message", Hint: "Plain text of at most 256 characters."}},
+	},
 	"ban": {
 		Label: "Ban", rule: v1alpha1.JoinRuleBan, Help: "Refuses the player's logins on the whole network.", Disrupts: true,
 		command: playerlists.NewBanCommand, words: "ban", needs: mayAddRules,

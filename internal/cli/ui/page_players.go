@@ -31,6 +31,7 @@ type playersData struct {
 	// OnlyDirect is true if there is no proxy to ask.
 	OnlyDirect bool
 	Direct     []directWorld
+	Actions    toolbar
 }
 
 type playerRow struct {
@@ -74,10 +75,11 @@ func (c *console) playersPage(s *snapshot, query url.Values) page {
 	data.Page = paginate(listed, func(p *players.Player) []string {
 		return []string{p.Name, p.UUID, p.Server, p.Group, p.WaitingFor, p.Proxy}
 	}, query, "page")
+	data.Actions = toolbar{c.button("announce", target{kindNetwork, s.acceptedNetwork()})}
 	network := s.networkFlag(s.acceptedNetwork())
 	for _, p := range data.Page.Items {
 		t := target{kindPlayer, p.Name}
-		data.Rows = append(data.Rows, playerRow{p, toolbar{c.button("send", t), c.button("ban", t, append([]string{"--uuid", p.UUID}, network...)...)}})
+		data.Rows = append(data.Rows, playerRow{p, toolbar{c.button("send", t), c.button("kick", t), c.button("ban", t, append([]string{"--uuid", p.UUID}, network...)...)}})
 	}
 	return page{Title: "Players", Template: "players", Link: "players", Data: data}
 }

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package players
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/admin"
+	"github.com/spawnery/spawnery-operator/internal/cli/podexec"
+	"github.com/spawnery/spawnery-operator/internal/players/notices"
+)
+
+// mixedProxies has a current proxy, one that only lists its players, and one that is unreachable. Ada is
+// changing from the old proxy to the new one.
+func mixedProxies() proxies {
+	online := map[string][]admin.Player{
+		"new": {{Name: "Ada", UUID: "1"}, {Name: "Ben", UUID: "2", Server: "hub-a"}, {Name: "Pia", Server: "world-0", Passed: true, Problem: notices.GameAuthenticates("world-0")}},
+		"old": {{Name: "Ada", UUID: "1", Server: "hub-a"}, {Name: "Olga", UUID: "3", Server: "hub-a"}, {Name: "$(id)", Server: "world-0", Passed: true}},
+	}
+	return proxies{names: []string{"dead", "new", "old"}, run: func(_ context.Context, process podexec.Process) error {
+		var request admin.Request
+		if err := json.Unmarshal([]byte(strings.TrimPrefix(process.Command[1], "--admin=")), &request); err != nil || online[process.Pod] == nil {
+			return errors.New("no route to host")
+		}
+		response := admin.Response{Players: slices.DeleteFunc(slices.Clone(online[process.Pod]), func(p admin.Player) bool {
+			return request.Player != "" && request.Player != p.Name && request.Player != p.UUID
+		})}
+		if process.Pod == "old" && request.Verb != admin.ListPlayers {
+			response.Error = "too old"
+		}
+		return json.NewEncoder(process.Stdout).Encode(response)
+	}}
+}
+
+func TestKickReportsOutcome(t *testing.T) {
+	for name, want := range map[string]string{
+		"Ben":   "Ben on new",
+		"Ada":   "Ada on new",
+		"Olga":  "could not reach Olga: proxy old: too old",
+		"$(id)": "could not reach $(id): " + notices.GameAuthenticates("world-0") + "; run: kubectl spawnery exec world-0 -- kick '$(id)'",
+		"Zed":   "player \"Zed\" was not found, but may be on a proxy that did not answer\nproxy dead: no route to host",
+		"":      "PLAYER is empty; use a name or a UUID",
+	} {
+		kicked, err := mixedProxies().kick(t.Context(), admin.Request{Verb: admin.KickPlayer, Player: name})
+		got := kicked.Name + " on " + kicked.Proxy
+		if err != nil {
+			got = err.Error()
+		}
+		if got != want {
+			t.Errorf("kicking %q: got %q, want %q", name, got, want)
+		}
+	}
+}
+
+func TestAnnouncementNamesWhoWasNotReached(t *testing.T) {
+	server := func(name string, players int32, mode v1alpha1.Authentication) v1alpha1.Server {
+		return v1alpha1.Server{ObjectMeta: metav1.ObjectMeta{Name: name}, Status: v1alpha1.ServerStatus{Players: &players, Authentication: mode}}
+	}
+	result := mixedProxies().announce(t.Context(), admin.Request{Verb: admin.Announce, Text: "hello"}, []v1alpha1.Server{
+		server("hub-a", 3, v1alpha1.AuthenticationProxy), server("world-0", 3, v1alpha1.AuthenticationGame),
+		server("direct-0", 1, v1alpha1.AuthenticationGame), server("empty-0", 0, v1alpha1.AuthenticationGame),
+	})
+	want := []string{
+		"The announcement reached 2 players.",
+		"could not reach 1 player: " + notices.GameAuthenticates("direct-0"),
+		"could not reach an unknown number of players: proxy dead: no route to host",
+		"could not reach Ada, Olga: proxy old: too old",
+		"could not reach Pia, $(id) and 1 more: " + notices.GameAuthenticates("world-0"),
+	}
+	if diff := cmp.Diff(want, strings.Split(fmt.Sprint(result.text(), result.check()), "\n")); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
