@@ -21,11 +21,11 @@ SCALE_EXTRAS = $(if $(BANS),-bans '$(BANS)') $(if $(WORLDS),-asleep '$(WORLDS)')
 # Each size runs in a new process, also after a failure. GOGC makes the API
 # server and the benchmark cheaper. The manager does not inherit it.
 .PHONY: bench-scale
-bench-scale: kube-api-binaries ## Measure the manager with N servers (N='100 300 1000', PHASES=…, WINDOW=20s, MEMORY=256Mi, BANS=…, WORLDS=…, PROFILE=1, MANAGER=…).
+bench-scale: kube-api-programs ## Measure the manager with N servers (N='100 300 1000', PHASES=…, WINDOW=20s, MEMORY=256Mi, BANS=…, WORLDS=…, PROFILE=1, MANAGER=…, FROM=source).
 	@go test -c -vet=off -tags envtest -o $(BIN)/scale.test ./test/scale
 	@trap 'exit 130' INT; status=0; \
 	for servers in $(or $(N),100); do \
-		GOGC=300 KUBEBUILDER_ASSETS=$(abspath $(BIN)) $(BIN)/scale.test -test.run '^$$' -test.bench Scale -test.benchtime 1x \
+		GOGC=300 KUBEBUILDER_ASSETS=$(abspath $(KUBE)) $(BIN)/scale.test -test.run '^$$' -test.bench Scale -test.benchtime 1x \
 			-servers "$$servers" $(SCALE_FLAGS) $(SCALE_EXTRAS) || status=$$?; \
 	done; \
 	go run ./test/scale/report $(SCALE_OUT); \
@@ -34,30 +34,30 @@ bench-scale: kube-api-binaries ## Measure the manager with N servers (N='100 300
 .PHONY: bench-sleep
 bench-sleep: WINDOW ?= 10m
 bench-sleep: OUT ?= $(BIN)/sleep
-bench-sleep: kube-api-binaries ## Measure the manager with sleeping worlds (WORLDS=1000, GROUPS=1, WINDOW=10m, PROFILE=1).
+bench-sleep: kube-api-programs ## Measure the manager with sleeping worlds (WORLDS=1000, GROUPS=1, WINDOW=10m, PROFILE=1).
 	@go test -c -vet=off -tags envtest -o $(BIN)/scale.test ./test/scale
-	@GOGC=300 KUBEBUILDER_ASSETS=$(abspath $(BIN)) $(BIN)/scale.test -test.run '^$$' -test.bench Sleep -test.benchtime 1x \
+	@GOGC=300 KUBEBUILDER_ASSETS=$(abspath $(KUBE)) $(BIN)/scale.test -test.run '^$$' -test.bench Sleep -test.benchtime 1x \
 		-worlds '$(or $(WORLDS),1000)' -groups '$(or $(GROUPS),1)' $(SCALE_FLAGS)
 
 .PHONY: bench-assignments
 bench-assignments: OUT ?= $(BIN)/assignments
-bench-assignments: kube-api-binaries ## Race requests for private worlds, and measure the manager (WORLDS=1000, WINDOW=20s).
+bench-assignments: kube-api-programs ## Race requests for private worlds, and measure the manager (WORLDS=1000, WINDOW=20s).
 	@go test -c -vet=off -tags envtest -o $(BIN)/scale.test ./test/scale
-	@GOGC=300 KUBEBUILDER_ASSETS=$(abspath $(BIN)) $(BIN)/scale.test -test.run '^$$' -test.bench Assignments -test.benchtime 1x \
+	@GOGC=300 KUBEBUILDER_ASSETS=$(abspath $(KUBE)) $(BIN)/scale.test -test.run '^$$' -test.bench Assignments -test.benchtime 1x \
 		-worlds '$(or $(WORLDS),1000)' $(SCALE_FLAGS)
 
 .PHONY: bench-backups
 bench-backups: OUT ?= $(BIN)/backups
-bench-backups: kube-api-binaries ## Time another tenant while all worlds of a pool are due for a backup (WORLDS=1000, PROFILE=1).
+bench-backups: kube-api-programs ## Time another tenant while all worlds of a pool are due for a backup (WORLDS=1000, PROFILE=1).
 	@go test -c -vet=off -tags envtest -o $(BIN)/scale.test ./test/scale
-	@GOGC=300 KUBEBUILDER_ASSETS=$(abspath $(BIN)) $(BIN)/scale.test -test.run '^$$' -test.bench Backups -test.benchtime 1x \
+	@GOGC=300 KUBEBUILDER_ASSETS=$(abspath $(KUBE)) $(BIN)/scale.test -test.run '^$$' -test.bench Backups -test.benchtime 1x \
 		-worlds '$(or $(WORLDS),1000)' $(SCALE_FLAGS)
 
 .PHONY: bench-growth
 bench-growth: OUT ?= $(BIN)/growth
-bench-growth: kube-api-binaries ## Measure the manager at a usual size and at ten times that (RUN=namespaces, groups, proxies, backups or queue).
+bench-growth: kube-api-programs ## Measure the manager at a usual size and at ten times that (RUN=namespaces, groups, proxies, backups or queue).
 	@go test -c -vet=off -tags envtest -o $(BIN)/scale.test ./test/scale
-	@GOGC=300 KUBEBUILDER_ASSETS=$(abspath $(BIN)) $(BIN)/scale.test -test.run '^$$' -test.bench 'Growth/$(RUN)' -test.benchtime 1x $(SCALE_FLAGS)
+	@GOGC=300 KUBEBUILDER_ASSETS=$(abspath $(KUBE)) $(BIN)/scale.test -test.run '^$$' -test.bench 'Growth/$(RUN)' -test.benchtime 1x $(SCALE_FLAGS)
 
 .PHONY: bench-scale-report
 bench-scale-report: ## Make one table and one plot from the earlier runs of bench-scale (OUT=bin/scale).
