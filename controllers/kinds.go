@@ -38,6 +38,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/rpc/auth"
 	"github.com/spawnery/spawnery-operator/internal/manager/rpc/certs"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 )
 
 // setup holds the dependencies that the controllers share.
@@ -49,6 +50,7 @@ type setup struct {
 	wakeups     *wakeSources
 	recorder    metrics.Recorder
 	claimLocks  claims.Locks
+	countPace   throttle.CountPace
 	externals   kube.ExternalServers
 	assignments kube.Assignments
 	// leaderSince returns the time at which this manager became the leader. The first call sets that
@@ -72,6 +74,7 @@ func (s *setup) addNetwork() error {
 		Externals:      s.externals,
 		Assignments:    s.assignments,
 		ChannelChanges: s.channelChanges,
+		CountPace:      &s.countPace,
 	}).SetupWithManager(s.mgr, s.wakeups.sourceFor(sessions.Network))
 }
 
@@ -90,6 +93,7 @@ func (s *setup) addServerGroup() error {
 		Manager:           s.managerAddress(),
 		ResyncInterval:    s.ResyncInterval,
 		CountInterval:     s.CountInterval,
+		CountPace:         &s.countPace,
 		KubernetesVersion: (&versionCache{clock: s.Clock, fetch: s.Kube.Discovery().ServerVersion}).get,
 		Random:            mathrand.IntN,
 		Metrics:           &s.recorder,
@@ -107,6 +111,7 @@ func (s *setup) addServer(ctx context.Context) error {
 		Image:           s.Image,
 		StartupDeadline: s.StartupDeadline,
 		CountInterval:   s.CountInterval,
+		CountPace:       &s.countPace,
 		LeaderSince:     s.leaderSince,
 		DrainTaints:     s.DrainTaints,
 		NewStopToken:    uuid.NewString,
@@ -139,6 +144,7 @@ func (s *setup) addProxyGroup() error {
 		Externals:     s.externals,
 		DrainTaints:   s.DrainTaints,
 		Random:        mathrand.IntN,
+		CountPace:     &s.countPace,
 		Metrics:       &s.recorder,
 	}).SetupWithManager(s.mgr, s.wakeups.sourceFor(sessions.ProxyGroup))
 }
@@ -153,6 +159,7 @@ func (s *setup) addExternalServer() error {
 		Clock:         s.Clock,
 		Image:         s.Image,
 		CountInterval: s.CountInterval,
+		CountPace:     &s.countPace,
 		DrainTaints:   s.DrainTaints,
 	}).SetupWithManager(s.mgr, s.wakeups.sourceFor(sessions.ExternalServer))
 }

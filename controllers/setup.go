@@ -56,7 +56,7 @@ type Options struct {
 	Reviews kubernetes.Interface
 	Clock   clock.WithTicker
 	// ResyncInterval is the time between two resyncs of an Ephemeral group. CountInterval is the
-	// minimum time between two writes of the counts of a Server or a ServerGroup. Zero selects the
+	// longest time between two writes of the counts of a Server or a ServerGroup. Zero selects the
 	// default. Only tests set them.
 	ResyncInterval, CountInterval time.Duration
 	// Metrics is the registry for the operator's metrics. If it is nil, they are not registered.

@@ -54,8 +54,10 @@ type Reconciler struct {
 	Clock     clock.PassiveClock
 	// Image is the operator's image, which contains the agent.
 	Image string
-	// CountInterval is the minimum time between two writes of the player count. Zero selects the default.
+	// CountInterval replaces throttle.CountInterval, unless it is zero. SetupWithManager reads it.
 	CountInterval time.Duration
+	// CountPace is shared with the other controllers. It may be nil.
+	CountPace *throttle.CountPace
 	// DrainTaints are additional taint keys that mark a node as about to be removed.
 	DrainTaints []string
 

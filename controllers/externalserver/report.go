@@ -40,7 +40,7 @@ func (r *Reconciler) report(ctx context.Context, observed observation, decided p
 	if pod := observed.pod; pod != nil && observed.owns(pod) {
 		next.PodUID = string(pod.UID)
 		if onlyCountChanged(external.Status, next) {
-			if wait := r.pacer.WaitFor(pod.UID, r.CountInterval, observed.now); wait > 0 {
+			if wait := r.pacer.WaitForPlayers(pod.UID, r.CountPace, observed.now); wait > 0 {
 				return result.Soonest(wait, recheck), nil
 			}
 			r.pacer.RecordWrite(pod.UID, observed.now)

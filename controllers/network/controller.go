@@ -69,6 +69,8 @@ type Reconciler struct {
 	LeaderSince func() time.Time
 	// Random generates forwarding secrets and ticket keys. It must be cryptographically secure.
 	Random func([]byte) (int, error)
+	// CountPace is shared with the other controllers. It may be nil.
+	CountPace *throttle.CountPace
 
 	// secretAttempts records when this process last tried to create each Secret of a Network.
 	// The operator may create Secrets but not read them. After a restart, it therefore tries to create

@@ -41,9 +41,10 @@ func (r *Reconciler) report(
 		untilHeartbeat = heartbeat.Wait(&status, observed.now)
 	}
 	changed := !equality.Semantic.DeepEqual(network.Status, status)
-	wait := r.pacer.Wait(network.UID, observed.now)
-	if wait > 0 && changed && onlyPlayersChanged(network.Status, status) {
-		return wait, acted.retryableErr()
+	if changed && onlyPlayersChanged(network.Status, status) {
+		if wait := r.pacer.WaitForPlayers(network.UID, r.CountPace, observed.now); wait > 0 {
+			return wait, acted.retryableErr()
+		}
 	}
 	if decided.accepted && (changed || untilHeartbeat == 0) {
 		status.LastHeartbeatTime, untilHeartbeat = model.ToAPITime(observed.now), heartbeat.Interval

@@ -68,6 +68,8 @@ type Reconciler struct {
 	Version string
 	// Random generates the suffixes of pod names.
 	Random naming.IntN
+	// CountPace is shared with the other controllers. It may be nil.
+	CountPace *throttle.CountPace
 	// Metrics may be nil.
 	Metrics *metrics.Recorder
 

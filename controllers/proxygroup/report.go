@@ -70,8 +70,10 @@ func (r *Reconciler) report(
 	due := reportHealth(conditions, group, &status, observed)
 	failed := errors.Join(outcome.Err, err)
 	changed := !equality.Semantic.DeepEqual(before, status)
-	if wait := r.pacer.Wait(group.UID, observed.now); wait > 0 && changed && onlyPlayersChanged(before, status) {
-		return wait, failed
+	if changed && onlyPlayersChanged(before, status) {
+		if wait := r.pacer.WaitForPlayers(group.UID, r.CountPace, observed.now); wait > 0 {
+			return wait, failed
+		}
 	}
 	err = kube.ApplyStatus(ctx, r.Client, fieldOwner, group, &before, &status)
 	switch {

@@ -97,6 +97,8 @@ type Reconciler struct {
 	ClaimLocks *claims.Locks
 	// CountInterval replaces throttle.CountInterval, unless it is zero. SetupWithManager reads it.
 	CountInterval time.Duration
+	// CountPace is shared with the other controllers. It may be nil. SetupWithManager reads it.
+	CountPace *throttle.CountPace
 	// Metrics may be nil.
 	Metrics *metrics.Recorder
 

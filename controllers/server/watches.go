@@ -35,7 +35,7 @@ const workers = 8
 // SetupWithManager registers the controller. The wakes source enqueues the Servers that are
 // affected by reports from agents and proxies.
 func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager, wakes source.Source) error {
-	r.writes.pacer.Interval = r.CountInterval
+	r.writes.pacer.Interval, r.writes.pace = r.CountInterval, r.CountPace
 	wakeDelay := func(request reconcile.Request) time.Duration {
 		if r.urgencyOf(ctx, request.NamespacedName) == serving {
 			return throttle.WakeDelay

@@ -23,6 +23,7 @@ import (
 type writeLimits struct {
 	// pacer limits the count writes of each Server.
 	pacer throttle.Pacer
+	pace  *throttle.CountPace
 	// counts limits the count writes of all Servers together.
 	counts throttle.SharedBudget
 	// plugins limits the writes that plugins cause. A plugin may change a field ten times a second.
@@ -52,13 +53,21 @@ func (l *writeLimits) postpone(server types.UID, previous, current v1alpha1.Serv
 		return 0, !l.agreements.Take(now)
 	default:
 		if sameOccupancy {
-			wait = l.pacer.Wait(server, now)
+			wait = l.figuresWait(server, previous, current, now)
 		}
 		if wait <= 0 {
 			wait = l.counts.Reserve(server, now)
 		}
 	}
 	return wait, wait > 0
+}
+
+// figuresWait does not hasten labels and tick rates, which can change with every report.
+func (l *writeLimits) figuresWait(server types.UID, previous, current v1alpha1.ServerStatus, now time.Time) time.Duration {
+	if ptr.Equal(previous.Players, current.Players) {
+		return l.pacer.Wait(server, now)
+	}
+	return l.pacer.WaitForPlayers(server, l.pace, now)
 }
 
 // record records a status write.
@@ -117,7 +126,7 @@ func onlyCountsChanged(previous, current v1alpha1.ServerStatus) bool {
 }
 
 // occupancy indicates whether a server is empty, partly filled or full. A change of occupancy does
-// not wait for throttle.CountInterval.
+// not wait for the pacer.
 type occupancy int
 
 const (

@@ -41,14 +41,15 @@ func TestCountWritesShareOneBudget(t *testing.T) {
 		players int32
 		wantAge time.Duration
 	}{
-		"a small network":        {100, 6, throttle.CountInterval},
+		"a small network":        {25, 6, 4 * time.Second},
+		"a medium network":       {100, 6, throttle.CountInterval},
 		"a large network":        {400, 6, 41 * time.Second},
 		"a server that fills up": {1, 20, time.Second},
 		"many that fill up":      {400, 20, 41 * time.Second},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
-			var limits writeLimits
+			limits := writeLimits{pace: &throttle.CountPace{}}
 			writes, written := 0, slices.Repeat([]time.Time{start}, tt.servers)
 			for second := range seconds {
 				now := start.Add(time.Duration(second) * time.Second)
@@ -65,6 +66,21 @@ func TestCountWritesShareOneBudget(t *testing.T) {
 				t.Errorf("writes = %d, want at most %d", writes, limit)
 			}
 		})
+	}
+}
+
+func TestLabelsAndTickRatesKeepTheLongInterval(t *testing.T) {
+	for name, change := range map[string]func(*v1alpha1.ServerStatus){
+		"labels":    func(s *v1alpha1.ServerStatus) { s.Labels = map[string]string{"map": "castle"} },
+		"tick rate": func(s *v1alpha1.ServerStatus) { s.TickRate.Actual = new(int32(19)) },
+	} {
+		var limits writeLimits
+		current := withPlayers(5)
+		change(&current)
+		limits.record("s", withPlayers(4), withPlayers(5), start)
+		if wait, _ := limits.postpone("s", withPlayers(5), current, start); wait != throttle.CountInterval {
+			t.Errorf("%s wait %s, want %s", name, wait, throttle.CountInterval)
+		}
 	}
 }
 

@@ -88,6 +88,8 @@ type Reconciler struct {
 	// ResyncInterval and CountInterval replace the default intervals, unless they are zero.
 	// SetupWithManager reads them.
 	ResyncInterval, CountInterval time.Duration
+	// CountPace is shared with the other controllers. It may be nil. SetupWithManager reads it.
+	CountPace *throttle.CountPace
 	// Assignments reads the WorldAssignments.
 	Assignments kube.Assignments
 	// Metrics may be nil.

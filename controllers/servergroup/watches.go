@@ -42,7 +42,7 @@ func runInterval(runs int) time.Duration {
 // SetupWithManager registers the controller. The wakes source enqueues the groups that are affected
 // by reports from agents and proxies, and the seats source those in which only players have moved.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes, seats source.Source) error {
-	r.resyncs.interval, r.limits.pacer.Interval = r.ResyncInterval, r.CountInterval
+	r.resyncs.interval, r.limits.pacer.Interval, r.limits.pace = r.ResyncInterval, r.CountInterval, r.CountPace
 	r.spacer = throttle.NewSpacer(r.Clock)
 	options := kube.ControllerOptions()
 	options.MaxConcurrentReconciles = workers

@@ -30,6 +30,7 @@ const (
 type writeLimits struct {
 	// pacer limits the writes of each group.
 	pacer throttle.Pacer
+	pace  *throttle.CountPace
 	// counts limits the count writes of all groups together.
 	counts throttle.SharedBudget
 	// progress permits writes before progressInterval has passed.
@@ -40,7 +41,7 @@ type writeLimits struct {
 func (l *writeLimits) delay(group types.UID, previous, current v1alpha1.ServerGroupStatus, now time.Time) time.Duration {
 	switch {
 	case onlyCountsChanged(previous, current):
-		if wait := l.pacer.Wait(group, now); wait > 0 && !crossesZero(previous, current) {
+		if wait := l.countsWait(group, previous, current, now); wait > 0 && !crossesZero(previous, current) {
 			return wait
 		}
 		return l.counts.Reserve(group, now)
@@ -52,6 +53,15 @@ func (l *writeLimits) delay(group types.UID, previous, current v1alpha1.ServerGr
 		return l.pacer.WaitFor(group, time.Duration(len(current.Backup.Worlds))*recordSpacing, now)
 	}
 	return 0
+}
+
+// countsWait does not hasten a write that changes only the last decision.
+func (l *writeLimits) countsWait(group types.UID, previous, current v1alpha1.ServerGroupStatus, now time.Time) time.Duration {
+	if ptr.Equal(previous.OnlinePlayers, current.OnlinePlayers) && ptr.Equal(previous.FreeSlots, current.FreeSlots) &&
+		previous.QueuedPlayers == current.QueuedPlayers {
+		return l.pacer.Wait(group, now)
+	}
+	return l.pacer.WaitForPlayers(group, l.pace, now)
 }
 
 // record records a status write.

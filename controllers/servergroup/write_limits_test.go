@@ -25,8 +25,9 @@ func TestStatusWritesWaitByKindOfChange(t *testing.T) {
 		// wantAlone is the delay after a write, and wantBusy the same after many groups had this change.
 		wantAlone, wantBusy time.Duration
 	}{
-		"players":       {func(s *v1alpha1.ServerGroupStatus) { s.OnlinePlayers = new(int32(6)) }, throttle.CountInterval, throttle.CountInterval},
-		"no free seats": {func(s *v1alpha1.ServerGroupStatus) { s.FreeSlots = new(int32(0)) }, 0, throttle.SharedSpacing},
+		"players":           {func(s *v1alpha1.ServerGroupStatus) { s.OnlinePlayers = new(int32(6)) }, throttle.MinCountInterval, throttle.MinCountInterval},
+		"the last decision": {func(s *v1alpha1.ServerGroupStatus) { s.LastDecision = "new" }, throttle.CountInterval, throttle.CountInterval},
+		"no free seats":     {func(s *v1alpha1.ServerGroupStatus) { s.FreeSlots = new(int32(0)) }, 0, throttle.SharedSpacing},
 		"one more ready server": {func(s *v1alpha1.ServerGroupStatus) {
 			s.ReadyReplicas, s.Conditions[0].Message = new(int32(2)), "ready servers: 2"
 		}, 0, progressInterval},

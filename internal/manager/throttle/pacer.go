@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	// CountInterval is the minimum time between two status writes of an object if only counts, such
-	// as the number of players, have changed.
+	// CountInterval is the time between two status writes of an object if only figures, such as the
+	// tick rate, have changed. CountPace shortens it for player counts.
 	CountInterval = 15 * time.Second
 	// WriteBurst is the number of writes that Pacer.WaitAfterBurst allows in each interval.
 	WriteBurst = 5
@@ -33,6 +33,11 @@ type Pacer struct {
 // write is allowed now.
 func (p *Pacer) Wait(object types.UID, now time.Time) time.Duration {
 	return p.wait(object, 1, p.Interval, now)
+}
+
+// WaitForPlayers is like Wait for a new player count, which waits less while few counts are changing.
+func (p *Pacer) WaitForPlayers(object types.UID, pace *CountPace, now time.Time) time.Duration {
+	return p.wait(object, 1, min(cmp.Or(p.Interval, CountInterval), pace.interval(object, now)), now)
 }
 
 // WaitFor is like Wait, but with another interval.

@@ -53,6 +53,35 @@ var _ = Describe("The status of a Server", Label("server"), func() {
 		Expect(f.get.serverCondition("survival-0", "CountsAgree")).To(HavePrefix("True CountsMatch"))
 	})
 
+	It("agrees with the groups and the Network within five seconds of a join", func() {
+		f.createProxyAndPersistentGroups()
+		f.runProxies()
+		f.startServer("survival-0", 0)
+		reconcileAll := func() time.Duration {
+			f.reconcile(serverGroupKind, "survival")
+			f.reconcile(proxyGroupKind, "front")
+			f.reconcile(networkKind, "production")
+			return f.reconcile(serverKind, "survival-0").RequeueAfter
+		}
+		var roster []*agentv1alpha1.RosterEntry
+		var due time.Duration
+		for _, name := range []string{"Ada", "Ben", "Cem"} {
+			f.clock.Step(300 * time.Millisecond)
+			roster = append(roster, rosterEntry(name))
+			f.agents.report("survival-0", int32(len(roster)))
+			f.proxies.reportRoster(roster...)
+			due = reconcileAll()
+		}
+		Expect(due).To(And(BeNumerically(">", 0), BeNumerically("<", 5*time.Second)), "the writes are merged")
+
+		f.clock.Step(throttle.MinCountInterval)
+		reconcileAll()
+		Expect([]*int32{
+			f.get.serverStatus("survival-0").Players, f.get.groupStatus("survival").OnlinePlayers,
+			f.get.proxyGroupStatus().ConnectedPlayers, get[v1alpha1.Network]("production").Status.OnlinePlayers,
+		}).To(HaveEach(HaveValue(BeEquivalentTo(3))))
+	})
+
 	// The plugin opens or closes the server to new players (JoinsOpen) ten times per second, and
 	// finally leaves it closed.
 	It("is written at a limited rate while a plugin toggles the door", func() {
