@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"k8s.io/utils/clock"
+
+	"github.com/spawnery/spawnery-operator/internal/socket"
 )
 
 // Limits protect the manager's memory and CPU from its clients. They are high enough for all agents
@@ -240,7 +242,7 @@ func (l *listener) Accept() (net.Conn, error) {
 		if err != nil {
 			return nil, err
 		}
-		if admitted, ok := l.limiter.admit(conn); ok {
+		if admitted, ok := l.limiter.admit(socket.New(conn)); ok {
 			return admitted, nil
 		}
 		_ = conn.Close()

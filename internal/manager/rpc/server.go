@@ -46,6 +46,8 @@ const (
 	readBufferSize = 0
 	// writeBufferSize is the size of the pooled buffers. An order to all agents may take one for each.
 	writeBufferSize = 8 << 10
+	// headerTableSize is 0 because a connection usually carries one stream, so no header is sent twice.
+	headerTableSize = 0
 	// With static windows, gRPC does not answer each report with a ping that estimates the bandwidth.
 	// It still widens a stream's window for a message that is larger.
 	streamWindowSize     = 64 << 10
@@ -137,6 +139,7 @@ func (s *Server) Serve(ctx context.Context, listener net.Listener) error {
 		grpc.MaxConcurrentStreams(maxStreamsPerConn),
 		grpc.MaxRecvMsgSize(maxMessageSize),
 		grpc.MaxHeaderListSize(maxHeaderSize),
+		grpc.HeaderTableSize(headerTableSize),
 		grpc.ReadBufferSize(readBufferSize),
 		grpc.WriteBufferSize(writeBufferSize),
 		grpc.StaticStreamWindowSize(streamWindowSize),

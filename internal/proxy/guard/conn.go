@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"k8s.io/utils/clock"
+
+	"github.com/spawnery/spawnery-operator/internal/socket"
 )
 
 // WriteTimeout is the time after which a write fails if it makes no progress.
@@ -46,7 +48,7 @@ func (c *Conn) CountTraffic(traffic *Traffic) { c.traffic = traffic }
 // NewConn wraps a connection. It takes no clock, because a socket compares its deadlines with the
 // real time. A deadline from a stopped clock would soon be in the past.
 func NewConn(nc net.Conn) *Conn {
-	c := &Conn{Conn: newSocket(nc), clock: clock.RealClock{}}
+	c := &Conn{Conn: socket.New(nc), clock: clock.RealClock{}}
 	c.writeTimeout.Store(int64(WriteTimeout))
 	return c
 }

@@ -12,6 +12,8 @@ import (
 	"net/netip"
 
 	"github.com/pires/go-proxyproto"
+
+	"github.com/spawnery/spawnery-operator/internal/socket"
 )
 
 // headerBuffer is a buffer size that is large enough for a header without extensions. Longer
@@ -53,7 +55,7 @@ func ReadHeader(nc net.Conn, peer netip.Addr) (net.Conn, netip.Addr, error) {
 	if source, _, ok := header.TCPAddrs(); ok && !header.Command.IsLocal() {
 		from = source.AddrPort().Addr().Unmap()
 	}
-	return &bufferedConn{Conn: newSocket(nc), rest: rest}, from, nil
+	return &bufferedConn{Conn: socket.New(nc), rest: rest}, from, nil
 }
 
 // bufferedConn is a connection with buffered bytes that followed the PROXY header.

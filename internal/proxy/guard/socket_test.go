@@ -14,7 +14,7 @@ import (
 	"time"
 )
 
-// These tests are named Test, because socket_linux.go is only compiled without the race detector.
+// These tests are named Test, because the system calls of package socket are only made without the race detector.
 
 func TestConnCopiesMoreDataThanTheSocketHolds(t *testing.T) {
 	c, remote := newConnPair(t)

@@ -2,7 +2,7 @@
 
 //go:build !race
 
-package guard
+package socket
 
 import (
 	"errors"
@@ -21,7 +21,7 @@ import (
 //
 // An ordinary system call wakes the runtime's monitor thread, which then polls every 20 µs and hands
 // the processor of a slow call to another thread (Go 1.26, reentersyscall and sysmon in proc.go).
-// A proxy is idle between packets, so it would pay for that thousands of times a second.
+// A proxy or a manager is idle between messages, so it would pay for that with each of them.
 type socket struct {
 	*net.TCPConn
 	raw     syscall.RawConn
@@ -42,8 +42,8 @@ type transfer struct {
 // wake the monitor thread, which preempts a reader that never has to wait.
 const maxStreak = 16
 
-// newSocket returns a cheaper equivalent of a TCP connection. It returns other connections unchanged.
-func newSocket(nc net.Conn) net.Conn {
+// New returns a cheaper equivalent of a TCP connection. It returns other connections unchanged.
+func New(nc net.Conn) net.Conn {
 	tcp, ok := nc.(*net.TCPConn)
 	if !ok {
 		return nc
