@@ -57,6 +57,22 @@ func decode[T any](t *testing.T, document string) *T {
 	return &object
 }
 
+func TestARequestCanOptOutOfTheRepair(t *testing.T) {
+	want := objectOf("JoinRule", `"spec":{"expiresAt":"2030-01-01t00:00:00z"}`)
+	request, err := http.NewRequestWithContext(WithoutRepair(t.Context()), http.MethodPatch, "https://cluster.test/apis/spawnery.cloud/v1alpha1/things", nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	response, err := Transport(fixedResponse{strings.NewReader(want)}).RoundTrip(request)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer response.Body.Close()
+	if got, err := io.ReadAll(response.Body); string(got) != want || err != nil {
+		t.Errorf("got %s, %v; want the response unchanged", got, err)
+	}
+}
+
 func TestBanEndsAtTheTimeThatWasMeant(t *testing.T) {
 	for written, want := range map[string]string{
 		"2030-01-01T00:00:00z":        "2030-01-01T00:00:00Z",

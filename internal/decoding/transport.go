@@ -3,6 +3,7 @@
 package decoding
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -17,6 +18,13 @@ import (
 // Transport repairs Spawnery's objects in the API server's responses. Pass it to rest.Config.Wrap.
 func Transport(next http.RoundTripper) http.RoundTripper { return transport{next} }
 
+type skipKey struct{}
+
+// WithoutRepair returns a context for requests whose caller reads only strings from the response.
+func WithoutRepair(ctx context.Context) context.Context {
+	return context.WithValue(ctx, skipKey{}, true)
+}
+
 type transport struct{ next http.RoundTripper }
 
 // WrappedRoundTripper lets client-go reach the connections below this transport.
@@ -26,7 +34,7 @@ func (t transport) WrappedRoundTripper() http.RoundTripper { return t.next }
 func (t transport) RoundTrip(request *http.Request) (*http.Response, error) {
 	response, err := t.next.RoundTrip(request)
 	if err != nil || response.StatusCode >= http.StatusMultipleChoices || !strings.Contains(request.URL.Path, "/apis/"+v1alpha1.GroupName+"/") ||
-		!strings.HasPrefix(response.Header.Get("Content-Type"), "application/json") {
+		!strings.HasPrefix(response.Header.Get("Content-Type"), "application/json") || request.Context().Value(skipKey{}) != nil {
 		return response, err
 	}
 	response.Body = &repairedBody{Closer: response.Body, documents: json.NewDecoder(response.Body)}

@@ -8,11 +8,11 @@ import (
 	"fmt"
 
 	"k8s.io/apimachinery/pkg/api/equality"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/apiutil"
+
+	"github.com/spawnery/spawnery-operator/internal/decoding"
 )
 
 // ApplyStatus applies the complete status of object, so unset fields are removed. It does nothing
@@ -23,7 +23,7 @@ func ApplyStatus[S any](ctx context.Context, c client.Client, owner client.Field
 	if equality.Semantic.DeepEqual(previous, status) {
 		return nil
 	}
-	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(status)
+	fields, err := json.Marshal(status)
 	if err != nil {
 		return fmt.Errorf("render the status of %s: %w", client.ObjectKeyFromObject(object), err)
 	}
@@ -31,19 +31,47 @@ func ApplyStatus[S any](ctx context.Context, c client.Client, owner client.Field
 	if err != nil {
 		return fmt.Errorf("find the kind of %s: %w", client.ObjectKeyFromObject(object), err)
 	}
-	applied := &unstructured.Unstructured{Object: map[string]any{"status": fields}}
-	applied.SetGroupVersionKind(kind)
-	applied.SetNamespace(object.GetNamespace())
-	applied.SetName(object.GetName())
-	applied.SetUID(object.GetUID())
-	applied.SetResourceVersion(object.GetResourceVersion())
-	err = c.Status().Apply(ctx, client.ApplyConfigurationFromUnstructured(applied), owner, client.ForceOwnership)
+	applied := &statusApply{APIVersion: kind.GroupVersion().String(), Kind: kind.Kind, Status: fields, Metadata: applyMetadata{
+		Namespace: object.GetNamespace(), Name: object.GetName(), UID: object.GetUID(), ResourceVersion: object.GetResourceVersion(),
+	}}
+	err = c.Status().Apply(decoding.WithoutRepair(ctx), applied, owner, client.ForceOwnership)
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("apply the status of %s: %w", client.ObjectKeyFromObject(object), err)
 	}
-	object.SetResourceVersion(applied.GetResourceVersion())
+	object.SetResourceVersion(applied.Metadata.ResourceVersion)
 	return nil
 }
+
+// statusApply is the apply configuration of any status. The response is decoded into it too, which skips
+// the spec and the managed fields (sigs.k8s.io/controller-runtime v0.25.2, pkg/client/typed_client.go).
+type statusApply struct {
+	APIVersion string          `json:"apiVersion"`
+	Kind       string          `json:"kind"`
+	Metadata   applyMetadata   `json:"metadata"`
+	Status     json.RawMessage `json:"status"`
+}
+
+type applyMetadata struct {
+	Namespace       string    `json:"namespace,omitempty"`
+	Name            string    `json:"name"`
+	UID             types.UID `json:"uid,omitempty"`
+	ResourceVersion string    `json:"resourceVersion,omitempty"`
+}
+
+// IsApplyConfiguration implements runtime.ApplyConfiguration.
+func (*statusApply) IsApplyConfiguration() {}
+
+// GetAPIVersion tells the client where to send the request.
+func (a *statusApply) GetAPIVersion() *string { return &a.APIVersion }
+
+// GetKind tells the client where to send the request.
+func (a *statusApply) GetKind() *string { return &a.Kind }
+
+// GetNamespace tells the client where to send the request.
+func (a *statusApply) GetNamespace() *string { return &a.Metadata.Namespace }
+
+// GetName tells the client where to send the request.
+func (a *statusApply) GetName() *string { return &a.Metadata.Name }
 
 // MergePatch is a client.Patch with the content of a JSON merge patch. A nil value removes a field.
 type MergePatch map[string]any
