@@ -108,10 +108,12 @@ func (s *Conditions) Transitions() []Transition {
 // changed, it returns the previous slice, which makes comparing the two statuses cheap. Callers must
 // not modify the result.
 func (s *Conditions) List() []metav1.Condition {
-	list := slices.Clone(s.current)
-	slices.SortFunc(list, func(a, b metav1.Condition) int { return strings.Compare(a.Type, b.Type) })
-	if slices.Equal(list, s.previous) {
+	byType := func(a, b metav1.Condition) int { return strings.Compare(a.Type, b.Type) }
+	isNew := func(condition metav1.Condition) bool { return !slices.Contains(s.previous, condition) }
+	if len(s.current) == len(s.previous) && slices.IsSortedFunc(s.previous, byType) && !slices.ContainsFunc(s.current, isNew) {
 		return slices.Clip(s.previous)
 	}
+	list := slices.Clone(s.current)
+	slices.SortFunc(list, byType)
 	return list
 }

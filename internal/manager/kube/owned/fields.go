@@ -14,10 +14,11 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
-// restored returns a copy of existing in which the operator's fields have the values of desired. Those are
-// the operator's labels, the whole spec of a budget or a policy, and the fields of restoreService.
+// restored returns a shallow copy of existing in which the operator's fields have the values of desired. Those
+// are the operator's labels, the whole spec of a budget or a policy, and the fields of restoreService. The result
+// shares memory with both objects.
 func restored[T Kind, P Object[T]](existing, desired P) P {
-	updated, wanted := P(existing.DeepCopy()), any(desired.DeepCopy())
+	updated, wanted := P(new(*existing)), any(desired)
 	updated.SetLabels(naming.ReplaceKeys(existing.GetLabels(), desired.GetLabels()))
 	switch object := any(updated).(type) {
 	case *corev1.Service:
@@ -54,7 +55,7 @@ func restoreService(service, desired *corev1.Service) {
 
 // restoredPorts returns the desired ports, with the node ports and application protocols that they have now.
 func restoredPorts(existing []corev1.ServicePort, desired *corev1.ServiceSpec) []corev1.ServicePort {
-	ports := desired.Ports
+	ports := slices.Clone(desired.Ports)
 	for i := range ports {
 		port, old := &ports[i], findPort(existing, ports[i])
 		port.AppProtocol = old.AppProtocol

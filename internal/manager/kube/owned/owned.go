@@ -7,6 +7,7 @@
 package owned
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"reflect"
@@ -36,6 +37,7 @@ type Object[T Kind] interface {
 	*T
 	client.Object
 	DeepCopy() *T
+	Marshal() ([]byte, error)
 }
 
 // Clients holds the clients that read and write the objects.
@@ -53,7 +55,7 @@ type Clients struct {
 func Sync[T Kind, P Object[T]](ctx context.Context, c Clients, desired P) error {
 	cached := P(new(T))
 	err := c.Client.Get(ctx, client.ObjectKeyFromObject(desired), cached, client.UnsafeDisableDeepCopy)
-	if err == nil && sameController(cached, desired) && equality.Semantic.DeepEqual(cached, restored(cached, desired)) {
+	if err == nil && sameController(cached, desired) && sameEncoding(cached, restored(cached, desired)) {
 		return nil
 	}
 	return SyncLive(ctx, c, desired)
@@ -76,7 +78,7 @@ func SyncLive[T Kind, P Object[T]](ctx context.Context, c Clients, desired P) er
 		case !sameController(existing, desired):
 			return fmt.Errorf("%s %s exists and does not belong to this %s; delete the %s: %w", strings.ToLower(kind), name, ownerNoun(desired), kind, kube.ErrNameTaken)
 		}
-		updated := restored(existing, desired)
+		updated := P(restored(existing, desired).DeepCopy())
 		if equality.Semantic.DeepEqual(existing, updated) {
 			return nil
 		}
@@ -98,6 +100,14 @@ func SyncOrDelete[T Kind, P Object[T]](ctx context.Context, c Clients, owner cli
 		return kube.Wrap(client.IgnoreNotFound(err), "read %s %s", reflect.TypeFor[T]().Name(), name)
 	}
 	return kube.DeleteChild(ctx, c.Client, existing)
+}
+
+// sameEncoding compares two objects as protobuf, which is several times cheaper than reflection. Like
+// equality.Semantic, it takes an empty list or map for a missing one.
+func sameEncoding[T Kind, P Object[T]](a, b P) bool {
+	first, firstErr := a.Marshal()
+	second, secondErr := b.Marshal()
+	return firstErr == nil && secondErr == nil && bytes.Equal(first, second)
 }
 
 func sameController(existing, desired metav1.Object) bool {
