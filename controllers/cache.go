@@ -21,7 +21,7 @@ func CacheOptions() cache.Options {
 	managed := cache.ByObject{Label: labels.SelectorFromSet(naming.ManagedLabels())}
 	return cache.Options{
 		NewInformer:      kube.NewInformer,
-		DefaultTransform: cache.TransformStripManagedFields(),
+		DefaultTransform: trimObject,
 		ByObject: map[client.Object]cache.ByObject{
 			&corev1.Node{}:                  {Transform: trimNode},
 			&corev1.Pod{}:                   {Label: managed.Label, Transform: trimPod},

@@ -6,8 +6,20 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
+
+// trimObject drops the managed fields. An object without them may be in the cache already, and is left alone.
+func trimObject(object any) (any, error) {
+	if meta, ok := object.(metav1.Object); ok && meta.GetManagedFields() != nil {
+		meta.SetManagedFields(nil)
+		if server, ok := object.(*v1alpha1.Server); ok {
+			internServer(server)
+		}
+	}
+	return object, nil
+}
 
 // trimNode keeps only the fields that the controllers read: labels, taints, the cordon flag,
 // addresses, pod CIDRs, readiness and attached volumes. A node's image list alone takes kilobytes.
@@ -39,6 +51,9 @@ func trimPod(object any) (any, error) {
 	pod, ok := object.(*corev1.Pod)
 	if !ok {
 		return object, nil
+	}
+	if pod.ManagedFields != nil {
+		internPod(pod)
 	}
 	trimmed := &corev1.Pod{
 		TypeMeta:   pod.TypeMeta,
