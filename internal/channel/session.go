@@ -158,7 +158,7 @@ func (s *session[Send, Receive]) write() {
 	clk, timing := s.connector.cfg.Clock, s.connector.cfg.Timing
 	s.report()
 	last := clk.Now()
-	due := clk.NewTimer(s.interval)
+	due := clk.NewTimer(s.untilNextReport(last))
 	defer func() { due.Stop() }()
 	changed := s.connector.peer.Changed
 	reportSoon := func() {
@@ -185,9 +185,14 @@ func (s *session[Send, Receive]) write() {
 			last = clk.Now()
 			s.report()
 			changed = s.connector.peer.Changed
-			due = clk.NewTimer(s.interval)
+			due = clk.NewTimer(s.untilNextReport(last))
 		}
 	}
+}
+
+// untilNextReport lets the periodic reports of many pods reach the manager together.
+func (s *session[Send, Receive]) untilNextReport(last time.Time) time.Duration {
+	return waiting.Align(last, s.interval).Add(s.interval).Sub(last)
 }
 
 func (s *session[Send, Receive]) report() {

@@ -41,6 +41,16 @@ func Ticks(done <-chan struct{}, clk clock.WithTicker, interval time.Duration) i
 	}
 }
 
+// slotsPerInterval is the number of batches in which periodic work is done.
+const slotsPerInterval = 5
+
+// Align moves the start of an interval back by less than a fifth of it, and less than a second. Periodic
+// timers that count from such a time fire together, and waking an idle process costs more than most of their work.
+func Align(start time.Time, interval time.Duration) time.Time {
+	// Truncate alone would drop the monotonic clock.
+	return start.Add(-start.Sub(start.Truncate(min(interval/slotsPerInterval, time.Second))))
+}
+
 // Wake sends a signal on a channel with a buffer size of 1, without blocking.
 func Wake(c chan<- struct{}) {
 	select {

@@ -41,3 +41,18 @@ func TestTicksEndWhenDoneIsClosed(t *testing.T) {
 		}
 	})
 }
+
+func TestAlignedIntervalsEndTogetherAndNeverLate(t *testing.T) {
+	second := time.Unix(1e9, 0)
+	for _, tt := range []struct{ interval, start, want time.Duration }{
+		{5 * time.Second, 0, 0},
+		{5 * time.Second, 999 * time.Millisecond, 0},
+		{30 * time.Second, 4500 * time.Millisecond, 4 * time.Second},
+		{50 * time.Millisecond, 37 * time.Millisecond, 30 * time.Millisecond},
+		{0, time.Millisecond, time.Millisecond},
+	} {
+		if got := waiting.Align(second.Add(tt.start), tt.interval).Sub(second); got != tt.want {
+			t.Errorf("an interval of %s that starts at %s counts from %s, want %s", tt.interval, tt.start, got, tt.want)
+		}
+	}
+}
