@@ -53,6 +53,7 @@ type setup struct {
 	countPace   throttle.CountPace
 	externals   kube.ExternalServers
 	assignments kube.Assignments
+	members     kube.Members
 	// leaderSince returns the time at which this manager became the leader. The first call sets that
 	// time, so only code that runs in the leader may call it.
 	leaderSince func() time.Time
@@ -73,6 +74,7 @@ func (s *setup) addNetwork() error {
 		LeaderSince:    s.leaderSince,
 		Externals:      s.externals,
 		Assignments:    s.assignments,
+		Members:        s.members,
 		ChannelChanges: s.channelChanges,
 		CountPace:      &s.countPace,
 	}).SetupWithManager(s.mgr, s.wakeups.sourceFor(sessions.Network))
@@ -81,6 +83,7 @@ func (s *setup) addNetwork() error {
 func (s *setup) addServerGroup() error {
 	return (&servergroup.Reconciler{
 		Assignments:       s.assignments,
+		Members:           s.members,
 		Client:            s.mgr.GetClient(),
 		Live:              s.mgr.GetAPIReader(),
 		Sessions:          s.store,
@@ -118,7 +121,7 @@ func (s *setup) addServer(ctx context.Context) error {
 		Externals:       s.externals,
 		ClaimLocks:      &s.claimLocks,
 		Metrics:         &s.recorder,
-	}).SetupWithManager(ctx, s.mgr, s.wakeups.sourceFor(sessions.Server))
+	}).SetupWithManager(ctx, s.mgr, s.wakeups.sourceFor(sessions.Server), s.wakeups.sourceFor(sessions.ServerCount))
 }
 
 func (s *setup) addManagerBudget() error {

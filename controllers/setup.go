@@ -71,6 +71,10 @@ func Setup(ctx context.Context, mgr ctrl.Manager, o Options) error {
 	if err := kube.RegisterIndexes(ctx, mgr.GetFieldIndexer()); err != nil {
 		return err
 	}
+	members, err := kube.NewMembers(ctx, mgr.GetCache())
+	if err != nil {
+		return err
+	}
 	externals, err := kube.FindExternalServers(ctx, mgr, o.WatchNamespaces, o.Clock)
 	if err != nil {
 		return err
@@ -83,7 +87,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, o Options) error {
 	channelChanges := network.NewChannelChanges()
 	s := &setup{
 		Options: o, mgr: mgr, store: store, wakeups: newWakeSources(store), leaderSince: sync.OnceValue(o.Clock.Now),
-		channelChanges: channelChanges, externals: externals, assignments: assignments,
+		channelChanges: channelChanges, externals: externals, assignments: assignments, members: members,
 		authority: certs.New(certs.Config{
 			Secrets:   o.Kube.CoreV1().Secrets(o.Namespace),
 			Service:   rpc.ServiceName,

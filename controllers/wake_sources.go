@@ -5,43 +5,40 @@ package controllers
 import (
 	"context"
 
-	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/util/workqueue"
-	"sigs.k8s.io/controller-runtime/pkg/event"
-	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 )
-
-// wakeEvent enqueues one object for a reconcile, after an agent or a proxy has reported a change.
-type wakeEvent = event.TypedGenericEvent[types.NamespacedName]
 
 // wakeSources triggers a reconcile when an agent or a proxy reports a change that affects an object.
 type wakeSources struct {
 	store *sessions.Store
-	kinds map[sessions.TriggerKind]chan wakeEvent
+	// kinds is complete before the manager starts.
+	kinds map[sessions.TriggerKind]*wakeTarget
+}
+
+// wakeTarget is the queue of one controller.
+type wakeTarget struct {
+	// started is closed when queue is set.
+	started chan struct{}
+	queue   throttle.Queue
 }
 
 func newWakeSources(store *sessions.Store) *wakeSources {
-	return &wakeSources{store: store, kinds: map[sessions.TriggerKind]chan wakeEvent{
-		sessions.Server:      make(chan wakeEvent),
-		sessions.ServerGroup: make(chan wakeEvent),
-		sessions.GroupSeats:  make(chan wakeEvent),
-		sessions.ProxyGroup:  make(chan wakeEvent),
-		sessions.Network:     make(chan wakeEvent),
-
-		sessions.ExternalServer: make(chan wakeEvent),
-	}}
+	return &wakeSources{store: store, kinds: map[sessions.TriggerKind]*wakeTarget{}}
 }
 
-// sourceFor returns the event source for the controller of one kind.
+// sourceFor returns the event source for the controller of one kind. It must be called once for each kind.
+// It adds to the queue directly, because source.Channel passes each event through two more goroutines.
 func (w *wakeSources) sourceFor(kind sessions.TriggerKind) source.Source {
-	return source.Channel(w.kinds[kind], handler.TypedFuncs[types.NamespacedName, reconcile.Request]{
-		GenericFunc: func(_ context.Context, e wakeEvent, queue workqueue.TypedRateLimitingInterface[reconcile.Request]) {
-			queue.Add(reconcile.Request{NamespacedName: e.Object})
-		},
+	target := &wakeTarget{started: make(chan struct{})}
+	w.kinds[kind] = target
+	return source.Func(func(_ context.Context, queue throttle.Queue) error {
+		target.queue = queue
+		close(target.started)
+		return nil
 	})
 }
 
@@ -51,8 +48,10 @@ func (*wakeSources) NeedLeaderElection() bool { return true }
 // Start forwards events to the controllers until ctx ends.
 func (w *wakeSources) Start(ctx context.Context) error {
 	w.store.DeliverTriggers(ctx, func(wakeup sessions.Trigger) {
+		target := w.kinds[wakeup.Kind]
 		select {
-		case w.kinds[wakeup.Kind] <- wakeEvent{Object: wakeup.NamespacedName}:
+		case <-target.started:
+			target.queue.Add(reconcile.Request{NamespacedName: wakeup.NamespacedName})
 		case <-ctx.Done():
 		}
 	})

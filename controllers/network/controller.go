@@ -55,6 +55,8 @@ type Reconciler struct {
 	// Kube is an uncached client for kinds that are only written or read by name.
 	Kube     kubernetes.Interface
 	Sessions Sessions
+	// Members may be zero.
+	Members kube.Members
 	// Assignments reads the WorldAssignments.
 	Assignments kube.Assignments
 	// Externals reads the ExternalServers.

@@ -19,6 +19,7 @@ import (
 func buildDirectory(observed observation) sessions.Directory {
 	groups := map[string]*v1alpha1.ServerGroup{}
 	var directory sessions.Directory
+	directory.Servers = slices.Grow(directory.Servers, len(observed.servers))
 	for i := range observed.serverGroups {
 		group := &observed.serverGroups[i]
 		groups[group.Name] = group

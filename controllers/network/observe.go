@@ -93,13 +93,12 @@ func (r *Reconciler) observeMembers(ctx context.Context, network *v1alpha1.Netwo
 	if observed.externals, err = r.Externals.List(ctx, r.Client, network.Namespace, network.Name); err != nil {
 		return err
 	}
-	servers, err := kube.ListNetworkServers(ctx, r.Client, network.Namespace, network.Name)
+	servers, err := r.Members.NetworkServers(ctx, r.Client, network.Namespace, network.Name)
 	if err != nil {
 		return err
 	}
 	observed.servers = make([]observedServer, 0, len(servers))
-	for i := range servers {
-		server := &servers[i]
+	for _, server := range servers {
 		observed.servers = append(observed.servers, observedServer{
 			Server: server, agent: r.Sessions.Server(types.UID(server.Status.PodUID)), presence: r.Sessions.Presence(client.ObjectKeyFromObject(server)),
 		})
@@ -118,15 +117,12 @@ func (r *Reconciler) observePods(ctx context.Context, network *v1alpha1.Network,
 	for i := range claims.Items {
 		observed.claims = append(observed.claims, claims.Items[i].Name)
 	}
-	ofNetwork := client.MatchingLabels{naming.LabelNetwork: network.Name}
-	var pods corev1.PodList
-	if err := r.Client.List(ctx, &pods, client.InNamespace(network.Namespace), ofNetwork, client.UnsafeDisableDeepCopy); err != nil {
-		return fmt.Errorf("list pods: %w", err)
+	pods, err := kube.ListPodsExceptGames(ctx, r.Client, network.Namespace, network.Name)
+	if err != nil {
+		return err
 	}
-	ready := make(map[types.UID]bool, len(pods.Items))
-	for i := range pods.Items {
-		pod := &pods.Items[i]
-		ready[pod.UID] = podstatus.Available(pod)
+	for i := range pods {
+		pod := &pods[i]
 		r.observeTicketSigner(pod, &observed.signers)
 		r.observeRelay(pod, observed)
 		if !waitsForVolumes(pod) {
@@ -138,21 +134,39 @@ func (r *Reconciler) observePods(ctx context.Context, network *v1alpha1.Network,
 			observed.volumesOverdue = true
 		}
 	}
-	r.observeAgents(observed, ready)
-	return nil
+	return r.observeAgents(ctx, network, observed)
 }
 
-// observeAgents sets observed.channel from how many agents in ready pods are still reporting.
-func (r *Reconciler) observeAgents(observed *observation, ready map[types.UID]bool) {
-	health := observe.ChannelHealth{LeaderSince: r.LeaderSince()}
-	for i := range observed.servers {
-		if server := &observed.servers[i]; ready[types.UID(server.Status.PodUID)] {
-			health.Add(&server.Status, server.agent.Freshness)
+// observeAgents sets observed.channel from how many agents in ready pods are still reporting. It lists
+// the games' pods only if enough agents are silent, because that copies each of them.
+func (r *Reconciler) observeAgents(ctx context.Context, network *v1alpha1.Network, observed *observation) error {
+	health := r.countAgents(observed.servers, func(types.UID) bool { return true })
+	if health.MayBeDegraded() {
+		var pods corev1.PodList
+		ofNetwork := client.MatchingLabels{naming.LabelNetwork: network.Name}
+		if err := r.Client.List(ctx, &pods, client.InNamespace(network.Namespace), ofNetwork, client.UnsafeDisableDeepCopy); err != nil {
+			return fmt.Errorf("list pods: %w", err)
 		}
+		ready := make(map[types.UID]bool, len(pods.Items))
+		for i := range pods.Items {
+			ready[pods.Items[i].UID] = podstatus.Available(&pods.Items[i])
+		}
+		health = r.countAgents(observed.servers, func(pod types.UID) bool { return ready[pod] })
 	}
 	var until time.Time
 	observed.channel, until = health.State(observed.now)
 	observed.recheck = model.Earliest(observed.recheck, until)
+	return nil
+}
+
+func (r *Reconciler) countAgents(servers []observedServer, isReady func(pod types.UID) bool) observe.ChannelHealth {
+	health := observe.ChannelHealth{LeaderSince: r.LeaderSince()}
+	for i := range servers {
+		if server := &servers[i]; isReady(types.UID(server.Status.PodUID)) {
+			health.Add(&server.Status, server.agent.Freshness)
+		}
+	}
+	return health
 }
 
 // waitsForVolumes reports whether a pod is scheduled but has no sandbox yet

@@ -107,6 +107,8 @@ type Reconciler struct {
 	versions  expectations.Versions
 	writes    writeLimits
 	evictions evictions.Backoff
+	// countTurns has the time of the next count write, if the last reconcile has left it waiting for that turn.
+	countTurns syncmap.Map[types.NamespacedName, time.Time]
 	// failing reports the writes that keep failing.
 	failing status.FailingWrites
 	// resizeRetries limits how often a rejected claim resize is retried.
@@ -131,6 +133,7 @@ type Reconciler struct {
 // Reconcile reads the state of one Server, computes and applies the changes, and writes the status.
 // The status is written even if an action fails.
 func (r *Reconciler) Reconcile(ctx context.Context, server *v1alpha1.Server) (ctrl.Result, error) {
+	r.countTurns.Delete(client.ObjectKeyFromObject(server))
 	if r.versions.Outdated(server) {
 		return ctrl.Result{RequeueAfter: result.StaleCacheDelay}, nil
 	}

@@ -54,10 +54,11 @@ func (r *Reconciler) report(ctx context.Context, rs *reconcileState, outcome res
 	r.reportDrain(ctx, conditions, rs)
 	status := buildStatus(rs)
 	status.Conditions = conditions.List()
-	if equality.Semantic.DeepEqual(previous, status) {
+	if equality.Semantic.DeepEqual(&previous, &status) {
 		return 0, outcome.Err
 	}
 	if wait, postponed := r.writes.postpone(rs.server.UID, previous, status, rs.observed.now); postponed {
+		r.recordCountTurn(rs.server, rs.observed.now)
 		return wait, outcome.Err
 	}
 	version, input := rs.server.ResourceVersion, rs.lifecycle.Input(rs.server)

@@ -33,15 +33,11 @@ import (
 const workers = 8
 
 // SetupWithManager registers the controller. The wakes source enqueues the Servers that are
-// affected by reports from agents and proxies.
-func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager, wakes source.Source) error {
+// affected by reports from agents and proxies, and the counts source those of which only the player count has changed.
+func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager, wakes, counts source.Source) error {
 	r.writes.pacer.Interval, r.writes.pace = r.CountInterval, r.CountPace
-	wakeDelay := func(request reconcile.Request) time.Duration {
-		if r.urgencyOf(ctx, request.NamespacedName) == serving {
-			return throttle.WakeDelay
-		}
-		return 0
-	}
+	wakeDelay := func(request reconcile.Request) time.Duration { return r.wakeDelay(ctx, request.NamespacedName) }
+	countDelay := func(request reconcile.Request) time.Duration { return r.countDelay(ctx, request.NamespacedName) }
 	options := kube.ControllerOptions()
 	options.MaxConcurrentReconciles = workers
 	options.NewQueue = func(name string, limiter workqueue.TypedRateLimiter[reconcile.Request]) throttle.Queue {
@@ -60,6 +56,7 @@ func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager, wak
 		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.serversWithCrashedSidecars), builder.WithPredicates(outageChanged())).
 		WatchesRawSource(r.Assignments.Source(mgr.GetCache(), &handler.EnqueueRequestForObject{})).
 		WatchesRawSource(throttle.MergeWakes(wakes, r.Clock, wakeDelay)).
+		WatchesRawSource(throttle.MergeWakes(counts, r.Clock, countDelay)).
 		WithOptions(options).
 		Named("server").
 		Complete(reconcile.AsReconciler(mgr.GetClient(), r))

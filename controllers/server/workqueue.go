@@ -4,6 +4,7 @@ package server
 
 import (
 	"context"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -31,6 +32,31 @@ const (
 
 func (r *Reconciler) newQueue(ctx context.Context, name string, limiter workqueue.TypedRateLimiter[reconcile.Request]) throttle.Queue {
 	return throttle.UrgencyQueue(name, limiter, func(request reconcile.Request) throttle.Urgency { return r.urgencyOf(ctx, request.NamespacedName) })
+}
+
+// wakeDelay returns how long a report may wait before it triggers a Server of a busy network.
+func (r *Reconciler) wakeDelay(ctx context.Context, key types.NamespacedName) time.Duration {
+	if r.urgencyOf(ctx, key) == serving {
+		return throttle.WakeDelay
+	}
+	return 0
+}
+
+// countDelay is like wakeDelay, for a report that changes only the count of a server that has players.
+// For a Ready server, that changes nothing but status.players. If that write already waits for its
+// turn, an earlier reconcile could only postpone it again. Any other change has its own trigger.
+func (r *Reconciler) countDelay(ctx context.Context, key types.NamespacedName) time.Duration {
+	if turn, waits := r.countTurns.Get(key); waits {
+		return max(throttle.WakeDelay, turn.Sub(r.Clock.Now()))
+	}
+	return r.wakeDelay(ctx, key)
+}
+
+// recordCountTurn must follow a reconcile that has postponed its status write.
+func (r *Reconciler) recordCountTurn(server *v1alpha1.Server, now time.Time) {
+	if wait := r.writes.counts.Wait(server.UID, now); wait > 0 && server.Status.Phase == v1alpha1.ServerReady {
+		r.countTurns.Set(client.ObjectKeyFromObject(server), now.Add(wait))
+	}
 }
 
 // urgencyOf reads a Server's urgency from the cache and the agent's latest report.

@@ -5,6 +5,7 @@ package server
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 	corev1 "k8s.io/api/core/v1"
@@ -12,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
+	clocktesting "k8s.io/utils/clock/testing"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue"
@@ -128,6 +130,40 @@ func TestUrgencyFollowsServerPodAndAgent(t *testing.T) {
 			}
 			if got := r.urgencyOf(t.Context(), client.ObjectKeyFromObject(server)); got != tt.want {
 				t.Errorf("urgency = %d, want %d", got, tt.want)
+			}
+		})
+	}
+}
+
+func TestANewCountWaitsOnlyForAWriteThatIsPostponedAnyway(t *testing.T) {
+	const queued = throttle.SharedBurst + 100
+	for name, tt := range map[string]struct {
+		change func(*v1alpha1.Server, *corev1.Pod)
+		want   time.Duration
+	}{
+		"waits for its turn": {func(*v1alpha1.Server, *corev1.Pod) {}, 100 * throttle.SharedSpacing},
+		"has no turn":        {func(s *v1alpha1.Server, _ *corev1.Pod) { s.UID = "other" }, throttle.WakeDelay},
+		"retiring":           {func(s *v1alpha1.Server, _ *corev1.Pod) { s.Status.Phase = v1alpha1.ServerRetiring }, 0},
+		"draining":           {func(s *v1alpha1.Server, _ *corev1.Pod) { s.Status.Phase = v1alpha1.ServerDraining }, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			server, pod := readyServer("hub")
+			server.UID = uidOf(queued - 1)
+			tt.change(server, pod)
+			r, _ := reconcilerWith(t, server, pod)
+			r.Clock = clocktesting.NewFakeClock(start)
+			for i := range queued {
+				tryWrite(&r.writes, uidOf(i), withPlayers(5), withPlayers(6), start)
+			}
+			r.recordCountTurn(server, start)
+			got := r.countDelay(t.Context(), client.ObjectKeyFromObject(server))
+			if got != tt.want {
+				t.Errorf("delay = %s, want %s", got, tt.want)
+			}
+			for _, players := range []int32{1, 7, 20} {
+				if wait, _ := r.writes.postpone(server.UID, withPlayers(5), withPlayers(players), start); got > max(wait, throttle.WakeDelay) {
+					t.Errorf("delay = %s, but a reconcile would write %d players after %s", got, players, wait)
+				}
 			}
 		})
 	}

@@ -22,7 +22,7 @@ import (
 // +kubebuilder:rbac:groups=policy,resources=poddisruptionbudgets,verbs=delete
 
 // adopt takes back the group's Servers, budget, policies and Services if they have lost their owner references.
-func (r *Reconciler) adopt(ctx context.Context, group *v1alpha1.ServerGroup, servers []v1alpha1.Server) result.Outcome {
+func (r *Reconciler) adopt(ctx context.Context, group *v1alpha1.ServerGroup, servers []*v1alpha1.Server) result.Outcome {
 	adopter := kube.Adopter{Client: r.Client, Live: r.Live, FieldOwner: fieldOwner, Kind: podspec.KindServerGroup, Owner: group}
 	children, err := adopter.FindFormerChildren(ctx, map[client.Object]string{
 		&policyv1.PodDisruptionBudget{}: naming.BudgetName(naming.RoleServer, group.Name),
@@ -34,9 +34,9 @@ func (r *Reconciler) adopt(ctx context.Context, group *v1alpha1.ServerGroup, ser
 	if err != nil {
 		return result.Retry(err)
 	}
-	for i := range servers {
-		if podspec.IsFormerServer(&servers[i], group) {
-			children = append(children, &servers[i])
+	for _, server := range servers {
+		if podspec.IsFormerServer(server, group) {
+			children = append(children, server)
 		}
 	}
 	return adopter.Adopt(ctx, children...)

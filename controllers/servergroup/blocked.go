@@ -46,7 +46,7 @@ type startProblems struct {
 func findStartProblems(observed observation) startProblems {
 	var found startProblems
 	for i := range observed.servers {
-		server, object := &observed.servers[i], &observed.objects[i]
+		server, object := &observed.servers[i], observed.objects[i]
 		starting := server.Phase == v1alpha1.ServerPending || server.Phase == v1alpha1.ServerStarting
 		if (!starting && server.Phase != v1alpha1.ServerFailed) || server.Spec != model.SpecCurrent || object.DeletionTimestamp != nil {
 			continue
@@ -71,7 +71,7 @@ func findOutdatedStart(group *v1alpha1.ServerGroup, observed observation) causes
 		return causes.Cause{}
 	}
 	for i := range observed.servers {
-		server, object := &observed.servers[i], &observed.objects[i]
+		server, object := &observed.servers[i], observed.objects[i]
 		switch {
 		case !server.ReadySince.IsZero(), server.Current(), server.Leaving(), server.Outage != model.OutageNone:
 		case server.Claim != model.ClaimRetained, server.Writing:

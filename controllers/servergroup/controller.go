@@ -37,6 +37,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/stopcheck"
 	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 const (
@@ -90,6 +91,8 @@ type Reconciler struct {
 	ResyncInterval, CountInterval time.Duration
 	// CountPace is shared with the other controllers. It may be nil. SetupWithManager reads it.
 	CountPace *throttle.CountPace
+	// Members may be zero.
+	Members kube.Members
 	// Assignments reads the WorldAssignments.
 	Assignments kube.Assignments
 	// Metrics may be nil.
@@ -136,7 +139,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ServerGroup)
 	}
 	key := client.ObjectKeyFromObject(group)
 	r.headrooms.Delete(key)
-	servers, err := kube.ListGroupServers(ctx, r.Client, group.Namespace, group.Name)
+	servers, err := r.Members.GroupServers(ctx, r.Client, group.Namespace, group.Name)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
@@ -221,10 +224,11 @@ type resyncTracker struct {
 
 // startIfDue reports whether a resync is due. If so, it records that the resync has started.
 func (t *resyncTracker) startIfDue(group types.NamespacedName, now time.Time) bool {
-	if last, ok := t.last.Get(group); ok && now.Sub(last) < cmp.Or(t.interval, resyncInterval) {
+	interval := cmp.Or(t.interval, resyncInterval)
+	if last, ok := t.last.Get(group); ok && now.Sub(last) < interval {
 		return false
 	}
-	t.last.Set(group, now)
+	t.last.Set(group, waiting.Align(now, interval))
 	return true
 }
 

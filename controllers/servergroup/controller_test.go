@@ -19,3 +19,17 @@ func TestResyncIsDueOncePerInterval(t *testing.T) {
 		t.Errorf("time until the next resync = %v, want 3s", got)
 	}
 }
+
+func TestLateResyncsDoNotLengthenTheInterval(t *testing.T) {
+	var tracker resyncTracker
+	key, at := types.NamespacedName{Namespace: "minecraft", Name: "hub"}, now
+	for range 10 {
+		if at = at.Add(300 * time.Millisecond); !tracker.startIfDue(key, at) {
+			t.Fatalf("no resync is due after %s", at.Sub(now))
+		}
+		at = at.Add(tracker.untilNext(key, at))
+	}
+	if got := at.Sub(now); got != 10*resyncInterval {
+		t.Errorf("ten resyncs took %s, want %s", got, 10*resyncInterval)
+	}
+}

@@ -32,7 +32,7 @@ type fixture struct {
 	proxy   *sessions.ProxySession
 	agents  map[string]*sessions.ServerSession
 	group   *v1alpha1.ServerGroup
-	objects []v1alpha1.Server
+	objects []*v1alpha1.Server
 }
 
 func newFixture(t *testing.T, servers ...string) *fixture {
@@ -52,7 +52,7 @@ func newFixture(t *testing.T, servers ...string) *fixture {
 		f.agents[name] = f.store.OpenServer(sessions.ServerPod{
 			UID: types.UID(name), Server: types.NamespacedName{Namespace: "minecraft", Name: name}, Group: "hub",
 		}, &agentv1alpha1.Hello{})
-		f.objects = append(f.objects, v1alpha1.Server{
+		f.objects = append(f.objects, &v1alpha1.Server{
 			ObjectMeta: metav1.ObjectMeta{Namespace: "minecraft", Name: name},
 			Status:     v1alpha1.ServerStatus{Phase: v1alpha1.ServerReady, PodUID: name, Registered: new(true), ReadySince: &metav1.Time{Time: now}},
 		})
@@ -101,8 +101,8 @@ func (f *fixture) reportProxy(playersByServer map[string][]string) {
 func (f *fixture) plannedCreates() (int, string) {
 	observed := observation{now: f.clock.Now(), GroupNetwork: observe.GroupNetwork{Network: &v1alpha1.Network{}}, objects: f.objects}
 	for i := range f.objects {
-		presence := observe.PresenceOf(&f.objects[i], f.store, nil)
-		observed.servers = append(observed.servers, observe.ServerOf(&f.objects[i], observe.Group{MaxPlayers: 4}, model.PodObserved, presence))
+		presence := observe.PresenceOf(f.objects[i], f.store, nil)
+		observed.servers = append(observed.servers, observe.ServerOf(f.objects[i], observe.Group{MaxPlayers: 4}, model.PodObserved, presence))
 	}
 	reconciler := &Reconciler{Sessions: f.store, LeaderSince: func() time.Time { return now.Add(-time.Hour) }}
 	reconciler.countPlayers(client.ObjectKeyFromObject(f.group), &observed)

@@ -42,7 +42,7 @@ func decideHolds(wanted *v1alpha1.ServerGroup, observed observation) holds {
 func (o *observation) observeVersions() map[string]string {
 	downgrades := map[string]string{}
 	for i := range o.objects {
-		object, server := &o.objects[i], &o.servers[i]
+		object, server := o.objects[i], &o.servers[i]
 		pod := o.pods[types.UID(object.Status.PodUID)]
 		hold := joinable.PredictDowngrade(o.holds.group.ServerGroup, object, pod)
 		switch change, held := versionhold.OfPod(pod); {
@@ -129,7 +129,7 @@ func newer(known, pod *corev1.Pod) *corev1.Pod {
 	return known
 }
 
-func wasReady(server v1alpha1.Server) bool { return ptr.Deref(server.Status.WasRegistered, false) }
+func wasReady(server *v1alpha1.Server) bool { return ptr.Deref(server.Status.WasRegistered, false) }
 
 func gameHasStarted(pod *corev1.Pod) bool {
 	return podstatus.HasStarted(podstatus.Container(pod.Status.ContainerStatuses, naming.ContainerServer))

@@ -159,7 +159,7 @@ func newOperator(t *testing.T) operator {
 }
 
 type members struct {
-	servers []v1alpha1.Server
+	servers []*v1alpha1.Server
 	pods    []corev1.Pod
 }
 
@@ -189,7 +189,7 @@ func buildMembers(t *testing.T, pods [2]worldPod) members {
 			server.Status.Registered, server.Status.WasRegistered = new(true), new(true)
 		}
 		pod.Status.ContainerStatuses = []corev1.ContainerStatus{game}
-		built.servers, built.pods = append(built.servers, *server), append(built.pods, *pod)
+		built.servers, built.pods = append(built.servers, server), append(built.pods, *pod)
 	}
 	return built
 }

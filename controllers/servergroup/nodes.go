@@ -51,7 +51,7 @@ func (r *Reconciler) observeNodes(ctx context.Context, group *v1alpha1.ServerGro
 		if pod == nil || pod.DeletionTimestamp != nil || !view.Departing(pod.Spec.NodeName) {
 			continue
 		}
-		volume, err := r.volumeAffinity(ctx, group, &observed.objects[i])
+		volume, err := r.volumeAffinity(ctx, group, observed.objects[i])
 		if err != nil {
 			return err
 		}
@@ -126,7 +126,7 @@ func (o observation) deletionAdvice() string {
 		return ""
 	}
 	mode := v1alpha1.AuthenticationProxy
-	if slices.ContainsFunc(o.objects, func(s v1alpha1.Server) bool { return s.GameAuthenticates() }) {
+	if slices.ContainsFunc(o.objects, (*v1alpha1.Server).GameAuthenticates) {
 		mode = v1alpha1.AuthenticationGame
 	}
 	return ". If you delete a Server, its players are " + authentication.DrainEffect(mode)

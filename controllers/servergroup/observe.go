@@ -47,7 +47,7 @@ type observation struct {
 	invalidSpec stopcheck.Problem
 	// objects and servers describe the same Servers in the same order, as API objects and as input
 	// for the plan.
-	objects []v1alpha1.Server
+	objects []*v1alpha1.Server
 	servers []model.Server
 	// pods are all pods with the group's labels, regardless of their owner.
 	pods map[types.UID]*corev1.Pod
@@ -77,7 +77,7 @@ type observation struct {
 }
 
 // observe takes over servers, the list of Servers that name the group.
-func (r *Reconciler) observe(ctx context.Context, wanted *v1alpha1.ServerGroup, servers []v1alpha1.Server) (observation, error) {
+func (r *Reconciler) observe(ctx context.Context, wanted *v1alpha1.ServerGroup, servers []*v1alpha1.Server) (observation, error) {
 	key := client.ObjectKeyFromObject(wanted)
 	observed := observation{now: r.Clock.Now(), objects: ownedServers(wanted, servers), proxies: r.Sessions.ProxiesOf(key)}
 	observed.isResync = r.resyncs.startIfDue(key, observed.now)
@@ -139,14 +139,9 @@ func (r *Reconciler) observeNetwork(ctx context.Context, group *v1alpha1.ServerG
 
 // ownedServers removes the Servers that the group does not own. It sorts the others so that messages
 // are stable, because the cache returns them in random order.
-func ownedServers(group *v1alpha1.ServerGroup, servers []v1alpha1.Server) []v1alpha1.Server {
-	owned := servers[:0]
-	for i := range servers {
-		if kube.OwnedBy(&servers[i], group.UID) {
-			owned = append(owned, servers[i])
-		}
-	}
-	slices.SortFunc(owned, func(a, b v1alpha1.Server) int { return strings.Compare(a.Name, b.Name) })
+func ownedServers(group *v1alpha1.ServerGroup, servers []*v1alpha1.Server) []*v1alpha1.Server {
+	owned := slices.DeleteFunc(servers, func(server *v1alpha1.Server) bool { return !kube.OwnedBy(server, group.UID) })
+	slices.SortFunc(owned, func(a, b *v1alpha1.Server) int { return strings.Compare(a.Name, b.Name) })
 	return owned
 }
 
@@ -166,8 +161,7 @@ func (r *Reconciler) observeServers(ctx context.Context, group *v1alpha1.ServerG
 		return observe.UIDsOf(pods), err
 	})
 	groupInfo := observe.Group{PlayableSlots: group.Spec.PlayableSlots, MaxPlayers: group.Spec.MaxPlayers}
-	for i := range observed.objects {
-		object := &observed.objects[i]
+	for _, object := range observed.objects {
 		groupInfo.PodHash = podspec.ServerDigest(observed.podHash, group, object)
 		presence, err := r.presenceOf(object, proxies)
 		if err != nil {
@@ -198,10 +192,10 @@ func (r *Reconciler) presenceOf(server *v1alpha1.Server, proxies func() ([]types
 }
 
 // agentVersions returns the agent versions of the Servers that are not being deleted.
-func (r *Reconciler) agentVersions(servers []v1alpha1.Server) []observe.Peer {
+func (r *Reconciler) agentVersions(servers []*v1alpha1.Server) []observe.Peer {
 	peers := make([]observe.Peer, 0, len(servers))
-	for i := range servers {
-		if server := &servers[i]; server.DeletionTimestamp == nil {
+	for _, server := range servers {
+		if server.DeletionTimestamp == nil {
 			peers = append(peers, observe.Peer{Pod: server.Name, Version: r.Sessions.Server(types.UID(server.Status.PodUID)).Version})
 		}
 	}

@@ -23,7 +23,7 @@ func TestProxiesAreListedOnlyForAServerThatOnlyTheyCanShowEmpty(t *testing.T) {
 	want := map[string]outcome{"empty": {}, "full": {occupied: true}, "silent": {listed: true}, "silent-full": {occupied: true}}
 	for i := range f.objects {
 		var got outcome
-		presence, err := (&Reconciler{Sessions: f.store}).presenceOf(&f.objects[i], func() ([]types.UID, error) {
+		presence, err := (&Reconciler{Sessions: f.store}).presenceOf(f.objects[i], func() ([]types.UID, error) {
 			got.listed = true
 			return []types.UID{"front"}, nil
 		})

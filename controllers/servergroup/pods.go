@@ -9,22 +9,20 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
-	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
 // observePods lists the group's pods from the cache.
 func (r *Reconciler) observePods(ctx context.Context, group *v1alpha1.ServerGroup, observed *observation) error {
-	pods, err := kube.ListGroupPods(ctx, r.Client, group.Namespace, naming.RoleServer, group.Name)
+	pods, err := r.Members.GroupPods(ctx, r.Client, group.Namespace, group.Name)
 	if err != nil {
 		return err
 	}
 	observed.pods = make(map[types.UID]*corev1.Pod, len(pods))
-	for i := range pods {
-		observed.pods[pods[i].UID] = &pods[i]
+	for _, pod := range pods {
+		observed.pods[pod.UID] = pod
 	}
 	return nil
 }

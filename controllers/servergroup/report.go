@@ -43,7 +43,7 @@ func (r *Reconciler) report(
 	due := outageRecheck(group, status, &observed)
 	// The decision neither causes nor hastens a write. It is written together with other changes.
 	previous.Decision = status.Decision
-	if equality.Semantic.DeepEqual(previous, status) {
+	if equality.Semantic.DeepEqual(&previous, &status) {
 		return due, outcome.Err
 	}
 	if wait := r.limits.delay(group.UID, previous, status, observed.now); wait > 0 {
@@ -153,7 +153,7 @@ func countServers(observed observation) totals {
 		if server.Spec == model.SpecCurrent {
 			t.updated++
 		}
-		t.players += playersOn(server.Counts, &observed.objects[i])
+		t.players += playersOn(server.Counts, observed.objects[i])
 		t.free += server.FreeSeats()
 		t.everRegistered = t.everRegistered || server.Registration.Ever()
 	}

@@ -78,7 +78,7 @@ func (r *Reconciler) setRetireReason(
 func (o *observation) findServer(name string) *v1alpha1.Server {
 	for i := range o.objects {
 		if o.objects[i].Name == name {
-			return &o.objects[i]
+			return o.objects[i]
 		}
 	}
 	return nil

@@ -24,6 +24,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
@@ -78,8 +79,21 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes, seats source.Sour
 		WatchesRawSource(throttle.MergeWakes(seats, r.Clock, r.seatsDelay)).
 		WithOptions(options).
 		Named("servergroup").
-		Complete(r.spacer.Reconciler(reconcile.AsReconciler(mgr.GetClient(), r)))
+		Complete(r.spacer.Reconciler(reconcile.Func(r.reconcileCached)))
 	return kube.Wrap(err, "set up the servergroup controller")
+}
+
+// reconcileCached is like reconcile.AsReconciler, but makes no deep copy for the frequent reconciles of an
+// Ephemeral group. They set its resource version, and change nothing that it shares with the cache.
+func (r *Reconciler) reconcileCached(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
+	group, err := observe.Get[v1alpha1.ServerGroup](ctx, r.Client, "group", request.NamespacedName, client.UnsafeDisableDeepCopy)
+	if group == nil {
+		return reconcile.Result{}, err
+	}
+	if !group.IsEphemeral() {
+		group = group.DeepCopy()
+	}
+	return r.Reconcile(ctx, group)
 }
 
 // groupOfFilesPod names the group whose world an owner may be changing, so that it plans a new backup.

@@ -46,7 +46,7 @@ func TestWorldOfAnOrdinal(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := state{observed: worlds.Members{
 				HasNetwork: true, Servers: []model.Server{{Name: "survival-0"}},
-				Objects: []v1alpha1.Server{{ObjectMeta: metav1.ObjectMeta{Name: "survival-0", CreationTimestamp: created}}},
+				Objects: []*v1alpha1.Server{{ObjectMeta: metav1.ObjectMeta{Name: "survival-0", CreationTimestamp: created}}},
 			}}
 			s.group.Name, s.claim.Name, s.claim.Spec.VolumeName = "survival", "survival-0-data", "volume"
 			s.claim.CreationTimestamp = metav1.NewTime(time.Unix(1, 0))
@@ -54,7 +54,7 @@ func TestWorldOfAnOrdinal(t *testing.T) {
 			s.observed.Group = &s.group
 			s.observed.Objects[0].Spec = v1alpha1.ServerSpec{GroupRef: v1alpha1.GroupReference{Name: "survival"}, Ordinal: new(int32(0))}
 			survey := claims.NewSurvey(&s.group, nil, []corev1.PersistentVolumeClaim{s.claim})
-			survey.AddServer(&s.observed.Objects[0])
+			survey.AddServer(s.observed.Objects[0])
 			world := (&State{State: &worlds.State{Members: s.observed}}).describe(new(survey.World(0)), &history{})
 			if world.Content != tt.wantContent || world.Pod != tt.wantPod {
 				t.Errorf("got %+v, want content %d and pod %d", world, tt.wantContent, tt.wantPod)

@@ -39,8 +39,8 @@ func (r Observer) survey(ctx context.Context, members Members) (*claims.Survey, 
 		return nil, err
 	}
 	survey := claims.NewSurvey(members.Group, assignments, all)
-	for i := range members.Objects {
-		survey.AddServer(&members.Objects[i])
+	for _, server := range members.Objects {
+		survey.AddServer(server)
 	}
 	for _, pod := range members.Pods {
 		survey.AddPod(pod)

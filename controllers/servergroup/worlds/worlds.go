@@ -53,7 +53,7 @@ type Members struct {
 	// HasNetwork is false without an accepted Network. Every server then counts as current.
 	HasNetwork bool
 	// Objects and Servers describe the same Servers, sorted by name. Observe completes Servers.
-	Objects []v1alpha1.Server
+	Objects []*v1alpha1.Server
 	Servers []model.Server
 	Pods    map[types.UID]*corev1.Pod
 }
@@ -64,7 +64,7 @@ func (m *Members) Find(name string) (*v1alpha1.Server, *model.Server) {
 	if at == len(m.Objects) || m.Objects[at].Name != name {
 		return nil, nil
 	}
-	return &m.Objects[at], &m.Servers[at]
+	return m.Objects[at], &m.Servers[at]
 }
 
 // State is what one reconcile knows about a group's worlds.

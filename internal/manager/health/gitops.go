@@ -24,11 +24,11 @@ type Group func(now time.Time) []Problem
 
 // OfServerGroup assesses a group with its Servers. It leaves out one without a status, because its only
 // time is from the API server's clock, and its first status triggers a reconcile.
-func OfServerGroup(group *v1alpha1.ServerGroup, servers []v1alpha1.Server) Group {
+func OfServerGroup(group *v1alpha1.ServerGroup, servers []*v1alpha1.Server) Group {
 	return func(now time.Time) []Problem {
 		members, report := serverGroup{ServerGroup: group, now: now}, Report{}
-		for i := range servers {
-			if server := &servers[i]; server.Status.Phase != "" {
+		for _, server := range servers {
+			if server.Status.Phase != "" {
 				members.servers, report[server] = append(members.servers, server), ofServer(server, now)
 			}
 		}

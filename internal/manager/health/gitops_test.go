@@ -10,7 +10,13 @@ import (
 )
 
 func TestAControllerFindsTheOutageOfItsGroup(t *testing.T) {
-	ofHub := func(s *scene) Group { return OfServerGroup(s.hub, s.Servers) }
+	ofHub := func(s *scene) Group {
+		var servers []*v1alpha1.Server
+		for i := range s.Servers {
+			servers = append(servers, &s.Servers[i])
+		}
+		return OfServerGroup(s.hub, servers)
+	}
 	for name, row := range map[string]struct {
 		group       Group
 		want        string

@@ -23,6 +23,8 @@ const (
 	// the cache visit every pod of the namespace.
 	byRoleAndGroup   = "roleAndGroup"
 	byRoleAndNetwork = "roleAndNetwork"
+	// byNetworkUnlessGame is the Network of every pod except those of games that have left the phase Pending.
+	byNetworkUnlessGame = "networkUnlessGame"
 	// byStartingWorld is "true" for a persistent Server that is Pending or Starting.
 	byStartingWorld = "startingWorld"
 )
@@ -39,16 +41,26 @@ func RegisterIndexes(ctx context.Context, indexer client.FieldIndexer) error {
 		registerRunIndexes(ctx, indexer),
 		addIndex(ctx, indexer, byPodUID, func(o *v1alpha1.Server) string { return o.Status.PodUID }),
 		addIndex(ctx, indexer, byStartingWorld, func(o *v1alpha1.Server) string { return strconv.FormatBool(isStartingWorld(o)) }),
-		addIndex(ctx, indexer, byRoleAndGroup, func(o *corev1.Pod) string {
-			return podKey(naming.Role(o.Labels[naming.LabelRole]), o.Labels[naming.LabelGroup])
-		}),
+		addIndex(ctx, indexer, byRoleAndGroup, roleAndGroup),
 		addIndex(ctx, indexer, byRoleAndNetwork, func(o *corev1.Pod) string {
 			return podKey(naming.Role(o.Labels[naming.LabelRole]), o.Labels[naming.LabelNetwork])
 		}),
+		addIndex(ctx, indexer, byNetworkUnlessGame, networkUnlessGame),
 	)
 }
 
 func podKey(role naming.Role, owner string) string { return string(role) + "/" + owner }
+
+func roleAndGroup(pod *corev1.Pod) string {
+	return podKey(naming.Role(pod.Labels[naming.LabelRole]), pod.Labels[naming.LabelGroup])
+}
+
+func networkUnlessGame(pod *corev1.Pod) string {
+	if pod.Labels[naming.LabelRole] == string(naming.RoleServer) && pod.Status.Phase != corev1.PodPending {
+		return ""
+	}
+	return pod.Labels[naming.LabelNetwork]
+}
 
 func isStartingWorld(server *v1alpha1.Server) bool {
 	return server.Spec.Ordinal != nil && (server.Status.Phase == v1alpha1.ServerPending || server.Status.Phase == v1alpha1.ServerStarting)
@@ -91,6 +103,14 @@ func ListProxyPods(ctx context.Context, reader client.Reader, namespace, network
 	err := reader.List(ctx, &list, client.InNamespace(namespace),
 		client.MatchingFields{byRoleAndNetwork: podKey(naming.RoleProxy, network)}, client.UnsafeDisableDeepCopy)
 	return list.Items, Wrap(err, "list proxy pods of network %s", network)
+}
+
+// ListPodsExceptGames returns the pods of one Network, but of its Servers' pods only those that are Pending.
+// They share memory with the cache and must not be modified.
+func ListPodsExceptGames(ctx context.Context, reader client.Reader, namespace, network string) ([]corev1.Pod, error) {
+	var list corev1.PodList
+	err := reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{byNetworkUnlessGame: network}, client.UnsafeDisableDeepCopy)
+	return list.Items, Wrap(err, "list pods of network %s", network)
 }
 
 // ListStartingWorlds returns the persistent Servers of all namespaces that are Pending or Starting.

@@ -35,6 +35,9 @@ func (h *ChannelHealth) Add(status *v1alpha1.ServerStatus, freshness sessions.Fr
 	}
 }
 
+// MayBeDegraded is false if no subset of the added agents would count as degraded.
+func (h *ChannelHealth) MayBeDegraded() bool { return h.unreachable >= minUnreachableAgents }
+
 // State returns ChannelDegraded if so many agents are unreachable that the channel is the likely
 // cause. A new leader first waits for agents to reconnect. During that wait, the second result is
 // the time at which the wait ends. Afterwards it is zero.
@@ -43,7 +46,7 @@ func (h *ChannelHealth) State(now time.Time) (model.ChannelHealth, time.Time) {
 	switch {
 	case now.Before(graceEnds):
 		return model.ChannelHealthy, graceEnds
-	case h.unreachable >= minUnreachableAgents && 2*h.unreachable > h.agents:
+	case h.MayBeDegraded() && 2*h.unreachable > h.agents:
 		return model.ChannelDegraded, time.Time{}
 	}
 	return model.ChannelHealthy, time.Time{}

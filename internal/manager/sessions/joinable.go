@@ -27,9 +27,10 @@ type ProxyAccess struct {
 func (s *Store) ProxiesOf(group types.NamespacedName) []ProxyAccess {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	var list []ProxyAccess
-	for _, p := range s.index.proxiesIn(group.Namespace) {
-		if p.isFresh(s.clock.Now()) && p.scope().hasGroup(group.Name) {
+	proxies, now := s.index.proxiesIn(group.Namespace), s.clock.Now()
+	list := slices.Grow([]ProxyAccess(nil), len(proxies))
+	for _, p := range proxies {
+		if p.isFresh(now) && p.scope().hasGroup(group.Name) {
 			list = append(list, ProxyAccess{
 				Name: p.pod.Pod.Name, Group: p.pod.Group, PassesThrough: p.supports(agentv1alpha1.CapabilityPassThrough),
 				Protocols: p.report.GetProtocols(), Releases: p.report.GetReleases(), Unreachable: p.report.GetUnreachable(),

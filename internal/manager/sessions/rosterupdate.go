@@ -139,7 +139,7 @@ func (s *Store) triggerForPlace(p *proxy, at *place, change placeChange) {
 	s.triggers.forSeats(namespace, s.networks[p.pod.network()].directory.entry(at.name).GetGroup(), change.before.Online, presence.Online)
 	switch {
 	case presence.Online != change.before.Online:
-		s.triggers.add(Server, namespace, at.name)
+		s.triggers.forCount(namespace, at.name, change.before.Online, presence.Online)
 		s.triggers.add(Network, namespace, p.pod.Network)
 	case presence.Incoming != change.before.Incoming:
 		s.triggers.forArrivals(namespace, at)

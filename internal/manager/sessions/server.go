@@ -16,6 +16,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/shorten"
+	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 // ServerState is a snapshot of the state of one server's agent.
@@ -151,10 +152,10 @@ func (s *ServerSession) pick(now time.Time) (*agentv1alpha1.ServerOrder, time.Du
 	due := now.Sub(s.resyncedAt) >= ResyncInterval
 	switch {
 	case !s.welcomed || (due && settings == nil):
-		s.welcomed, s.resyncedAt = true, now
+		s.welcomed, s.resyncedAt = true, waiting.Align(now, ResyncInterval)
 		return &agentv1alpha1.ServerOrder{Order: &agentv1alpha1.ServerOrder_Welcome{Welcome: newWelcome(s.store.version)}}, 0
 	case settings != nil && (due || settings != s.settings):
-		s.settings, s.resyncedAt = settings, now
+		s.settings, s.resyncedAt = settings, waiting.Align(now, ResyncInterval)
 		return &agentv1alpha1.ServerOrder{Order: &agentv1alpha1.ServerOrder_Settings{Settings: settings}}, 0
 	case save != nil && !save.done && save.sentOn != s.connection:
 		save.sentOn = s.connection
@@ -266,7 +267,7 @@ func (s *Store) triggerForChanges(srv *server, before *agentv1alpha1.ServerRepor
 	case changesDecisions(before, srv.report) || countChanged && srv.pod.External:
 		s.triggers.forOwners(srv.pod)
 	case countChanged:
-		s.triggers.add(Server, namespace, srv.pod.Server.Name)
+		s.triggers.forCount(namespace, srv.pod.Server.Name, wasOnline, online)
 		s.triggers.forSeats(namespace, srv.pod.Group, wasOnline, online)
 	case (before.GetSeatsPending() > 0) != (srv.report.GetSeatsPending() > 0):
 		s.triggers.forArrivals(namespace, srv.place)

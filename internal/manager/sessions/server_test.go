@@ -176,7 +176,7 @@ func TestDelayedReportIsStale(t *testing.T) {
 
 func TestReportTriggersOnlyOnRelevantChange(t *testing.T) {
 	all := map[Trigger]struct{}{{Server, objectKey("lobby-a")}: {}, {ServerGroup, objectKey("lobby")}: {}, {Network, objectKey("production")}: {}}
-	counts := map[Trigger]struct{}{{Server, objectKey("lobby-a")}: {}, {GroupSeats, objectKey("lobby")}: {}, {Network, objectKey("production")}: {}}
+	counts := map[Trigger]struct{}{{ServerCount, objectKey("lobby-a")}: {}, {GroupSeats, objectKey("lobby")}: {}, {Network, objectKey("production")}: {}}
 	arrival := map[Trigger]struct{}{{Server, objectKey("lobby-a")}: {}, {GroupSeats, objectKey("lobby")}: {}}
 	local := map[Trigger]struct{}{{Server, objectKey("lobby-a")}: {}, {ServerGroup, objectKey("lobby")}: {}}
 	group := map[Trigger]struct{}{{GroupSeats, objectKey("lobby")}: {}}

@@ -18,6 +18,9 @@ type TriggerKind int
 const (
 	// Server is triggered when a server's counts, state or players change.
 	Server TriggerKind = iota
+	// ServerCount names a Server too. It is triggered instead if only the player count has changed, and
+	// the server was not empty and is not empty now.
+	ServerCount
 	// ServerGroup is triggered when a server of the group changes, or when the players who wait for
 	// the group change.
 	ServerGroup
@@ -78,6 +81,15 @@ func (q *triggerQueue) forOwners(pod ServerPod) {
 	}
 	q.add(Server, namespace, pod.Server.Name)
 	q.add(ServerGroup, namespace, pod.Group)
+}
+
+// forCount triggers a Server whose player count has changed.
+func (q *triggerQueue) forCount(namespace, server string, before, after int) {
+	if before > 0 && after > 0 {
+		q.add(ServerCount, namespace, server)
+	} else {
+		q.add(Server, namespace, server)
+	}
 }
 
 // forSeats triggers a group after the players of one of its servers have changed. before and after

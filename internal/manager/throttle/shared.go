@@ -53,6 +53,13 @@ func (b *SharedBudget) Reserve(object types.UID, now time.Time) time.Duration {
 	return max(0, turn.Sub(now))
 }
 
+// Wait returns the time until the object's turn, or 0 if it has none.
+func (b *SharedBudget) Wait(object types.UID, now time.Time) time.Duration {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return max(0, b.turns[object].Sub(now))
+}
+
 // RecordWrite ends the object's turn if it has come. A later turn is kept. Otherwise an object that
 // is often written for other reasons would take new turns faster than they pass.
 func (b *SharedBudget) RecordWrite(object types.UID, now time.Time) {
