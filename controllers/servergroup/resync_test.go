@@ -125,7 +125,8 @@ func addBusyServers(t testing.TB, r *Reconciler, store *sessions.Store, group *v
 		for _, object := range []client.Object{server, pod, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: pod.Spec.NodeName}}} {
 			check(t, r.Client.Create(t.Context(), object))
 		}
-		session := store.OpenServer(sessions.ServerPod{UID: pod.UID, Server: client.ObjectKeyFromObject(server), Group: group.Name}, &agentv1alpha1.Hello{Version: r.Version})
+		agent := sessions.ServerPod{UID: pod.UID, Server: client.ObjectKeyFromObject(server), Group: group.Name}
+		session := store.OpenServer(agent, &agentv1alpha1.Hello{Version: r.Version})
 		check(t, session.Receive(&agentv1alpha1.ServerMessage{Message: &agentv1alpha1.ServerMessage_Report{Report: &agentv1alpha1.ServerReport{
 			GameState: agentv1alpha1.GameState_GAME_STATE_READY, Online: 50, Slots: 200, JoinsOpen: true, SampledAt: timestamppb.New(now),
 		}}}))
