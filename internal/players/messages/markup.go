@@ -153,7 +153,8 @@ func (m *markupParser) applyTag(match []string) bool {
 
 // openTag returns false if the tag is unknown, or has invalid arguments.
 func (m *markupParser) openTag(words []string) bool {
-	opened, valid := tag{words: words, style: m.open[len(m.open)-1].style}, true
+	opened := tag{words: words, style: m.open[len(m.open)-1].style}
+	var valid bool
 	switch words[0] {
 	case "newline", "br":
 		m.pending.WriteByte('\n')

@@ -11,19 +11,20 @@ import (
 
 // styled writes each styled part of a text as [text color], with a * if it is bold.
 func styled(text protocol.Text) string {
-	out := text.Text
+	var out strings.Builder
+	out.WriteString(text.Text)
 	for _, part := range text.Extra {
 		if part.Color == "" && part.Format == 0 {
-			out += part.String()
+			out.WriteString(part.String())
 			continue
 		}
-		out += "[" + strings.TrimSpace(part.String()+" "+part.Color)
+		out.WriteString("[" + strings.TrimSpace(part.String()+" "+part.Color))
 		if part.Format&protocol.Bold != 0 {
-			out += "*"
+			out.WriteString("*")
 		}
-		out += "]"
+		out.WriteString("]")
 	}
-	return out
+	return out.String()
 }
 
 // test/peers compares many more texts with MiniMessage itself.

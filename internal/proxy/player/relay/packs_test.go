@@ -81,20 +81,20 @@ func TestPacksAreReloadedOnlyForAnotherOrder(t *testing.T) {
 		"abc ac bc": "abcbc",
 	} {
 		var stack packStack
-		loaded := ""
+		var loaded []rune
 		for server := range strings.FieldsSeq(servers) {
 			var before []uuid.UUID
 			for _, name := range server {
 				pack := protocol.ResourcePackPush{ID: uuid.UUID{byte(name)}, Hash: strings.Repeat("a", sha1Chars)}
 				if stack.push(pack, before) {
-					loaded += string(name)
+					loaded = append(loaded, name)
 					stack.report(protocol.ResourcePackStatus{ID: pack.ID, Result: protocol.PackLoaded})
 				}
 				before = append(before, pack.ID)
 			}
 		}
-		if loaded != want {
-			t.Errorf("for the servers %q, the client has loaded %q, want %q", servers, loaded, want)
+		if string(loaded) != want {
+			t.Errorf("for the servers %q, the client has loaded %q, want %q", servers, string(loaded), want)
 		}
 	}
 }
