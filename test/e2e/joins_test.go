@@ -33,6 +33,19 @@ var _ = Describe("A joining player", Label("proxy", "network"), orderJoins, func
 		waitForConnectedPlayers(ctx, 1)
 	})
 
+	It("reads an announcement of the kubectl plugin, and is kicked by it", Label("cli", smokeLabel), func(ctx SpecContext) {
+		joinBots(ctx, players, "Ada", "Ben")
+		ada, ben := players.Bot("Ada"), players.Bot("Ben")
+		Expect(spawnery(ctx, "announce", "<red>We start at eight.")).To(Equal("The announcement reached 2 players.\n"))
+		Expect(waitForLine(ctx, ada, "[Announcement] ")).To(Equal("<red>We start at eight."))
+
+		Expect(spawnery(ctx, "kick", "ben", "--reason", "Stop spamming.")).To(Equal("Kicked 1 player: Ben.\n"))
+		Eventually(ctx, ben.Done()).Should(BeClosed())
+		Expect(disconnectReason(ben)).To(ContainSubstring("Stop spamming."))
+		players.Leave("Ben")
+		waitForConnectedPlayers(ctx, 1)
+	})
+
 	It("reaches a third-party server and is counted", Label(smokeLabel), func(ctx SpecContext) {
 		server := joinGroup(ctx, players, "Olga", npm)
 		waitForPlayerCount(ctx, server, 1)
