@@ -134,7 +134,7 @@ var outagesWithoutProxy = []trialPlan{{
 }, {
 	namespace: "world-hangs", game: trialWorld,
 	cause:  []trialStep{editsGame(`command: [/bin/busybox, sleep, "3600"]`)},
-	repair: []trialStep{reapplyNetwork, deleteWorld},
+	repair: []trialStep{editsGame("command: null"), deleteWorld},
 }, {
 	namespace: "world-crashes", game: trialWorld,
 	cause:  []trialStep{editsGame("args: [--mistyped]")},
