@@ -173,7 +173,12 @@ func (i *Identifier) checkNewLogin(in *incoming) error {
 	return nil
 }
 
+// checkLoginRate charges a client only once.
 func (i *Identifier) checkLoginRate(in *incoming) error {
+	if in.charged {
+		return nil
+	}
+	in.charged = true
 	if wait := i.Rates.login(in.from, i.Store.Settings().GetRateLimits()); wait > 0 {
 		return i.rejectRateLimited(in, wait)
 	}

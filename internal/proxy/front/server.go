@@ -233,6 +233,8 @@ type incoming struct {
 	legacyPing *serverlist.LegacyPing
 	// passedTo is the group whose game logs the client in. It is empty if the proxy does.
 	passedTo string
+	// charged is set once the login has counted towards the rate limit.
+	charged bool
 	// claimedName is set once the Login Start is read.
 	claimedName string
 	// player is set once the client is identified.

@@ -115,7 +115,16 @@ func (a *Authority) Redeem(ctx context.Context, sealed []byte, bearer Bearer) (*
 	if !bearer.matchesAddress(t.Address) {
 		return nil, ErrOtherAddress
 	}
-	return a.use(ctx, t)
+	ctx, cancel := context.WithTimeout(ctx, usedCheckTimeout)
+	defer cancel()
+	redeemed, err := a.use(ctx, t)
+	if err == nil && bearer.Authentication != permissions.Authenticated {
+		// Use up its second ID too. It does not matter if another address has already done so.
+		demoted := *t
+		demoted.demote()
+		_, _ = a.use(ctx, &demoted)
+	}
+	return redeemed, err
 }
 
 // Resume redeems a ticket from any address. The bearer must have logged in without the ticket, as the
@@ -137,7 +146,9 @@ func (a *Authority) Resume(ctx context.Context, sealed []byte, bearer Bearer, pl
 // demote removes what a thief could gain or destroy. The ticket gets a second ID, so that it stays
 // valid at the player's own address.
 func (t *Ticket) demote() {
-	t.ID, t.Unproven, t.Bypass = uuid.NewSHA1(t.ID, nil), true, Bypass{}
+	t.ID, t.Unproven = uuid.NewSHA1(t.ID, nil), true
+	// A player who returns to a world is first in its queue.
+	t.Bypass, t.Return = Bypass{}, nil
 	if t.Queue != nil {
 		t.Queue = &QueuePlace{Group: t.Queue.Group, Server: t.Queue.Server}
 	}

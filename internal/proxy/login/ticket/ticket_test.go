@@ -232,6 +232,9 @@ func TestResumeGrantsOnlyWhatTheLoginHasProven(t *testing.T) {
 			}
 			want := issued
 			want.Queue, want.Bypass, want.Unproven = &tt.wantPlace, tt.wantBypass, tt.wantUnproven
+			if tt.wantUnproven {
+				want.Return = nil
+			}
 			if diff := cmp.Diff(&want, got, cmpopts.IgnoreFields(Ticket{}, "ID", "Expires"), cmpopts.EquateComparable(netip.Addr{})); diff != "" {
 				t.Error(diff)
 			}
@@ -294,4 +297,23 @@ func FuzzTake(f *testing.F) {
 			t.Errorf("%d arbitrary bytes were accepted as a ticket: %+v", len(data), got)
 		}
 	})
+}
+
+func TestOfflineTicketThatWasUsedIsWorthlessElsewhere(t *testing.T) {
+	clk, manager := clocktesting.NewFakeClock(start), &fakeUsedTickets{taken: map[uuid.UUID]bool{}}
+	proxyA, proxyB := newTestAuthority(t, clk, manager, "a"), newTestAuthority(t, clk, manager, "a")
+	id, issued, home := protocol.OfflineUUID("Ada"), adaTicket(), adaBearer()
+	issued.Profile.ID = id
+	issued.Authentication, home.Authentication = permissions.Unauthenticated, permissions.Unauthenticated
+	used, thief := seal(t, proxyA, issued), home
+	thief.Address = playerAddress.Next()
+
+	if got, err := proxyA.Redeem(t.Context(), used, home); err != nil || got.Return == nil || got.Unproven {
+		t.Fatalf("at the player's address: got %+v, %v, want the whole ticket", got, err)
+	}
+	for _, authority := range []*Authority{proxyA, proxyB} {
+		if _, err := authority.Resume(t.Context(), used, thief, id); !errors.Is(err, ErrUsed) {
+			t.Errorf("a replay: error = %v, want ErrUsed", err)
+		}
+	}
 }
