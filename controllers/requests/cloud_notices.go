@@ -6,9 +6,13 @@ import (
 	"context"
 	"fmt"
 
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/players/notices"
 )
 
@@ -30,13 +34,31 @@ func (h *Handler) notify(ctx context.Context, sender staffRequest) *agentv1alpha
 	if response.GetVerdict() != agentv1alpha1.Verdict_VERDICT_DONE {
 		return response
 	}
-	event, note := announcedEvent, announcementNote(sender, response)
-	if sender.Cloud.GetKickPlayer() != nil {
-		event, note = kickedEvent, kickNote(sender, response)
+	event, note := kickedEvent, kickNote(sender, response)
+	if sender.Cloud.GetKickPlayer() == nil {
+		event, note = announcedEvent, announcementNote(sender, response)
+		response.Unreached = append(response.Unreached, h.unknownProxies(ctx, network)...)
 	}
 	// With the ID, the recorder does not merge events that have different texts.
 	event.RecordForPart(ctx, h.Events, network, sender.eventRef(fmt.Sprintf("notices{%s}", sender.Cloud.GetId())), note)
 	return response
+}
+
+// unknownProxies names the running proxies of whose players the manager knows nothing, as after a change of the leader.
+func (h *Handler) unknownProxies(ctx context.Context, network *v1alpha1.Network) []*agentv1alpha1.UnreachedPlayers {
+	var pods corev1.PodList
+	proxies := client.MatchingLabels{naming.LabelRole: string(naming.RoleProxy), naming.LabelNetwork: network.Name}
+	if err := h.Client.List(ctx, &pods, client.InNamespace(network.Namespace), proxies, client.UnsafeDisableDeepCopy); err != nil {
+		return []*agentv1alpha1.UnreachedPlayers{{Detail: "the proxies cannot be listed: " + err.Error()}}
+	}
+	var unknown []*agentv1alpha1.UnreachedPlayers
+	for i := range pods.Items {
+		pod := &pods.Items[i]
+		if state := h.Players.Proxy(pod.UID); pod.Status.Phase == corev1.PodRunning && !state.Connected && state.Players == 0 {
+			unknown = append(unknown, &agentv1alpha1.UnreachedPlayers{Detail: notices.NotConnected(pod.Name)})
+		}
+	}
+	return unknown
 }
 
 func kickNote(sender staffRequest, response *agentv1alpha1.CloudAnswer) string {

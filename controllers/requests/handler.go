@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -62,6 +63,8 @@ type Players interface {
 	ListPlayers(request sessions.Request) *agentv1alpha1.CloudAnswer
 	// FindPlayer says where a player is.
 	FindPlayer(request sessions.Request) *agentv1alpha1.CloudAnswer
+	// Proxy returns what is known about a proxy's pod.
+	Proxy(uid types.UID) sessions.ProxyState
 	// Notify orders proxies to carry out a kick or an announcement, and waits for the result.
 	Notify(ctx context.Context, request sessions.Request) *agentv1alpha1.CloudAnswer
 }

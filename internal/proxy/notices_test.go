@@ -12,9 +12,13 @@ import (
 
 	"github.com/go-logr/logr/funcr"
 	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/spawnery/spawnery-operator/internal/channel/admin"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/players/notices"
 	"github.com/spawnery/spawnery-operator/internal/proxy/commands/adminsocket"
 )
@@ -40,6 +44,26 @@ func TestCloudCommandFindsKicksAndAnnounces(t *testing.T) {
 	s.expectEvent("PlayerKicked", `kicked Ben in the game, with the reason "Stop spamming"`)
 	s.b.expectMetric(t, `spawnery_proxy_refusals_total{reason="kicked"} 1`)
 	s.expectNoViolations()
+}
+
+func TestAnnouncementNamesAProxyThatTheManagerDoesNotKnow(t *testing.T) {
+	s := newCloudFixture(t)
+	for _, name := range []string{"front-a", "front-silent"} {
+		labels := map[string]string{naming.LabelRole: string(naming.RoleProxy), naming.LabelNetwork: s.settings.GetNetwork()}
+		pod := &corev1.Pod{
+			ObjectMeta: metav1.ObjectMeta{Namespace: "minecraft", Name: name, UID: types.UID(name), Labels: labels},
+			Status:     corev1.PodStatus{Phase: corev1.PodRunning},
+		}
+		if err := s.kube.Create(s.ctx, pod); err != nil {
+			t.Fatal(err)
+		}
+	}
+	ada := s.join(s.a, "Ada", "lobby-a")
+	s.runCommand(ada, "cloud announce Hello")
+	s.expectChat(ada, "Could not reach an unknown number of players: proxy front-silent is not connected to the manager.")
+	if lines := strings.Join(ada.Lines(), "\n"); strings.Contains(lines, "front-a") {
+		t.Errorf("the result names a connected proxy: %s", lines)
+	}
 }
 
 func TestAdminLogsTheAuthorOnOneLine(t *testing.T) {

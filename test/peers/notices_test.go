@@ -14,6 +14,7 @@ import (
 	"sync"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
@@ -51,7 +52,7 @@ func newStaffFixture(t *testing.T, version string) *staffFixture {
 	t.Helper()
 	f := &staffFixture{t: t, version: version, store: sessions.New(sessions.Config{Version: "test", Clock: clock.RealClock{}})}
 	scheme := runtime.NewScheme()
-	if err := v1alpha1.AddToScheme(scheme); err != nil {
+	if err := errors.Join(v1alpha1.AddToScheme(scheme), corev1.AddToScheme(scheme)); err != nil {
 		t.Fatal(err)
 	}
 	network := &v1alpha1.Network{ObjectMeta: metav1.ObjectMeta{Namespace: production.Namespace, Name: production.Name}}

@@ -131,10 +131,7 @@ func (a announced) text() string {
 func (a announced) check() error {
 	var problems []error
 	for _, missed := range a.Unreached {
-		who := "an unknown number of players"
-		if missed.Players > 0 {
-			who = notices.Who(missed.Names, missed.Players)
-		}
+		who := notices.Missed(missed.Names, missed.Players)
 		problems = append(problems, errors.New(terminal.Clean("could not reach "+who+": "+missed.Cause)))
 	}
 	return errors.Join(problems...)

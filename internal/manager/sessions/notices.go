@@ -33,7 +33,7 @@ func (s *Store) deliver(from Request, to *proxy, request *agentv1alpha1.Errand, 
 	}
 	request.Id = fmt.Sprintf("cloud/%s/%s", from.Proxy.UID, from.Cloud.GetId())
 	if !to.connected() {
-		d.result <- relayFailure(agentv1alpha1.Verdict_VERDICT_FAILED, "proxy "+d.proxy+" is not connected to the manager")
+		d.result <- relayFailure(agentv1alpha1.Verdict_VERDICT_FAILED, notices.NotConnected(d.proxy))
 	} else if failure := to.relay.addPending(request, relayOrigin{at: s.clock.Now(), result: d.result}); failure != nil {
 		d.result <- failure
 	}

@@ -72,6 +72,17 @@ func Announcement(text string) (protocol.Text, error) {
 	return messages.Text(messages.Announcement, protocol.Plain(shown)), checkLength("message", text)
 }
 
+// Missed is like Who for players who were not reached, where 0 means that their number is unknown.
+func Missed(names []string, players int) string {
+	if players == 0 {
+		return "an unknown number of players"
+	}
+	return Who(names, players)
+}
+
+// NotConnected explains why the manager does not reach the players of a proxy.
+func NotConnected(proxy string) string { return "proxy " + proxy + " is not connected to the manager" }
+
 // Who describes a number of players, some of whose names may be unknown, such as "Ada, Ben and 3 more".
 func Who(names []string, players int) string {
 	names = names[:min(len(names), MaxNames)]

@@ -80,7 +80,7 @@ func (c *playerCommands) announce(caller Caller, arguments []string) Reply {
 func formatUnreached(response *agentv1alpha1.CloudAnswer) []protocol.Text {
 	var lines []protocol.Text
 	for _, missed := range response.GetUnreached() {
-		who := protocol.Plain(notices.Who(missed.GetNames(), int(missed.GetPlayers())))
+		who := protocol.Plain(notices.Missed(missed.GetNames(), int(missed.GetPlayers())))
 		lines = append(lines, colored(errorColor, messages.Text(messages.CommandUnreached, who, protocol.Plain(missed.GetDetail()))))
 	}
 	return lines
