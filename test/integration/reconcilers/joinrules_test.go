@@ -81,6 +81,14 @@ var _ = Describe("JoinRules", Label("network"), func() {
 		Expect(condition()).To(MatchRegexp(`^False ProxiesOutdated: .*\(front-old\)`))
 	}, SpecTimeout(2*time.Minute))
 
+	It("are enforced despite an unsupported tag in a MOTD, which is named", func() {
+		f.createNetwork()
+		createRule("closed", v1alpha1.JoinRuleSpec{Type: v1alpha1.JoinRuleMaintenance, MOTD: "<glod>Closed"})
+		Expect(condition()).To(MatchRegexp(`^True UnsupportedTag: .*JoinRule closed .*<glod>`))
+		edit("closed", func(r *v1alpha1.JoinRule) { r.Spec.MOTD = "<gold>Closed" })
+		Expect(condition()).To(HavePrefix("True RulesSent"))
+	})
+
 	It("beyond the limit are named", func() {
 		f.createNetwork()
 		players := make([]string, 1000)

@@ -58,6 +58,16 @@ var _ = Describe("The ConfigApplied condition of a ProxyGroup", Label("proxygrou
 		f.reconcileAndExpect(proxyGroupKind, "front", "ConfigApplied", "True")
 	})
 
+	It("names an unsupported tag of the MOTD until it is corrected", func() {
+		f.startProxies(1)
+		edit("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Config.MOTD = "<glod>Welcome" })
+		f.reconcileAndExpect(proxyGroupKind, "front", "ConfigApplied", "False UnsupportedTag: spec.config.motd has")
+		Expect(f.get.proxyGroupCondition("ConfigApplied")).To(ContainSubstring("<glod>"))
+		Expect(f.get.proxyGroupCondition("Available")).To(HavePrefix("True"), "a MOTD stops no proxy")
+		edit("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Config.MOTD = "<gold>Welcome" })
+		f.reconcileAndExpect(proxyGroupKind, "front", "ConfigApplied", "True")
+	})
+
 	It("is true if the group references no ConfigMap", func() {
 		f.startProxies(1)
 		f.proxies.reportConfigProblems(f.get.proxyNames()[0], invalidFavicon)
