@@ -159,7 +159,7 @@ bench-files: ## Compare kubectl spawnery files with kubectl cp. It needs root, a
 	@$(MAKE) --no-print-directory e2e RUN='The speed of files'
 
 .PHONY: chaos
-chaos: cluster-tool test-images restic-image ## Break a two-node cluster at random while 100 bots play (MINUTES=30, SEED=…). It needs root.
+chaos: cluster-programs newest-containerd test-images restic-image ## Break a two-node cluster at random while 100 bots play (MINUTES=30, SEED=…). It needs root.
 	@hack/compile.sh -o $(BIN)/ ./cmd/kubectl-spawnery
 	@CGO_ENABLED=0 go build -trimpath -buildvcs=false -o $(BIN)/chaos-test ./test/chaos
 	@$(BIN)/chaos-test -bin $(BIN) $(if $(MINUTES),-minutes $(MINUTES)) $(if $(filter-out 0,$(SEED)),-seed $(SEED))

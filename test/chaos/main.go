@@ -55,7 +55,7 @@ func run(ctx context.Context, bin string, minutes int, seed uint64) (err error) 
 		return err
 	}
 	log.Printf("make chaos MINUTES=%d SEED=%d", minutes, seed)
-	bed := &testbed{TestCluster: framework.TestCluster{Bin: bin, Folder: filepath.Join(bin, "chaos")}}
+	bed := &testbed{bin: bin, TestCluster: framework.TestCluster{Bin: filepath.Join(bin, "kube"), Folder: filepath.Join(bin, "chaos")}}
 	defer func() { err = errors.Join(err, bed.Control(context.WithoutCancel(ctx), "down")) }()
 	if err := bed.start(ctx); err != nil {
 		return err

@@ -31,6 +31,8 @@ const nodeGrace = 20 * time.Second
 // testbed is the test cluster with the operator and the network.
 type testbed struct {
 	framework.TestCluster
+	// bin holds the images and the kubectl plugin.
+	bin      string
 	cluster  *framework.Cluster
 	external externalServer
 	sessions *mctest.SessionServer
@@ -45,7 +47,7 @@ type testbed struct {
 func (b *testbed) start(ctx context.Context) error {
 	load := []string{"load"}
 	for _, image := range []string{"operator.tar", "double-dev.tar", "restic.tar"} {
-		load = append(load, filepath.Join(b.Bin, "image", image))
+		load = append(load, filepath.Join(b.bin, "image", image))
 	}
 	for _, args := range [][]string{{"down"}, {"-nodes", "2", "-grace", nodeGrace.String(), "up"}, load} {
 		if err := b.Control(ctx, args...); err != nil {
@@ -91,7 +93,7 @@ const pluginTimeout = 30 * time.Second
 func (b *testbed) spawnery(ctx context.Context, args ...string) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, pluginTimeout)
 	defer cancel()
-	command := exec.CommandContext(ctx, filepath.Join(b.Bin, "kubectl-spawnery"), append(args, "--kubeconfig", filepath.Join(b.Folder, "kubeconfig"), inNetwork)...)
+	command := exec.CommandContext(ctx, filepath.Join(b.bin, "kubectl-spawnery"), append(args, "--kubeconfig", filepath.Join(b.Folder, "kubeconfig"), inNetwork)...)
 	var stderr strings.Builder
 	command.Stderr = &stderr
 	out, err := command.Output()
