@@ -28,6 +28,7 @@ kube-addons:
 
 # With Debian 12's containerd 1.6, a pod now and then takes its whole grace period to stop, after the
 # error "ttrpc: closed". containerd v2.4.2 tries again (internal/cri/server/container_stop.go).
+# The tests with OLM also need it, because Debian's ignores their registry settings.
 .PHONY: newest-containerd
 newest-containerd: kube-programs
 	@BIN=$(KUBE) hack/binaries.sh containerd containerd-shim-runc-v2 ctr

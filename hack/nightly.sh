@@ -61,7 +61,9 @@ changes() {
 out_of_date() {
 	local commit files file
 	read -r commit _ < <(rows "$1" <$record)
-	if [[ -z $commit ]]; then
+	if [[ ${paths[$1]} = '- ' ]]; then
+		return 1
+	elif [[ -z $commit ]]; then
 		echo 'no pass is recorded'
 	elif ! files=$(changes "$commit" 2>/dev/null); then
 		echo "this clone lacks ${commit:0:8}"
@@ -153,7 +155,7 @@ for part in "${wanted[@]}"; do
 	if [[ " ${passed[*]} " = *" $part "* ]]; then
 		result='         not run, because PASSED names it'
 	elif [[ $selection = changed ]] && ! out_of_date "$part" >/dev/null; then
-		result='         not run, because it is up to date'
+		result='         not run, because no change requires it'
 	else
 		run "$part"
 	fi

@@ -59,20 +59,20 @@ test-olm: tools olm-tools kube-api-programs ## Test installation and upgrade wit
 	@hack/run-tests.sh olm
 
 .PHONY: e2e-olm
-e2e-olm: tools olm-tools cluster-tool scorecard-image restic-image ## Test upgrades under players and the scorecard, with OLM on a real node (RUN=release, commit, tickets, stored, private, direct, plugin or sdk). It needs root.
+e2e-olm: test-tools olm-tools cluster-programs newest-containerd scorecard-image restic-image ## Test upgrades under players and the scorecard, with OLM on a real node (RUN=newest, previous, release, sdk, other or a version). It needs root.
 	@BIN=$(BIN) hack/binaries.sh $(OLM_OPERATORS) cpb grpc-health-probe
-	@BIN=$(BIN) RUN='$(RUN)' hack/e2e-olm.sh
+	@BIN=$(BIN) RUN='v0$(if $(RUN), && ($(RUN)))' hack/e2e-olm.sh
 
 .PHONY: e2e-olm-v1
-e2e-olm-v1: test-tools olm-tools cluster-tool restic-image ## Test installation and upgrades under players with OLM v1, on a real node (RUN=v1plugin: only from 0.5.0). It needs root.
+e2e-olm-v1: test-tools olm-tools cluster-programs newest-containerd mkimage restic-image ## Test installation and upgrades under players with OLM v1, on a real node (RUN=newest, other or a version). It needs root.
 	@BIN=$(BIN) hack/binaries.sh catalogd operator-controller grpc-health-probe
-	@BIN=$(BIN) RUN='$(or $(RUN),v1)' hack/e2e-olm.sh
+	@BIN=$(BIN) RUN='v1$(if $(RUN), && ($(RUN)))' hack/e2e-olm.sh
 
 .PHONY: e2e-dockerfiles
-e2e-dockerfiles: tools olm-tools cluster-tool ## Build every Dockerfile of HEAD with buildah, and install as the README says. It needs root.
+e2e-dockerfiles: tools olm-tools cluster-programs newest-containerd mkimage ## Build every Dockerfile of HEAD with buildah, and install as the README says. It needs root.
 	@hack/debian-packages.sh buildah
 	@BIN=$(BIN) hack/binaries.sh grpc-health-probe
-	@BIN=$(BIN) RUN=dockerfiles hack/e2e-olm.sh
+	@BIN=$(BIN) RUN='dockerfiles' hack/e2e-olm.sh
 
 .PHONY: bundle-build
 bundle-build: ## Build the bundle's image with Docker, as BUNDLE_IMG.

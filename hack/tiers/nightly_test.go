@@ -111,6 +111,19 @@ func TestNightlyRunsThePartsThatAreOutOfDate(t *testing.T) {
 	}
 }
 
+func TestNoChangeRequiresAScheduledPart(t *testing.T) {
+	for command, want := range map[string][]string{
+		"make nightly PART=changed": {"a"},
+		"make nightly PART=c":       {"c"},
+		"make nightly":              {"a", "c"},
+	} {
+		output, err := inRepository(t, "a  say TEXT=a\nc  say TEXT=c\n", "a  a/\nc  -\n", command)
+		if diff := cmp.Diff(want, findAll(`(?m)^ran (.*)`, output)); diff != "" || err != nil {
+			t.Errorf("%s: error: %v, runs (-want +got):\n%s\n%s", command, err, diff, output)
+		}
+	}
+}
+
 func TestNightlyReports(t *testing.T) {
 	for name, tc := range map[string]struct{ script, want string }{
 		"the record": {

@@ -39,7 +39,7 @@ func TestEveryFuzzTargetBelongsToItsPart(t *testing.T) {
 func TestEveryPathMatchesAFile(t *testing.T) {
 	words := strings.Fields(strings.Join(findAll(`(?m)^[@\w-]+ +(.*)`, read(t, "hack/nightly-paths.txt")), " "))
 	for _, word := range slices.Compact(slices.Sorted(slices.Values(words))) {
-		if word[0] != '@' && word[0] != '!' && run(t, ".", "git", "ls-files", "--", word+"*") == "" {
+		if !strings.ContainsAny(word[:1], "@!-") && run(t, ".", "git", "ls-files", "--", word+"*") == "" {
 			t.Errorf("%s matches no file in git; correct it in hack/nightly-paths.txt", word)
 		}
 	}

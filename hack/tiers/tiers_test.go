@@ -46,7 +46,7 @@ func TestEveryTestIsInATier(t *testing.T) {
 	})
 	t.Run("specs with OLM", func(t *testing.T) {
 		var runs [][]string
-		for _, label := range findAll(`RUN='?(\w+)'? hack/e2e-olm\.sh`, commands) {
+		for _, label := range findAll(`RUN='(.+)' hack/e2e-olm\.sh`, commands) {
 			runs = append(runs, []string{"-ginkgo.label-filter", label})
 		}
 		checkSpecs(t, "test/packaging/e2eolm", runs)

@@ -45,13 +45,13 @@ func startPlainCluster(ctx context.Context) {
 	GinkgoHelper()
 	By("starting a cluster")
 	cluster = nil
-	testCluster := framework.TestCluster{Bin: *binDir, Folder: inCluster()}
+	testCluster := framework.TestCluster{Bin: inBin("kube"), Folder: inCluster()}
 	Expect(testCluster.Control(ctx, "down")).To(Succeed())
 	DeferCleanup(testCluster.Control, "down")
 	Expect(testCluster.Control(ctx, "up")).To(Succeed())
 
 	var err error
-	cluster, err = framework.Open(inCluster("kubeconfig"), inBin("kubectl"))
+	cluster, err = framework.Open(inCluster("kubeconfig"), inBin("kube", "kubectl"))
 	Expect(err).NotTo(HaveOccurred())
 	registry = startRegistry(ctx)
 	registry.push(ctx, doubleImage, buildImage(ctx, "-entrypoint=/double", "-workdir=/data", inBin("e2e-olm", "double")+"=/double"))

@@ -21,26 +21,17 @@ const (
 	directPort   = "30566"
 )
 
-// 0.4.0 is the first release with server.authentication: Game.
-var _ = Describe("A Subscription to release 0.4.0, with players, a world without a proxy, a sleeping world, backups and a ban", Ordered, Label("direct"), func() {
-	var (
-		stored   storedData
-		snapshot string
-	)
-	network := &stored.network
-	BeforeAll(func(ctx SpecContext) {
-		startCluster(ctx)
-		stored.create(ctx, publish(ctx, inBin("released", "0.4.0"), nil))
-		network.addIsland(ctx)
-		kubectl(ctx, "apply", "-f", "testdata/direct.yaml")
-		useRepository(ctx, direct)
-		DeferCleanup(func() { network.direct.Leave() })
-		Expect(network.joinDirectly(ctx, "Dan")).To(Equal(1))
-		snapshot = backUpGroup(ctx, direct, "direct-before-upgrade")
-	})
+func addDirectWorld(ctx context.Context, u *upgrade) {
+	GinkgoHelper()
+	kubectl(ctx, "apply", "-f", "testdata/direct.yaml")
+	useRepository(ctx, direct)
+	DeferCleanup(func() { u.network.direct.Leave() })
+	Expect(u.network.joinDirectly(ctx, "Dan")).To(Equal(1))
+	u.directSnapshot = backUpGroup(ctx, direct, "direct-before-upgrade")
+}
 
-	itUpgrades(&stored)
-
+func itKeepsTheDirectWorld(u *upgrade) {
+	network := &u.network
 	It("copies files to and from an old pod's world and a sleeping world", func(ctx SpecContext) {
 		for _, world := range []string{directServer, islandServer} {
 			currentPlugin.putAndGet(ctx, world, "Be kind.")
@@ -52,14 +43,11 @@ var _ = Describe("A Subscription to release 0.4.0, with players, a world without
 		Expect(network.joinDirectly(ctx, "Vera")).To(Equal(2))
 		network.direct.Leave()
 		old := statusField(ctx, "server/"+directServer, "podUID")
-		restoreGroup(ctx, direct, `snapshotID: "`+snapshot+`"`)
+		restoreGroup(ctx, direct, `snapshotID: "`+u.directSnapshot+`"`)
 		Expect(cluster.WaitForNewPod(ctx, directServer, old, timeout)).To(Succeed())
 		Expect(network.joinDirectly(ctx, "Rudi")).To(Equal(2), "the restored world's count of joins")
 	})
-
-	itKeepsTheIsland(network)
-	itRestoresAndBans(&stored)
-})
+}
 
 // joinDirectly connects a bot without a proxy, and returns the world's count of joins.
 func (n *runningNetwork) joinDirectly(ctx context.Context, name string) int {

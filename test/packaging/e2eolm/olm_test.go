@@ -29,8 +29,6 @@ func install(ctx context.Context, catalog olmtest.Catalog) {
 	runManualSteps(ctx, steps[1:3])
 }
 
-func workingVersion() string { return strings.TrimSpace(string(readFile(projectPath("VERSION")))) }
-
 func runManualSteps(ctx context.Context, steps []string) {
 	GinkgoHelper()
 	runStepsIn(ctx, projectPath("."), steps...)
@@ -53,12 +51,6 @@ func replaceCatalog(ctx context.Context, catalog olmtest.Catalog) {
 	imageName := byDigest(imageTagBase+"-catalog", image)
 	registry.push(ctx, imageName, image)
 	patchSpec(ctx, "catalogsource/spawnery", fmt.Sprintf(`{"image": %q}`, imageName))
-}
-
-func upgradeSubscription(ctx context.Context, old, current version) {
-	GinkgoHelper()
-	replaceCatalog(ctx, olmtest.Catalog{Stable: entries(old, current)})
-	waitUntilInstalled(ctx, current)
 }
 
 // patchSpec merges JSON into the spec of an object in the operator's namespace.

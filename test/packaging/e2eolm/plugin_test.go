@@ -15,45 +15,21 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
-// 0.5.0 is the first release whose kubectl plugin has the files command.
-var _ = Describe("A Subscription to release 0.5.0, with players, backups and its kubectl plugin", Ordered, Label("plugin"), func() {
-	var stored storedData
+// The contents of copiedFile that a later spec expects.
+const (
+	inSnapshot = "Written before the upgrade."
+	onOldPod   = "Written beside the old agent."
+)
 
-	itUpgradesUnderTheOldPlugin(&stored, upgradeSubscription, func(ctx context.Context) {
-		startCluster(ctx)
-		stored.subscribe(ctx, publish(ctx, inBin("released", "0.5.0"), nil))
-	})
+func putFile(ctx context.Context, u *upgrade) {
+	GinkgoHelper()
+	u.oldPlugin().putAndGet(ctx, worldServer, inSnapshot)
+}
 
-	It("passes the scorecard", func(ctx SpecContext) {
-		expectScorecardPasses(ctx, stored.current.Dir, prepareScorecard(ctx, stored.current.Dir))
-	})
-})
-
-var _ = Describe("A ClusterExtension of OLM v1 with release 0.5.0, with players, backups and its kubectl plugin", Ordered, Label("v1", "v1plugin"), func() {
-	var stored storedData
-
-	itUpgradesUnderTheOldPlugin(&stored, upgradeExtension, func(ctx context.Context) {
-		stored.old, stored.current = installExtension(ctx, "0.5.0")
-	})
-})
-
-// itUpgradesUnderTheOldPlugin adds the setup and the specs that both versions of OLM share.
-func itUpgradesUnderTheOldPlugin(s *storedData, upgrade upgradeFunc, installOld func(context.Context)) {
-	const inSnapshot, onOldPod = "Written before the upgrade.", "Written beside the old agent."
-	network := &s.network
-
-	BeforeAll(func(ctx SpecContext) {
-		installOld(ctx)
-		network.start(ctx)
-		oldPlugin.putAndGet(ctx, worldServer, inSnapshot)
-		s.backUpAndBan(ctx)
-		network.addIsland(ctx)
-	})
-
-	itReplacesTheManager(s, upgrade)
-
+func itServesPluginsOnOldPods(u *upgrade) {
+	network, oldPlugin := &u.network, u.oldPlugin()
 	It("serves both plugins on an old pod", func(ctx SpecContext) {
-		Expect(agentImage(ctx, worldServer)).To(Equal(s.old.operatorImage))
+		Expect(agentImage(ctx, worldServer)).To(Equal(u.old.operatorImage))
 		oldPlugin.expectStatus(ctx, network)
 		Expect(oldPlugin.get(ctx, worldServer)).To(Equal(inSnapshot))
 		currentPlugin.putAndGet(ctx, worldServer, "Written by the new plugin.")
@@ -61,21 +37,22 @@ func itUpgradesUnderTheOldPlugin(s *storedData, upgrade upgradeFunc, installOld 
 		// The next spec checks that the copies have disturbed no pod and no player.
 		network.files = worldFiles()
 	})
+}
 
-	itKeepsTheNetwork(network, &s.current)
-
+func itServesTheOldPluginOnNewPods(u *upgrade) {
+	network, oldPlugin := &u.network, u.oldPlugin()
 	It("serves the old plugin on a new pod and on a sleeping world", func(ctx SpecContext) {
-		Expect(agentImage(ctx, worldServer)).To(Equal(s.current.operatorImage))
+		Expect(agentImage(ctx, worldServer)).To(Equal(u.current.operatorImage))
 		oldPlugin.expectStatus(ctx, network)
 		Expect(oldPlugin.get(ctx, worldServer)).To(Equal(onOldPod))
 		oldPlugin.putAndGet(ctx, worldServer, "Written beside the new agent.")
 		oldPlugin.putAndGet(ctx, islandServer, "Written to a sleeping world.")
 		Expect(network.players.Disconnected()).To(Succeed())
 	})
+}
 
-	itKeepsTheIsland(network)
-	itRestoresAndBans(s)
-
+func itServesTheOldPluginAfterARestore(u *upgrade) {
+	network, oldPlugin := &u.network, u.oldPlugin()
 	It("has the old snapshot's file in the restored world", func(ctx SpecContext) {
 		Expect(oldPlugin.get(ctx, worldServer)).To(Equal(inSnapshot))
 	})
@@ -86,13 +63,12 @@ func itUpgradesUnderTheOldPlugin(s *storedData, upgrade upgradeFunc, installOld 
 	})
 }
 
-// kubectlPlugin is the file name of a plugin that hack/e2e-olm.sh has built.
+// kubectlPlugin is the file name of a plugin in bin/e2e-olm.
 type kubectlPlugin string
 
-const (
-	currentPlugin kubectlPlugin = "kubectl-spawnery"
-	oldPlugin     kubectlPlugin = "kubectl-spawnery-0.5.0"
-)
+const currentPlugin kubectlPlugin = "kubectl-spawnery"
+
+func (u *upgrade) oldPlugin() kubectlPlugin { return currentPlugin + "-" + kubectlPlugin(u.from.name) }
 
 // copiedFile is the file that the plugins write in a game's data directory.
 const copiedFile = "rules.txt"

@@ -22,32 +22,17 @@ const (
 	islandOwner  = "Ida"
 )
 
-// 0.3.0 is the first release with private worlds.
-var _ = Describe("A Subscription to release 0.3.0, with players, a private world, backups and a ban", Ordered, Label("private"), func() {
-	var stored storedData
-	network := &stored.network
-
-	BeforeAll(func(ctx SpecContext) {
-		startCluster(ctx)
-		stored.create(ctx, publish(ctx, inBin("released", "0.3.0"), nil))
-		network.addIsland(ctx)
-	})
-
-	itUpgrades(&stored)
-	itKeepsTheIsland(network)
-	itRestoresAndBans(&stored)
-})
-
 // addIsland creates the private world, and backs it up after one visit.
-func (n *runningNetwork) addIsland(ctx context.Context) {
+func addIsland(ctx context.Context, u *upgrade) {
 	GinkgoHelper()
 	kubectl(ctx, "apply", "-f", "testdata/islands.yaml")
 	useRepository(ctx, islands)
-	Expect(n.visitIsland(ctx)).To(Equal(1))
+	Expect(u.network.visitIsland(ctx)).To(Equal(1))
 	backUpGroup(ctx, islands, "island-before-upgrade")
 }
 
-func itKeepsTheIsland(network *runningNetwork) {
+func itKeepsTheIsland(u *upgrade) {
+	network := &u.network
 	It("lets the private world sleep until its owner comes", func(ctx SpecContext) {
 		stranger := network.players.Bot("Emil")
 		Expect(stranger.Command("server " + islands + "/" + islandTitle)).To(Succeed())

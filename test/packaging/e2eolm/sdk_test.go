@@ -5,6 +5,7 @@
 package e2eolm
 
 import (
+	"context"
 	"strings"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -15,29 +16,29 @@ import (
 	"github.com/spawnery/spawnery-operator/test/scorecard/broken"
 )
 
-var _ = Describe("operator-sdk", Ordered, ContinueOnFailure, Label("sdk"), func() {
-	var old, current version
-
-	BeforeAll(func(ctx SpecContext) {
+var operatorSDK = installer{
+	name:   "operator-sdk run bundle-upgrade",
+	labels: Labels{"v0"},
+	install: func(ctx context.Context, u *upgrade) {
 		startCluster(ctx)
-		old, current = publishFirstRelease(ctx), publishWorkingTree(ctx)
-	})
-
-	It("installs release 0.1.0 with run bundle", func(ctx SpecContext) {
+		u.publish(ctx)
 		const index = "spawnery.test/index:empty"
 		registry.push(ctx, index, emptyCatalogImage(ctx))
 		// The namespace is not restricted, because the SDK's catalog pod does not meet that level.
 		kubectl(ctx, "create", "namespace", framework.SystemNamespace)
-		run(newCommand(ctx, inBin("operator-sdk"), "run", "bundle", registry.directName(old.Image),
+		run(newCommand(ctx, inBin("operator-sdk"), "run", "bundle", registry.directName(u.old.Image),
 			"--index-image", registry.directName(index), inSystem, timeoutArg))
-		waitUntilInstalled(ctx, old)
-	})
+		waitUntilInstalled(ctx, u.old)
+	},
+	upgrade: func(ctx context.Context, u *upgrade) {
+		run(newCommand(ctx, inBin("operator-sdk"), "run", "bundle-upgrade", registry.directName(u.current.Image), inSystem, timeoutArg))
+		waitUntilInstalled(ctx, u.current)
+	},
+	lastSpecs: itPassesTheSDKChecks,
+}
 
-	It("upgrades it with run bundle-upgrade", func(ctx SpecContext) {
-		run(newCommand(ctx, inBin("operator-sdk"), "run", "bundle-upgrade", registry.directName(current.Image), inSystem, timeoutArg))
-		waitUntilInstalled(ctx, current)
-	})
-
+func itPassesTheSDKChecks(u *upgrade) {
+	current := &u.current
 	Describe("scorecard", func() {
 		var config string
 
@@ -75,4 +76,4 @@ var _ = Describe("operator-sdk", Ordered, ContinueOnFailure, Label("sdk"), func(
 			"--serviceaccount="+framework.SystemNamespace+":prometheus")
 		Eventually(ctx, scrapeManager).WithArguments(token).Should(And(HavePrefix("200 "), ContainSubstring(`controller="servergroup"`)))
 	})
-})
+}

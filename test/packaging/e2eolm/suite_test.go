@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -73,7 +74,7 @@ func newCommand(ctx context.Context, program string, args ...string) *exec.Cmd {
 	// operator-sdk keeps caches in its working directory, and kubectl in HOME.
 	command.Dir = tempDir
 	command.Env = []string{
-		"PATH=" + *binDir + string(filepath.ListSeparator) + os.Getenv("PATH"),
+		"PATH=" + strings.Join([]string{inBin("kube"), *binDir, os.Getenv("PATH")}, string(filepath.ListSeparator)),
 		"HOME=" + tempDir,
 		"KUBECONFIG=" + inCluster("kubeconfig"),
 		"SSL_CERT_FILE=" + inCluster(registryConfig, registryCA),

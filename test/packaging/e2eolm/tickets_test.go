@@ -15,17 +15,18 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/proxy/login/ticket"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
-	"github.com/spawnery/spawnery-operator/test/packaging/olmtest"
 )
 
-// New players join the hub, and the tickets name the world. A player's server therefore shows whether
-// the ticket was accepted.
-var _ = Describe("A Subscription to release 0.2.0, with players", Ordered, Label("tickets"), func() {
-	var (
-		old, current version
-		network      runningNetwork
-		bots         []*framework.TransferBot
-	)
+func enableTransfers(ctx context.Context, _ *upgrade) {
+	GinkgoHelper()
+	kubectl(ctx, "patch", "proxygroup", edge, inNetwork, "--type=merge", "--patch", `{"spec":{"update":{"transfer":"Enabled"}}}`)
+}
+
+// itReplacesTheTicketKey needs the old proxy, which signs tickets with the forwarding secret. New players
+// join the hub, and the tickets name the world. A player's server therefore shows whether the ticket was accepted.
+func itReplacesTheTicketKey(u *upgrade) {
+	network := &u.network
+	var bots []*framework.TransferBot
 	accepts := func(ctx context.Context, signer framework.Signer, name string) (bool, error) {
 		account := offlineAccount(name)
 		sealed, err := cluster.SignTicket(ctx, signer, ticket.Ticket{Profile: account.Profile, Server: worldServer})
@@ -36,16 +37,9 @@ var _ = Describe("A Subscription to release 0.2.0, with players", Ordered, Label
 		return server == worldServer, err
 	}
 
-	BeforeAll(func(ctx SpecContext) {
-		startCluster(ctx)
-		old, current = publish(ctx, inBin("released", "0.2.0"), nil), publishWorkingTree(ctx)
-		install(ctx, olmtest.Catalog{Stable: entries(old)})
-		waitUntilInstalled(ctx, old)
-		network.start(ctx)
-
+	It("names the proxy that lacks the ticket key", func(ctx SpecContext) {
 		By("connecting players that follow transfers")
 		network.players.Leave()
-		kubectl(ctx, "patch", "proxygroup", edge, inNetwork, "--type=merge", "--patch", `{"spec":{"update":{"transfer":"Enabled"}}}`)
 		network.join(ctx, survival, "Scout")
 		network.players.Leave()
 		for _, name := range []string{"Tara", "Theo", "Tina"} {
@@ -57,12 +51,7 @@ var _ = Describe("A Subscription to release 0.2.0, with players", Ordered, Label
 		Expect(network.players.WaitUntilOn(ctx, timeout, network.players.Names(), []string{worldServer})).To(Succeed())
 		network.join(ctx, hub, "Scout")
 		network.players.Leave("Scout")
-		network.remember(ctx)
-	})
 
-	It("replaces no pod, and names the proxy that lacks the ticket key", func(ctx SpecContext) {
-		upgradeSubscription(ctx, old, current)
-		network.expectUnchanged(ctx)
 		Eventually(ctx, ticketCondition).Should(SatisfyAll(HavePrefix("False"), ContainSubstring(edge+"-proxy-")))
 		Expect(accepts(ctx, framework.ForwardingSecret, "Early")).To(BeTrue())
 	})
@@ -82,11 +71,10 @@ var _ = Describe("A Subscription to release 0.2.0, with players", Ordered, Label
 		Eventually(ctx, accepts).WithArguments(framework.ForwardingSecret, "Late").Should(BeFalse())
 		Expect(accepts(ctx, framework.TicketKey, "Keyed")).To(BeTrue())
 		Expect(network.players.Disconnected()).To(Succeed())
+		// A later backup must know how many of these players have joined the world.
+		network.joinWorld(ctx, "Ulla")
 	})
-
-	itOpensTheWorld(&network, &current)
-	itAddsBackupsAndBans(&network)
-})
+}
 
 func offlineAccount(name string) mctest.Account {
 	return mctest.Account{Profile: protocol.Profile{Name: name, ID: protocol.OfflineUUID(name)}}

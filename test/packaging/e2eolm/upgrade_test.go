@@ -13,80 +13,143 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
-	"github.com/spawnery/spawnery-operator/test/packaging/olmtest"
 )
 
-const subscription = "subscription/" + olmtest.PackageName
+// The first versions that have each feature.
+const (
+	firstWithBackups = "0.2.1"
+	firstWithIslands = "0.3.0"
+	firstForOLMv1    = "0.3.0"
+	firstWithDirect  = "0.4.0"
+	firstWithFiles   = "0.5.0"
+)
 
-var _ = Describe("A Subscription to release 0.1.0, with players", Ordered, Label("release"), func() {
-	var (
-		old, current version
-		network      runningNetwork
-	)
+// upgrade is the state of one run of the spec. Its BeforeAll fills it in.
+type upgrade struct {
+	from         origin
+	old, current version
+	network      runningNetwork
+	// The old version took these snapshots.
+	snapshot       worldSnapshot
+	directSnapshot string
+}
 
-	BeforeAll(func(ctx SpecContext) {
-		startCluster(ctx)
-		old, current = publishFirstRelease(ctx), publishWorkingTree(ctx)
-		install(ctx, olmtest.Catalog{Stable: entries(old)})
-		waitUntilInstalled(ctx, old)
-		network.start(ctx)
-	})
+// installer is a way to install and upgrade the operator.
+type installer struct {
+	name   string
+	labels Labels
+	// install starts a cluster, publishes both versions, and installs the old one.
+	install func(context.Context, *upgrade)
+	// upgrade returns when the new manager is the leader.
+	upgrade func(context.Context, *upgrade)
+	// lastSpecs adds the installer's own specs, which may remove the operator.
+	lastSpecs func(*upgrade)
+}
 
-	It("jumps over a version by skipRange", func(ctx SpecContext) {
-		// The new catalog lacks the installed version, so no entry replaces or skips it by name.
-		between := publishCommit615ca04(ctx)
-		replaceCatalog(ctx, olmtest.Catalog{Stable: entries(between, current)})
-		waitUntilInstalled(ctx, current)
-		Expect(installPlans(ctx)).To(HaveEach(HaveField("CSV", BeElementOf(old.csvName, current.csvName))))
-	})
+// preparations make the old version store data, in this order.
+var preparations = []struct {
+	appliesTo func(origin) bool
+	run       func(context.Context, *upgrade)
+}{
+	{only("0.2.0"), enableTransfers},
+	{only("0.3.0"), expectNamedPort},
+	{since(firstWithFiles), putFile},
+	{since(firstWithBackups), backUpAndBan},
+	{since(firstWithIslands), addIsland},
+	{since(firstWithDirect), addDirectWorld},
+}
 
-	itKeepsTheNetwork(&network, &current)
-	itAddsBackupsAndBans(&network)
+// checks add the specs that follow the upgrade, in this order.
+var checks = []struct {
+	appliesTo func(origin) bool
+	add       func(*upgrade)
+}{
+	// All old pods still run.
+	{only("0.3.0"), itNumbersThePort},
+	{since(firstWithBackups), itKeepsBansAndBackups},
+	{since(firstWithFiles), itServesPluginsOnOldPods},
+	{since("0.1.0"), itKeepsTheNetwork},
+	// The old proxy and its players remain.
+	{since(firstWithFiles), itServesTheOldPluginOnNewPods},
+	{since(firstWithDirect), itKeepsTheDirectWorld},
+	{since(firstWithIslands), itKeepsTheIsland},
+	// These let all players leave, and replace the proxy.
+	{only("0.2.0"), itReplacesTheTicketKey},
+	{before(firstWithBackups), itAddsBackupsAndBans},
+	{since(firstWithBackups), itRestoresAndBans},
+	{since(firstWithFiles), itServesTheOldPluginAfterARestore},
+}
 
-	It("leaves objects, worlds and players alone when the operator is removed", func(ctx SpecContext) {
-		network.remember(ctx)
-		runManualSteps(ctx, olmtest.ManualSteps(GinkgoTB(), olmtest.RemovalHeading))
-		Expect(csvPhases(ctx)).To(BeEmpty())
-		Expect(managerPods(ctx)).To(BeEmpty())
-		network.expectUnchanged(ctx)
+// A release requires the runs without the label "other". See hack/nightly.txt.
+var _ = Describe("An upgrade with players", func() {
+	origins := listOrigins()
+	first, newest := origins[0], origins[len(origins)-1]
+	previous := lastOfEarlierMinor(origins, newest)
 
-		By("joining without a manager")
-		Expect(network.players.JoinBots(ctx, timeout, "Late")).To(Succeed())
-		Expect(network.joinAsBanned(ctx)).To(beRefusedByBan())
-	})
+	describeUpgrade(first, skippingSubscription, "release")
+	describeUpgrade(first, operatorSDK, "sdk")
+	for _, from := range origins[1:] {
+		by, v0Label, v1Label := subscription, "other", "other"
+		switch from {
+		case commit615ca04:
+			by = manualSubscription
+		case previous:
+			v0Label = "previous"
+		case newest:
+			v0Label, v1Label = "newest", "newest"
+		}
+		describeUpgrade(from, by, append([]string{v0Label}, v0Aliases[from.name]...)...)
+		if since(firstForOLMv1)(from) {
+			describeUpgrade(from, clusterExtension, append([]string{v1Label}, v1Aliases[from.name]...)...)
+		}
+	}
 })
 
-var _ = Describe("A Subscription to commit 615ca04, with players", Ordered, Label("commit"), func() {
-	var (
-		old, current version
-		network      runningNetwork
-	)
+// These are released values of RUN. A new version needs no entry, because its number selects it.
+var (
+	v0Aliases = map[string]Labels{
+		"615ca04": {"commit"}, "0.2.0": {"tickets"}, "12d35fd": {"stored"}, "0.3.0": {"private"}, "0.4.0": {"direct"}, "0.5.0": {"plugin"},
+	}
+	v1Aliases = map[string]Labels{"0.5.0": {"v1plugin"}}
+)
 
-	BeforeAll(func(ctx SpecContext) {
-		startCluster(ctx)
-		old, current = publishCommit615ca04(ctx), publishWorkingTree(ctx)
-		install(ctx, olmtest.Catalog{Stable: entries(old), Candidates: entries(current)})
-		waitUntilInstalled(ctx, old)
-		network.start(ctx)
+// describeUpgrade is the upgrade spec. It runs every step that applies to the old version.
+func describeUpgrade(from origin, by installer, labels ...string) {
+	Describe("from "+from.name+" by "+by.name, Ordered, Label(from.name), by.labels, Label(labels...), func() {
+		u := &upgrade{from: from}
+
+		BeforeAll(func(ctx SpecContext) {
+			from.build(ctx)
+			by.install(ctx, u)
+			u.network.start(ctx)
+			for _, step := range preparations {
+				if step.appliesTo(from) {
+					step.run(ctx, u)
+				}
+			}
+			u.network.remember(ctx)
+		})
+
+		It("replaces the manager", func(ctx SpecContext) { by.upgrade(ctx, u) })
+
+		for _, step := range checks {
+			if step.appliesTo(from) {
+				step.add(u)
+			}
+		}
+		by.lastSpecs(u)
 	})
+}
 
-	It("finds the new version after a change of channel, and waits for manual approval", func(ctx SpecContext) {
-		Expect(installPlans(ctx)).To(HaveEach(HaveField("CSV", old.csvName)), "the stable channel has no newer version")
-		patchSpec(ctx, subscription, `{"channel": "candidate-v0", "installPlanApproval": "Manual"}`)
-		var plan installPlan
-		Eventually(ctx, installPlans).Should(ContainElement(And(HaveField("CSV", current.csvName), HaveField("Phase", "RequiresApproval")), &plan))
-		Consistently(ctx, csvPhases).WithTimeout(threeResyncs / 3).Should(Equal(map[string]string{old.csvName: "Succeeded"}))
+// publish pushes the images of the old version and of the working tree.
+func (u *upgrade) publish(ctx context.Context) {
+	GinkgoHelper()
+	u.old, u.current = u.from.publish(ctx), publish(ctx, inBin("e2e-olm", "working-tree"), nil)
+}
 
-		patchSpec(ctx, "installplan/"+plan.Name, `{"approved": true}`)
-		waitUntilInstalled(ctx, current)
-	})
-
-	itKeepsTheNetwork(&network, &current)
-})
-
-// itKeepsTheNetwork adds the specs that follow an upgrade. Its arguments are pointers, because
-// BeforeAll sets the variables later.
-func itKeepsTheNetwork(network *runningNetwork, current *version) {
+// itKeepsTheNetwork begins with the old pods. Afterwards, the world and one lobby have the new agent.
+func itKeepsTheNetwork(u *upgrade) {
+	network, current := &u.network, &u.current
 	It("keeps players connected and containers running, and changes no object or world file", func(ctx SpecContext) {
 		network.expectUnchanged(ctx)
 	})
@@ -109,10 +172,6 @@ func itKeepsTheNetwork(network *runningNetwork, current *version) {
 		Expect(agentImage(ctx, ready[len(ready)-1])).To(Equal(current.operatorImage))
 	})
 
-	itOpensTheWorld(network, current)
-}
-
-func itOpensTheWorld(network *runningNetwork, current *version) {
 	It("opens the old world with the new agent", func(ctx SpecContext) {
 		restartWorld(ctx)
 		Expect(agentImage(ctx, worldServer)).To(Equal(current.operatorImage))

@@ -33,34 +33,6 @@ type version struct {
 	operatorImage string
 }
 
-func publishFirstRelease(ctx context.Context) version {
-	GinkgoHelper()
-	return publish(ctx, inBin("released", "0.1.0"), nil)
-}
-
-// publishCommit615ca04 publishes the commit that counts as a release. Its bundle has the number of
-// the next release, so OLM would never replace it. It is therefore published as 0.1.1.
-func publishCommit615ca04(ctx context.Context) version {
-	GinkgoHelper()
-	return publish(ctx, inBin("e2e-olm", "615ca04"), func(csv []byte) []byte {
-		return bytes.ReplaceAll(csv, []byte("0.2.0"), []byte("0.1.1"))
-	})
-}
-
-// publishCommit12d35fd publishes this commit as 0.2.1. Its own number is that of the next release,
-// so OLM would not upgrade it to that release.
-func publishCommit12d35fd(ctx context.Context) version {
-	GinkgoHelper()
-	return publish(ctx, inBin("e2e-olm", "12d35fd"), func(csv []byte) []byte {
-		return bytes.ReplaceAll(csv, []byte("0.3.0"), []byte("0.2.1"))
-	})
-}
-
-func publishWorkingTree(ctx context.Context) version {
-	GinkgoHelper()
-	return publish(ctx, inBin("e2e-olm", "working-tree"), nil)
-}
-
 // publish pushes the operator.tar in a folder, and an image of the bundle beside it. The bundle
 // names the operator's image by digest. If edit is not nil, it changes the ClusterServiceVersion.
 func publish(ctx context.Context, folder string, edit func(csv []byte) []byte) version {
