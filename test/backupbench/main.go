@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Backupbench compares a backup and a drill with plain restic, on a small world with many map tiles.
-// docs/reference/performance.md describes the method.
+// docs/development/benchmarks.md describes the method.
 package main
 
 import (
