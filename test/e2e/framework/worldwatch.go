@@ -17,6 +17,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
+	"github.com/spawnery/spawnery-operator/internal/testing/claimuse"
 )
 
 // StopStage says how far a world is on its way from running to asleep.
@@ -182,12 +183,12 @@ func (w *WorldWatch) recordPod(change watch.Event) {
 }
 
 func (w *WorldWatch) checkClaim(pod *corev1.Pod) error {
-	claim := claimOf(pod)
+	claim := claimuse.Mounted(pod)
 	if claim == "" {
 		return nil
 	}
 	for _, other := range w.pods {
-		if other.UID != pod.UID && claimOf(other) == claim && !isHandover(pod, other) && !isHandover(other, pod) {
+		if claimuse.Shared(pod, other) != "" || followsExitedGame(pod, other) || followsExitedGame(other, pod) {
 			return fmt.Errorf("the pods %s (%s) and %s (%s) both used the claim %s", other.Name, other.Status.Phase, pod.Name, pod.Status.Phase, claim)
 		}
 	}
@@ -216,25 +217,10 @@ func restartCount(pod *corev1.Pod) int32 {
 	return count
 }
 
-// isHandover reports whether pod is a files pod or a restore that cannot write at the same time as other.
-// The object of a finished pod exists until the kubelet has cleaned up, and the manager does not wait for that.
-func isHandover(pod, other *corev1.Pod) bool {
-	if naming.IsFilesPod(pod) {
-		return pod.Annotations[naming.AnnotationAdmitted] == "" || podstatus.Finished(pod) || podstatus.Finished(other)
-	}
-	return naming.IsRunPod(pod) && podstatus.Finished(pod)
-}
-
-// claimOf returns the name of the first claim that a pod mounts. It returns "" if there is none, or if
-// the pod only reads it, as a backup does.
-func claimOf(pod *corev1.Pod) string {
-	for i := range pod.Spec.Volumes {
-		if claim := pod.Spec.Volumes[i].PersistentVolumeClaim; claim != nil {
-			if claim.ReadOnly {
-				break
-			}
-			return claim.ClaimName
-		}
-	}
-	return ""
+// followsExitedGame reports whether pod has the claim of a game that has exited, and whose pod still exists.
+// The manager removes a game's pod before it gives the claim to another game or to a restore.
+func followsExitedGame(pod, game *corev1.Pod) bool {
+	isGame := !naming.IsFilesPod(game) && !naming.IsRunPod(game)
+	exempt := naming.IsFilesPod(pod) || naming.IsRunPod(pod) && podstatus.Finished(pod)
+	return isGame && podstatus.Finished(game) && !exempt && pod.UID != game.UID && claimuse.Mounted(pod) == claimuse.Mounted(game)
 }

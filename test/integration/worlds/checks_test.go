@@ -98,7 +98,11 @@ func withSnapshot(p *corev1.Pod) {
 }
 
 func TestMonitorReportsViolationsOfRuns(t *testing.T) {
-	server, backup, restore := withLabel(naming.LabelServer), withLabel(naming.LabelBackup), withLabel(naming.LabelRestore)
+	server, restore := withLabel(naming.LabelServer), withLabel(naming.LabelRestore)
+	backup := func(p *corev1.Pod) {
+		withLabel(naming.LabelBackup)(p)
+		p.Spec.Volumes[0].PersistentVolumeClaim.ReadOnly = true
+	}
 	checkMonitor(t, map[string]monitorCase{
 		"accepts a server after a restore": {func(f fixture) {
 			f.sendPod(watch.Added, "restore", corev1.PodSucceeded, restore, onRestoredClaim, withSnapshot)

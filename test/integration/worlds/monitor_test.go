@@ -20,6 +20,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/testing/claimuse"
 )
 
 // userFieldManager is the field manager of the simulated users and the fake node.
@@ -181,10 +182,8 @@ func (m *monitor) observePod(now time.Time, eventType watch.EventType, pod *core
 		m.checkStaysFinished(now, before, pod)
 	}
 	m.pods[pod.UID] = pod.DeepCopy()
-	switch {
-	case !isFinished(pod) && !isBackup(pod):
-		m.checkSharedClaims(now, pod)
-	case isFinished(pod) && (before == nil || !isFinished(before)):
+	m.checkSharedClaims(now, pod)
+	if isFinished(pod) && (before == nil || !isFinished(before)) {
 		m.observeRunEnd(pod)
 	}
 }
@@ -196,17 +195,11 @@ func (m *monitor) checkStaysFinished(now time.Time, before, pod *corev1.Pod) {
 	}
 }
 
-// checkSharedClaims records a violation if another live pod, except that of a backup, mounts a claim
-// of the pod.
+// checkSharedClaims records a violation if another pod can write to the pod's claim.
 func (m *monitor) checkSharedClaims(now time.Time, pod *corev1.Pod) {
 	for _, other := range m.pods {
-		if other.UID == pod.UID || isFinished(other) || isBackup(other) {
-			continue
-		}
-		for _, claim := range mountedClaims(pod) {
-			if slices.Contains(mountedClaims(other), claim) {
-				m.addViolation(now, "claim %s is mounted by two live pods, %s (%s) and %s (%s)", claim, other.Name, other.UID, pod.Name, pod.UID)
-			}
+		if claim := claimuse.Shared(pod, other); claim != "" {
+			m.addViolation(now, "claim %s is mounted by two live pods, %s (%s) and %s (%s)", claim, other.Name, other.UID, pod.Name, pod.UID)
 		}
 	}
 }

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package claimuse tells whether two pods could write to one world at the same time. The world trials
+// and the end-to-end tests watch for that. It shares no code with the manager's rule, which it checks.
+package claimuse
+
+import (
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
+)
+
+// Shared returns the claim that two different pods can both write to now, or "".
+func Shared(a, b *corev1.Pod) string {
+	if claim := Mounted(a); a.UID != b.UID && claim == Mounted(b) && canWrite(a) && canWrite(b) {
+		return claim
+	}
+	return ""
+}
+
+// Mounted returns the name of a pod's first claim, which holds the world. It returns "" if there is none,
+// or if the pod only reads it, as a backup does.
+func Mounted(pod *corev1.Pod) string {
+	for i := range pod.Spec.Volumes {
+		if claim := pod.Spec.Volumes[i].PersistentVolumeClaim; claim != nil {
+			if claim.ReadOnly {
+				break
+			}
+			return claim.ClaimName
+		}
+	}
+	return ""
+}
+
+// canWrite is true for a terminating pod too. A files pod waits until it is admitted.
+func canWrite(pod *corev1.Pod) bool {
+	waits := naming.IsFilesPod(pod) && pod.Annotations[naming.AnnotationAdmitted] == ""
+	return !waits && !podstatus.Finished(pod)
+}
