@@ -120,6 +120,8 @@ type Client struct {
 	ClaimedName string
 	// Ticket is the client's verified transfer ticket, or nil.
 	Ticket *ticket.Ticket
+	// Bearer describes a client that says it was transferred, even if it has no ticket.
+	Bearer ticket.Bearer
 	// EntryPort is the port of the upstream proxy's entry that the client came through, or 0.
 	EntryPort int32
 }

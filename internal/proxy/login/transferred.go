@@ -21,7 +21,8 @@ func (h *Handler) identifyTransferred(ctx context.Context, client *Client, rules
 	if err != nil {
 		return fmt.Errorf("requesting a ticket from %s: %w", client.ClaimedName, err)
 	}
-	client.Ticket, err = h.tickets.Redeem(ctx, sealed, rules.bearer(client))
+	client.Bearer = rules.bearer(client)
+	client.Ticket, err = h.tickets.Redeem(ctx, sealed, client.Bearer)
 	if errors.Is(err, ticket.ErrOtherAddress) {
 		return h.identifyAtOtherAddress(ctx, client, sealed, rules)
 	}
@@ -44,7 +45,7 @@ func (h *Handler) identifyAtOtherAddress(ctx context.Context, client *Client, se
 	if err := h.resolveProfile(ctx, client, client.ClaimedName, rules); err != nil {
 		return err
 	}
-	resumed, err := h.tickets.Resume(ctx, sealed, rules.bearer(client), client.Profile.ID)
+	resumed, err := h.tickets.Resume(ctx, sealed, client.Bearer, client.Profile.ID)
 	if err != nil {
 		rules.log(ctx, client).Info("ignoring a transfer ticket from another address", "cause", err.Error())
 		return rules.OnMissingTicket()

@@ -59,7 +59,8 @@ func (s *TransferCache) incomingTicket(client *login.Client, now time.Time) *tic
 	switch {
 	case client.Ticket != nil:
 		return client.Ticket
-	case client.Handshake.Intent == protocol.IntentTransfer:
+	case client.Handshake.Intent == protocol.IntentTransfer && cached != nil:
+		cached.Restrict(client.Bearer)
 		return cached
 	}
 	return nil

@@ -143,6 +143,13 @@ func (a *Authority) Resume(ctx context.Context, sealed []byte, bearer Bearer, pl
 	return a.use(ctx, t)
 }
 
+// Restrict gives a ticket that a proxy has remembered the limits that Resume would apply to the bearer.
+func (t *Ticket) Restrict(bearer Bearer) {
+	if bearer.Authentication != permissions.Authenticated && !bearer.matchesAddress(t.Address) {
+		t.demote()
+	}
+}
+
 // demote removes what a thief could gain or destroy. The ticket gets a second ID, so that it stays
 // valid at the player's own address.
 func (t *Ticket) demote() {

@@ -103,7 +103,7 @@ type Ticket struct {
 	// ID and Expires are set by Seal.
 	ID      uuid.UUID
 	Expires time.Time
-	// Unproven is set by Resume if nothing shows that the client is the ticket's player. Such a ticket
+	// Unproven is set by Resume and Restrict if nothing shows that the client is the ticket's player. Such a ticket
 	// leads to a server, but grants nothing.
 	Unproven bool
 }
