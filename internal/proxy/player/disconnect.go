@@ -26,7 +26,7 @@ func (p *Player) Disconnect(reason protocol.Text) { p.disconnect(reason, nil) }
 // Kick is like Disconnect. It returns an error if the session was already ending, because a player who
 // is being transferred continues on another proxy.
 func (p *Player) Kick(reason protocol.Text) error {
-	leaving := p.Leaving()
+	leaving := p.client.SetEnding()
 	p.Disconnect(reason)
 	if leaving {
 		return errors.New("the player is leaving or changing proxies; try again in a moment")

@@ -61,6 +61,12 @@ func TestDisconnectWaitsForDialogToClose(t *testing.T) {
 			t.Fatal("the disconnect did not wait for the pong")
 		}
 		<-returned
+		// A drain must not let a kicked player continue on another proxy.
+		go p.Transfer(protocol.Transfer{Host: "example.com", Port: 25565}, nil)
+		_ = client.NetConn().SetReadDeadline(time.Now().Add(50 * time.Millisecond))
+		if err := client.ReadFrame(new(protocol.Frame)); err == nil {
+			t.Fatal("the client was transferred during its disconnect")
+		}
 		if !responds {
 			clk.Step(clearDialogTimeout)
 		} else if err := client.WritePacket(p.version.ConfigServer.Pong, ping); err != nil {

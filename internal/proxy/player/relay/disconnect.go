@@ -17,8 +17,8 @@ const disconnectTimeout = 2 * time.Second
 // Ending reports whether the client is being disconnected or transferred.
 func (c *Client) Ending() bool { return c.ending.Load() }
 
-// SetEnding makes Ending true ahead of Disconnect.
-func (c *Client) SetEnding() { c.ending.Store(true) }
+// SetEnding makes Ending true ahead of Disconnect. It reports whether the client was already ending.
+func (c *Client) SetEnding() bool { return c.ending.Swap(true) }
 
 // Disconnect leaves the server and sends the reason. If handOver is set, the reason is sent after it
 // has returned. It runs in the background, because the caller may be the goroutine that delivers the
@@ -71,12 +71,14 @@ func (c *Client) sendDisconnect(reason protocol.Text) error {
 }
 
 // Transfer stores the sealed ticket in a client cookie, unless it is empty, and then sends the
-// client to another address.
+// client to another address. It does nothing if the client is being disconnected.
 func (c *Client) Transfer(to protocol.Transfer, sealed []byte) {
 	c.withLock(func() error {
 		// Set ending before the write. The client may reconnect before the write returns, and this
 		// session must not block the new login as a duplicate.
-		c.ending.Store(true)
+		if c.SetEnding() {
+			return nil
+		}
 		store, transfer := c.version.ConfigClient.StoreCookie, c.version.ConfigClient.Transfer
 		if c.phase.inPlay() {
 			store, transfer = c.version.PlayClient.StoreCookie, c.version.PlayClient.Transfer
