@@ -99,7 +99,7 @@ func (h *Handler) dispatchStaffRequest(ctx context.Context, sender staffRequest)
 	case *agentv1alpha1.CloudAsk_NamePlayers:
 		return h.Players.ListPlayers(sender.Request), nil
 	case *agentv1alpha1.CloudAsk_FindPlayer:
-		return h.Players.FindPlayer(sender.Request), nil
+		return h.explainNotFound(ctx, sender, h.Players.FindPlayer(sender.Request)), nil
 	}
 	return newCloudResponse(agentv1alpha1.Verdict_VERDICT_MALFORMED, unsupportedRequest), nil
 }

@@ -32,23 +32,33 @@ func (h *Handler) notify(ctx context.Context, sender staffRequest) *agentv1alpha
 	}
 	response := h.Players.Notify(requestCtx, sender.Request)
 	if response.GetVerdict() != agentv1alpha1.Verdict_VERDICT_DONE {
-		return response
+		return h.explainNotFound(ctx, sender, response)
 	}
 	event, note := kickedEvent, kickNote(sender, response)
 	if sender.Cloud.GetKickPlayer() == nil {
 		event, note = announcedEvent, announcementNote(sender, response)
-		response.Unreached = append(response.Unreached, h.unknownProxies(ctx, network)...)
+		response.Unreached = append(response.Unreached, h.unknownProxies(ctx, sender)...)
 	}
 	// With the ID, the recorder does not merge events that have different texts.
 	event.RecordForPart(ctx, h.Events, network, sender.eventRef(fmt.Sprintf("notices{%s}", sender.Cloud.GetId())), note)
 	return response
 }
 
+// explainNotFound adds the proxies that could not be searched for a player.
+func (h *Handler) explainNotFound(ctx context.Context, sender staffRequest, response *agentv1alpha1.CloudAnswer) *agentv1alpha1.CloudAnswer {
+	if response.GetVerdict() == agentv1alpha1.Verdict_VERDICT_NOT_FOUND {
+		for _, unknown := range h.unknownProxies(ctx, sender) {
+			response.Detail += "; " + unknown.GetDetail()
+		}
+	}
+	return response
+}
+
 // unknownProxies names the running proxies of whose players the manager knows nothing, as after a change of the leader.
-func (h *Handler) unknownProxies(ctx context.Context, network *v1alpha1.Network) []*agentv1alpha1.UnreachedPlayers {
+func (h *Handler) unknownProxies(ctx context.Context, sender staffRequest) []*agentv1alpha1.UnreachedPlayers {
 	var pods corev1.PodList
-	proxies := client.MatchingLabels{naming.LabelRole: string(naming.RoleProxy), naming.LabelNetwork: network.Name}
-	if err := h.Client.List(ctx, &pods, client.InNamespace(network.Namespace), proxies, client.UnsafeDisableDeepCopy); err != nil {
+	proxies := client.MatchingLabels{naming.LabelRole: string(naming.RoleProxy), naming.LabelNetwork: sender.Proxy.Network}
+	if err := h.Client.List(ctx, &pods, client.InNamespace(sender.Proxy.Pod.Namespace), proxies, client.UnsafeDisableDeepCopy); err != nil {
 		return []*agentv1alpha1.UnreachedPlayers{{Detail: "the proxies cannot be listed: " + err.Error()}}
 	}
 	var unknown []*agentv1alpha1.UnreachedPlayers

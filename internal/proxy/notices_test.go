@@ -46,7 +46,7 @@ func TestCloudCommandFindsKicksAndAnnounces(t *testing.T) {
 	s.expectNoViolations()
 }
 
-func TestAnnouncementNamesAProxyThatTheManagerDoesNotKnow(t *testing.T) {
+func TestStaffLearnOfAProxyThatTheManagerDoesNotKnow(t *testing.T) {
 	s := newCloudFixture(t)
 	for _, name := range []string{"front-a", "front-silent"} {
 		labels := map[string]string{naming.LabelRole: string(naming.RoleProxy), naming.LabelNetwork: s.settings.GetNetwork()}
@@ -61,6 +61,10 @@ func TestAnnouncementNamesAProxyThatTheManagerDoesNotKnow(t *testing.T) {
 	ada := s.join(s.a, "Ada", "lobby-a")
 	s.runCommand(ada, "cloud announce Hello")
 	s.expectChat(ada, "Could not reach an unknown number of players: proxy front-silent is not connected to the manager.")
+	for command, player := range map[string]string{"find": "Eve", "kick": "Mallory"} {
+		s.runCommand(ada, "cloud "+command+" "+player)
+		s.expectChat(ada, `Player "`+player+`" was not found on any proxy; proxy front-silent is not connected to the manager.`)
+	}
 	if lines := strings.Join(ada.Lines(), "\n"); strings.Contains(lines, "front-a") {
 		t.Errorf("the result names a connected proxy: %s", lines)
 	}
