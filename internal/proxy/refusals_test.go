@@ -133,8 +133,8 @@ func TestWhichRefusalsAreReported(t *testing.T) {
 				s.Permissions = []*agentv1alpha1.PermissionGroup{{Name: "staff", TrustOfflineNames: true, Players: []string{"Bob"}, Permissions: []string{"spawnery.*"}}}
 			})
 		}, "ada@lobby"},
-		"a plugin at the login":         {lobbyRefuses(mctest.AtLogin, protocol.Plain("no database")), both},
-		"a plugin in the configuration": {lobbyRefuses(mctest.AfterRegistries, protocol.Plain("no database")), both},
+		"a plugin at the login":         {lobbyRefuses(mctest.AtLogin, protocol.Plain("no database")), "ada@lobby"},
+		"a plugin in the configuration": {lobbyRefuses(mctest.AfterRegistries, protocol.Plain("no database")), "ada@lobby"},
 		"the game's whitelist":          {lobbyRefuses(mctest.AtLogin, protocol.Plain("You are not whitelisted on this server!")), ""},
 		"a full game":                   {lobbyRefuses(mctest.AtLogin, protocol.Text{Translate: "multiplayer.disconnect.server_full"}), ""},
 		"a group that starts":           {func(n *network) { n.removeServer("lobby-a") }, ""},
@@ -199,5 +199,27 @@ func TestPassedLoginWithoutPermissionIsReported(t *testing.T) {
 	f.waitForDisconnect(f.pass("Ada"))
 	if got := f.refusedPlayers(f.proxy); got != "ada@survival" {
 		t.Errorf("the report has %q, want Ada", got)
+	}
+}
+
+func TestScannerAtThePlayersAddressIsNotReported(t *testing.T) {
+	for name, address := range map[string]string{"a node": "10.0.0.7", "a tunnel in the pod": "127.0.0.1", "a public relay": "203.0.113.9"} {
+		t.Run(name, func(t *testing.T) {
+			n := newNetwork(t)
+			n.settings.RateLimits, n.settings.ProxyProtocol = nil, &agentv1alpha1.ProxyProtocol{TrustedCidrs: []string{"127.0.0.0/8"}}
+			lobby := n.addServer("lobby-a", serverOptions{})
+			p := n.startProxy()
+			player := n.connectFrom(p, "Ada", address)
+			n.waitForServer(player)
+			player.Leave()
+			n.refusedPlayers(p)
+			lobby.Refuse(mctest.AtLogin, protocol.Plain("no bots"))
+			if reason := n.waitForDisconnect(n.connectFrom(p, "Scanner", address)); !strings.Contains(reason, "no bots") {
+				t.Fatalf("disconnect reason = %q, want that of the plugin", reason)
+			}
+			if got := n.refusedPlayers(p); got != "" {
+				t.Errorf("the report has %q, want nobody", got)
+			}
+		})
 	}
 }

@@ -90,7 +90,7 @@ func (s *Server) recordOutcome(p *player.Player, client refusals.Client) {
 // of them may be a scanner at an address that no player uses.
 func (s *Server) recordFault(client refusals.Client, forced []string, fault refusals.Fault) {
 	if len(forced) == 0 && len(s.Store.Settings().GetForcedHosts()) > 0 {
-		fault.Evidence = min(fault.Evidence, refusals.KnownAddress)
+		fault.Evidence = min(fault.Evidence, refusals.KnownPlayer)
 	}
-	s.Players.Outcomes.Refused(client.Name, client.From, fault)
+	s.Players.Outcomes.Refused(client.Name, fault)
 }

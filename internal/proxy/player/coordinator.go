@@ -200,7 +200,7 @@ func (c *coordinator) onArrived() {
 	}
 	if !c.hasPlayed() {
 		c.faults = nil
-		c.deps.Outcomes.Joined(c.login.Profile.Name, c.player.address)
+		c.deps.Outcomes.Joined(c.login.Profile.Name)
 	}
 	c.search.arrivedAt = c.deps.Clock.Now()
 	c.lastSearch, c.search = c.search, nil

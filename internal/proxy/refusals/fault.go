@@ -23,10 +23,9 @@ type Evidence int
 const (
 	// Excused refusals are intended, or another condition reports their cause.
 	Excused Evidence = iota
-	// KnownPlayer needs a name that has been in a world through this proxy.
+	// KnownPlayer needs a name that has been in a world through this proxy. The address of such a player
+	// is no evidence, because it may be that of a node or a tunnel, which a scanner has too.
 	KnownPlayer
-	// KnownAddress needs such a name, or the address of such a player.
-	KnownAddress
 	// Anyone includes strangers.
 	Anyone
 )
@@ -73,7 +72,7 @@ func OfLogin(group string, err error) Fault {
 		return Fault{Anyone, agentv1alpha1.RefusalCause_REFUSAL_CAUSE_GAME_SILENT, group}
 	default:
 		// A plugin may refuse bots on purpose, and a client can provoke a kick.
-		return Fault{KnownAddress, agentv1alpha1.RefusalCause_REFUSAL_CAUSE_GAME_REFUSED, group}
+		return Fault{KnownPlayer, agentv1alpha1.RefusalCause_REFUSAL_CAUSE_GAME_REFUSED, group}
 	}
 	return Fault{}
 }

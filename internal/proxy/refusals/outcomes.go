@@ -3,7 +3,6 @@
 package refusals
 
 import (
-	"net/netip"
 	"slices"
 	"strings"
 	"sync"
@@ -13,13 +12,12 @@ import (
 	"k8s.io/utils/lru"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
 )
 
 const (
 	// maxRefused is more than the players that the manager needs for a lockout.
 	maxRefused = 8
-	// maxKnown limits the names and addresses that are remembered. An entry takes about 200 bytes.
+	// maxKnown limits the names that are remembered. An entry takes about 200 bytes.
 	maxKnown = 8192
 )
 
@@ -27,7 +25,7 @@ const (
 type Outcomes struct {
 	clock    clock.PassiveClock
 	onChange func()
-	// known holds the names and the address prefixes of the players who have been in a world.
+	// known holds the names of the players who have been in a world.
 	known *lru.Cache
 
 	mu       sync.Mutex
@@ -42,9 +40,8 @@ func NewOutcomes(clk clock.PassiveClock, onChange func()) *Outcomes {
 }
 
 // Joined records that a player has entered their first world. Call Left when their session ends.
-func (o *Outcomes) Joined(name string, from netip.Addr) {
+func (o *Outcomes) Joined(name string) {
 	o.known.Add(strings.ToLower(name), nil)
-	o.known.Add(guard.PrefixOf(from), nil)
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.playing++
@@ -60,11 +57,11 @@ func (o *Outcomes) Left() {
 }
 
 // Refused records a player who got no server, if the fault counts for this player.
-func (o *Outcomes) Refused(name string, from netip.Addr, fault Fault) {
+func (o *Outcomes) Refused(name string, fault Fault) {
 	name = strings.ToLower(name)
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if o.playing > 0 || fault.Evidence < o.evidenceNeededFor(name, from) {
+	if o.playing > 0 || fault.Evidence < o.evidenceNeededFor(name) {
 		return
 	}
 	others := slices.DeleteFunc(o.refused, func(login *agentv1alpha1.RefusedLogin) bool { return login.GetPlayer() == name })
@@ -74,12 +71,9 @@ func (o *Outcomes) Refused(name string, from netip.Addr, fault Fault) {
 	o.onChange()
 }
 
-func (o *Outcomes) evidenceNeededFor(name string, from netip.Addr) Evidence {
+func (o *Outcomes) evidenceNeededFor(name string) Evidence {
 	if _, known := o.known.Get(name); known {
 		return KnownPlayer
-	}
-	if _, known := o.known.Get(guard.PrefixOf(from)); known {
-		return KnownAddress
 	}
 	return Anyone
 }

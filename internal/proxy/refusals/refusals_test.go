@@ -33,8 +33,8 @@ func TestEvidenceOfAFailedLogin(t *testing.T) {
 		want Evidence
 	}{
 		"a hung game":          {errors.Join(context.DeadlineExceeded, &net.OpError{Op: "read", Err: net.ErrClosed}), Anyone},
-		"a plugin's refusal":   {&backend.RefusedError{Reason: protocol.Plain("no database")}, KnownAddress},
-		"a closed connection":  {io.EOF, KnownAddress},
+		"a plugin's refusal":   {&backend.RefusedError{Reason: protocol.Plain("no database")}, KnownPlayer},
+		"a closed connection":  {io.EOF, KnownPlayer},
 		"a wrong secret":       {&backend.RefusedError{Reason: protocol.Plain("Unable to verify player details")}, Excused},
 		"no forwarding":        {&backend.ForwardingError{}, Excused},
 		"an unreachable port":  {&net.OpError{Op: "dial", Err: context.DeadlineExceeded}, Excused},
@@ -47,16 +47,15 @@ func TestEvidenceOfAFailedLogin(t *testing.T) {
 }
 
 func TestOutcomesCountAStrangerOnlyForAFaultThatHitsAnyone(t *testing.T) {
-	for evidence, want := range map[Evidence][]string{Excused: nil, KnownPlayer: {"ada"}, KnownAddress: {"ada", "sister"}, Anyone: {"ada", "sister", "scanner"}} {
+	for evidence, want := range map[Evidence][]string{Excused: nil, KnownPlayer: {"ada"}, Anyone: {"ada", "scanner"}} {
 		outcomes, fault := NewOutcomes(clocktesting.NewFakeClock(start), func() {}), Fault{Evidence: evidence}
-		outcomes.Refused("Earlier", home, fault)
-		outcomes.Joined("Ada", home)
-		outcomes.Refused("Meanwhile", home, fault)
+		outcomes.Refused("Earlier", fault)
+		outcomes.Joined("Ada")
+		outcomes.Refused("Meanwhile", fault)
 		outcomes.Left()
-		outcomes.Refused("Ada", elsewhere, fault)
-		outcomes.Refused("ADA", elsewhere, fault)
-		outcomes.Refused("Sister", home, fault)
-		outcomes.Refused("Scanner", elsewhere, fault)
+		outcomes.Refused("Ada", fault)
+		outcomes.Refused("ADA", fault)
+		outcomes.Refused("Scanner", fault)
 		var got []string
 		for _, login := range outcomes.Report().GetRefused() {
 			got = append(got, login.GetPlayer())
@@ -70,7 +69,7 @@ func TestOutcomesCountAStrangerOnlyForAFaultThatHitsAnyone(t *testing.T) {
 func TestOutcomesKeepTheLastPlayers(t *testing.T) {
 	outcomes := NewOutcomes(clocktesting.NewFakeClock(start), func() {})
 	for i := range 100 {
-		outcomes.Refused(strconv.Itoa(i), home, Fault{Evidence: Anyone})
+		outcomes.Refused(strconv.Itoa(i), Fault{Evidence: Anyone})
 	}
 	if got := outcomes.Report().GetRefused(); len(got) != maxRefused || got[maxRefused-1].GetPlayer() != "99" {
 		t.Errorf("the report has %v, want the last %d players", got, maxRefused)
