@@ -223,3 +223,67 @@ func TestScannerAtThePlayersAddressIsNotReported(t *testing.T) {
 		})
 	}
 }
+
+func allowAda() *agentv1alpha1.JoinRule {
+	return &agentv1alpha1.JoinRule{Type: joinrules.Allow, Players: []string{"Ada"}}
+}
+
+// grantTo adds an entry for one player to the Network's permissions.
+func (n *network) grantTo(player, permission string) {
+	n.configure(func(s *agentv1alpha1.ProxySettings) {
+		s.Permissions = append(s.Permissions, &agentv1alpha1.PermissionGroup{
+			Name: player, TrustOfflineNames: true, Players: []string{player}, Permissions: []string{permission},
+		})
+	})
+}
+
+func TestNewProxyReportsThePlayersThatTheOwnerHasListed(t *testing.T) {
+	lockouts := map[string]func(*network){
+		"a plugin":                    lobbyRefuses(mctest.AtLogin, protocol.Plain("no database")),
+		"a permission of only admins": func(n *network) { requireLobby(n); n.grantTo("Admin", "spawnery.*") },
+	}
+	for name, tt := range map[string]struct {
+		list func(*network, *Proxy)
+		want string
+	}{
+		"the allowlist": {func(n *network, _ *Proxy) {
+			n.setRules(allowAda(), &agentv1alpha1.JoinRule{Type: joinrules.AllowlistOnly})
+		}, "ada@lobby"},
+		"an allowlist that is off": {func(n *network, _ *Proxy) { n.setRules(allowAda()) }, "ada@lobby"},
+		"a grant":                  {func(n *network, _ *Proxy) { n.grantTo("Ada", "spawnery.cloud.read") }, "ada@lobby"},
+		"a denial":                 {func(n *network, _ *Proxy) { n.grantTo("Ada", "-spawnery.join.lobby") }, ""},
+		"a private world": {func(_ *network, p *Proxy) {
+			p.store.SetRules(&agentv1alpha1.JoinRules{PrivateWorlds: []*agentv1alpha1.PrivateWorld{{Name: "homes-0", Group: "homes", Players: []string{"Ada"}}}})
+		}, "ada@lobby"},
+	} {
+		for cause, lockOut := range lockouts {
+			t.Run(name+" and "+cause, func(t *testing.T) {
+				n := newNetwork(t)
+				n.addServer("lobby-a", serverOptions{})
+				p := n.startProxy()
+				lockOut(n)
+				n.publish()
+				tt.list(n, p)
+				n.waitForDisconnect(n.connect(p, "Ada"))
+				n.waitForDisconnect(n.connect(p, "Scanner"))
+				if got := n.refusedPlayers(p); got != tt.want {
+					t.Errorf("the report has %q, want %q", got, tt.want)
+				}
+			})
+		}
+	}
+}
+
+func TestPassedLoginOfAListedPlayerIsReported(t *testing.T) {
+	f := newPassFixture(newNetwork(t))
+	f.worlds = proto.CloneOf(f.worlds)
+	f.worlds.JoinPermission = requires("spawnery.join.survival")
+	f.publish()
+	f.grantTo("Admin", "spawnery.*")
+	f.setRules(allowAda())
+	f.waitForDisconnect(f.pass("Ada"))
+	f.waitForDisconnect(f.pass("Scanner"))
+	if got := f.refusedPlayers(f.proxy); got != "ada@survival" {
+		t.Errorf("the report has %q, want only Ada", got)
+	}
+}

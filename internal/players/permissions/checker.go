@@ -185,6 +185,10 @@ func (c *Checker) NobodyMayJoin(group string, authentication Authentication) boo
 		!c.currentRules().grantsAnyone(authentication, permission.GetNode())
 }
 
+// HasNetworkGrant reports whether the Network grants the player any permission. It asks no external source,
+// because that may have defaults for strangers.
+func (c *Checker) HasNetworkGrant(player Player) bool { return c.currentRules().grantsAnything(player) }
+
 func (c *Checker) joinPermission(group string) *agentv1alpha1.JoinPermission {
 	for _, known := range c.Network.Groups() {
 		if known.GetName() == group {

@@ -121,6 +121,13 @@ func (r *Rules) grantsAnyone(authentication Authentication, permission string) b
 	return false
 }
 
+// grantsAnything reports whether one of the player's entries has a grant, even if it needs authentication.
+func (r *Rules) grantsAnything(p Player) bool {
+	return slices.ContainsFunc(r.entriesOf(p), func(i int) bool {
+		return slices.ContainsFunc(r.effective[i].all, func(n node) bool { return n.decision == Granted })
+	})
+}
+
 func (r *Rules) entriesOf(p Player) []int {
 	byName, byUUID := r.members[identity(p.Name)], r.members[identity(p.UUID)]
 	if len(byUUID) == 0 {

@@ -11,6 +11,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/players/directory"
 	"github.com/spawnery/spawnery-operator/internal/players/messages"
+	"github.com/spawnery/spawnery-operator/internal/players/permissions"
 	"github.com/spawnery/spawnery-operator/internal/proxy/front/admission"
 	"github.com/spawnery/spawnery-operator/internal/proxy/front/serverlist"
 	"github.com/spawnery/spawnery-operator/internal/proxy/login"
@@ -38,8 +39,8 @@ func (s *Server) passedClient(in *incoming) passthrough.Client {
 		Conn: in.conn, Packets: in.packets, Handshake: in.handshake, Group: in.passedTo,
 		From: in.from, SharedAddress: isShared(in.from, s.Store.Settings()),
 		OnConfirmed: func(name string) { s.recordLogin(in, name) },
-		OnDenied: func(fault refusals.Fault) {
-			s.recordFault(in.describe(), player.ForcedGroups(s.Store.Settings(), in.handshake.Hosts()...), fault)
+		OnDenied: func(who permissions.Player, fault refusals.Fault) {
+			s.recordFault(who, player.ForcedGroups(s.Store.Settings(), in.handshake.Hosts()...), fault)
 		},
 		OnAuthenticationFailed: func() { s.Identifier.Rates.countFailure(in.from, s.Store.Settings()) },
 	}

@@ -6,9 +6,12 @@ import (
 	"errors"
 	"io"
 	"net"
+	"slices"
 	"syscall"
 
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/players/permissions"
 	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
 	"github.com/spawnery/spawnery-operator/internal/proxy/login"
 	"github.com/spawnery/spawnery-operator/internal/proxy/player"
@@ -83,14 +86,25 @@ func (s *Server) recordOutcome(p *player.Player, client refusals.Client) {
 	if client.Name = p.Profile().Name; unserved.Reason != nil {
 		s.Refusals.Write(client, unserved.Reason.String())
 	}
-	s.recordFault(client, unserved.ForcedGroups, unserved.Fault)
+	s.recordFault(p.Identity(), unserved.ForcedGroups, unserved.Fault)
 }
 
 // recordFault passes a refusal on to the manager. If the network has forced hosts, a stranger who uses none
 // of them may be a scanner at an address that no player uses.
-func (s *Server) recordFault(client refusals.Client, forced []string, fault refusals.Fault) {
+func (s *Server) recordFault(who permissions.Player, forced []string, fault refusals.Fault) {
 	if len(forced) == 0 && len(s.Store.Settings().GetForcedHosts()) > 0 {
 		fault.Evidence = min(fault.Evidence, refusals.KnownPlayer)
 	}
-	s.Players.Outcomes.Refused(client.Name, fault)
+	if fault.Evidence == refusals.KnownPlayer && s.isListed(who) {
+		fault.Evidence = refusals.Anyone
+	}
+	s.Players.Outcomes.Refused(who.Name, fault)
+}
+
+// isListed reports whether the owner has named a player as welcome, which even a new proxy knows.
+// Authentication and a transfer ticket do not suffice, because a scanner can get both.
+func (s *Server) isListed(who permissions.Player) bool {
+	rules := s.Store.View().Rules
+	return rules.Allows(who, s.Clock.Now()) || s.Players.Grants.HasNetworkGrant(who) ||
+		slices.ContainsFunc(rules.Source().GetPrivateWorlds(), func(world *agentv1alpha1.PrivateWorld) bool { return world.HasMember(who.UUID, who.Name) })
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/players/directory"
 	"github.com/spawnery/spawnery-operator/internal/players/joinrules"
 	"github.com/spawnery/spawnery-operator/internal/players/messages"
+	"github.com/spawnery/spawnery-operator/internal/players/permissions"
 	"github.com/spawnery/spawnery-operator/internal/players/routing"
 	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement"
@@ -54,7 +55,7 @@ type Client struct {
 	// OnConfirmed is called when the game has accepted the login.
 	OnConfirmed func(name string)
 	// OnDenied is called when the client may not enter the group.
-	OnDenied func(refusals.Fault)
+	OnDenied func(permissions.Player, refusals.Fault)
 	// OnAuthenticationFailed is called when a connection has ended with its authentication.
 	OnAuthenticationFailed func()
 }

@@ -55,7 +55,8 @@ func (c *Connection) refusal(view *directory.View) *protocol.Text {
 	}
 	if access := c.access(view); !access.Granted() {
 		if !view.Closed(group) {
-			c.client.OnDenied(refusals.OfObstacle(access.Obstacle, group, r.Grants, c.identity(view).Authentication))
+			who := c.identity(view)
+			c.client.OnDenied(who, refusals.OfObstacle(access.Obstacle, group, r.Grants, who.Authentication))
 		}
 		return &access.Reason
 	}

@@ -31,6 +31,8 @@ type Grants interface {
 	Privilege(player permissions.Player, group string) routing.Privilege
 	// PrefetchPrivileges starts the lookups that Privilege needs. It does not block.
 	PrefetchPrivileges(player permissions.Player, groups []string)
+	// HasNetworkGrant reports whether the Network grants the player any permission.
+	HasNetworkGrant(player permissions.Player) bool
 	entrance.Grants
 	refusals.Grants
 }

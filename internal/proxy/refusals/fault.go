@@ -23,8 +23,8 @@ type Evidence int
 const (
 	// Excused refusals are intended, or another condition reports their cause.
 	Excused Evidence = iota
-	// KnownPlayer needs a name that has been in a world through this proxy. The address of such a player
-	// is no evidence, because it may be that of a node or a tunnel, which a scanner has too.
+	// KnownPlayer needs a name that has been in a world through this proxy, or that the owner has listed. An
+	// address is no evidence, because it may be that of a node or a tunnel, which a scanner has too.
 	KnownPlayer
 	// Anyone includes strangers.
 	Anyone
