@@ -9,10 +9,12 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/go-logr/logr/funcr"
 	"github.com/pires/go-proxyproto"
 	"google.golang.org/protobuf/proto"
+	clocktesting "k8s.io/utils/clock/testing"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
@@ -285,5 +287,70 @@ func TestPassedLoginOfAListedPlayerIsReported(t *testing.T) {
 	f.waitForDisconnect(f.pass("Scanner"))
 	if got := f.refusedPlayers(f.proxy); got != "ada@survival" {
 		t.Errorf("the report has %q, want only Ada", got)
+	}
+}
+
+func TestUnfinishedConfigurationIsReportedOnlyIfTheGameIsAtFault(t *testing.T) {
+	const gameDrops, playerLeaves, proxyGivesUp = 0, 1, 2
+	notice := func(v *protocol.Version) int32 { return v.ConfigClient.FeatureFlags }
+	question := func(v *protocol.Version) int32 { return v.ConfigClient.KnownPacks }
+	for name, tt := range map[string]struct {
+		player string
+		// last is the last packet of the game. The client answers nothing.
+		last  func(*protocol.Version) int32
+		after time.Duration
+		end   int
+		want  string
+	}{
+		"the game drops the connection":       {"Ada", notice, 0, gameDrops, "ada@lobby"},
+		"the game drops it during a question": {"Ada", question, 0, gameDrops, "ada@lobby"},
+		"the game drops a stranger":           {"Scanner", notice, 0, gameDrops, ""},
+		"the game drops a client that stalls": {"Ada", question, time.Minute, gameDrops, ""},
+		"the player leaves a game that hangs": {"Ada", notice, time.Minute, playerLeaves, "ada@lobby"},
+		"the player leaves at once":           {"Ada", notice, 0, playerLeaves, ""},
+		"the client stalls and leaves":        {"Ada", question, time.Minute, playerLeaves, ""},
+		"the game hangs until the timeout":    {"Ada", notice, 0, proxyGivesUp, "ada@lobby"},
+		"the client stalls until the timeout": {"Ada", question, 0, proxyGivesUp, ""},
+		"the player leaves a dialog":          {"Ada", func(v *protocol.Version) int32 { return v.ConfigClient.ShowDialog }, time.Minute, playerLeaves, ""},
+		"the player leaves a code of conduct": {"Ada", func(v *protocol.Version) int32 { return v.ConfigClient.CodeOfConduct }, time.Minute, playerLeaves, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			n := newNetwork(t)
+			clk := clocktesting.NewFakeClock(time.Now())
+			n.settings.HoldSeconds, n.clock, n.drainTimeout = 0, clk, 0
+			p := n.startProxy()
+			version, drop := p.configMaps.Content().Protocols.Newest(), make(chan struct{})
+			n.addFaultyServer("lobby-a", func(c *protocol.Conn, _ *protocol.Version) {
+				acceptLogin(c, version)
+				_ = c.WritePacket(tt.last(version), []byte{0})
+				select {
+				case <-drop:
+				case <-n.ctx.Done():
+				}
+			})
+			n.setRules(allowAda())
+			client := n.newRawClient(p)
+			client.protocol = version
+			client.startLogin(tt.player)
+			if err := client.awaitLoginSuccess(); err != nil {
+				t.Fatal(err)
+			}
+			client.send(protocol.LoginAcknowledged, nil)
+			if id, _, err := client.read(); err != nil || id != tt.last(version) {
+				t.Fatalf("got packet %#x and error %v, want that of the game", id, err)
+			}
+			session := p.player(tt.player)
+			switch clk.Step(tt.after); tt.end {
+			case gameDrops:
+				close(drop)
+				n.eventually("the player is disconnected", session.Leaving)
+			case proxyGivesUp:
+				n.eventually("the configuration has timed out", func() bool { clk.Step(time.Minute); return session.Leaving() })
+			}
+			client.Close()
+			if got := n.refusedPlayers(p); got != tt.want {
+				t.Errorf("the report has %q, want %q", got, tt.want)
+			}
+		})
 	}
 }

@@ -160,7 +160,7 @@ func (c *coordinator) switchTo(ctx context.Context, server *relay.Server) error 
 		return err
 	}
 	c.waits.End(wait.ForSeat)
-	c.current = server
+	c.current, c.attachedAt = server, c.deps.Clock.Now()
 	// Start the server reader last, because the server's first packet may be a plugin message that queries
 	// the player's location. It must also start after a panic, because leaveCurrent waits for its end.
 	defer func() { go server.Read(ctx, c.lost) }()

@@ -43,6 +43,7 @@ type coordinator struct {
 	stays     atomic.Bool        // the player does not want to return to a world
 
 	current    *relay.Server
+	attachedAt time.Time      // when the last server became the current one
 	lastLogin  *protocol.Conn // the newest connection to a server, which may not be attached yet
 	search     *search        // nil while the player is in a world
 	lastSearch *search        // the last successful search
@@ -169,6 +170,7 @@ func (c *coordinator) waitForWorld(ctx context.Context) bool {
 	defer timeout.Stop()
 	select {
 	case <-timeout.C():
+		c.noteUnfinished()
 		c.player.Disconnect(messages.Text(messages.LimitJoining, protocol.Plain(c.current.Name())))
 	case <-c.current.Arrived():
 		c.onArrived()
@@ -189,6 +191,7 @@ func (c *coordinator) waitForWorld(ctx context.Context) bool {
 	case req := <-c.transfersDuringSearch():
 		c.handleTransferRequest(ctx, req)
 	case <-ctx.Done():
+		c.noteUnfinished()
 	}
 	return false
 }

@@ -4,6 +4,7 @@ package player
 
 import (
 	"errors"
+	"os"
 	"slices"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
@@ -67,10 +68,10 @@ func (c *coordinator) faultsOf(view *directory.View, group string) []refusals.Fa
 // hasPlayed reports whether a search has ended in a world.
 func (c *coordinator) hasPlayed() bool { return c.lastSearch != nil }
 
-// noteFailure records a failed login or configuration. A player who leaves during a further attempt keeps
+// noteFailure records a failed login or a kick. A player who leaves during a further attempt keeps
 // the result of the previous one.
 func (c *coordinator) noteFailure(server *agentv1alpha1.DirectoryServer, err error) {
-	if c.hasPlayed() || errors.Is(err, errSessionEnded) {
+	if errors.Is(err, errSessionEnded) {
 		return
 	}
 	fault := refusals.OfLogin(server.GetGroup(), err)
@@ -78,15 +79,38 @@ func (c *coordinator) noteFailure(server *agentv1alpha1.DirectoryServer, err err
 		// The agent of an ExternalServer reports interrupted logins itself.
 		fault = refusals.Fault{}
 	}
+	c.noteFault(server, fault)
+}
+
+// noteLoss records a server that was lost during the configuration, unless the client has caused that by
+// hanging up, or by letting the server wait.
+func (c *coordinator) noteLoss(server *relay.Server) {
+	entry := server.Place().Server
+	switch end := server.End(); {
+	case end.Kicked:
+		c.noteFailure(entry, &backend.RefusedError{Reason: end.Reason})
+	case errors.Is(end.Cause, relay.ErrClientFailed), c.isOverdue() && server.MayAwaitClient():
+	default:
+		c.noteFault(entry, refusals.OfConfiguration(entry.GetGroup(), end.Cause))
+	}
+}
+
+// noteUnfinished records the current server if it hangs when the player or the proxy stops waiting for it.
+func (c *coordinator) noteUnfinished() {
+	if entry := c.current.Place().Server; c.isOverdue() && !c.current.MayAwaitClient() {
+		c.noteFault(entry, refusals.OfConfiguration(entry.GetGroup(), os.ErrDeadlineExceeded))
+	}
+}
+
+// isOverdue reports whether the last configuration has taken longer than a login may.
+func (c *coordinator) isOverdue() bool { return c.deps.Clock.Since(c.attachedAt) >= loginTimeout }
+
+func (c *coordinator) noteFault(server *agentv1alpha1.DirectoryServer, fault refusals.Fault) {
+	if c.hasPlayed() {
+		return
+	}
 	if c.faults == nil {
 		c.faults = map[string]refusals.Fault{}
 	}
 	c.faults[server.GetName()] = fault
-}
-
-// noteLoss records only a kick. A client that hangs up during the configuration breaks the connection too.
-func (c *coordinator) noteLoss(server *relay.Server) {
-	if end := server.End(); end.Kicked {
-		c.noteFailure(server.Place().Server, &backend.RefusedError{Reason: end.Reason})
-	}
 }

@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"os"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
@@ -59,8 +60,8 @@ func OfObstacle(obstacle entrance.Obstacle, group string, grants Grants, authent
 	return Fault{}
 }
 
-// OfLogin returns the fault of a server whose login or configuration has failed with err. The conditions
-// of the server already report a port that cannot be reached, and a problem with forwarding.
+// OfLogin returns the fault of a server whose login has failed with err, or that has kicked the player. The
+// conditions of the server already report a port that cannot be reached, and a problem with forwarding.
 func OfLogin(group string, err error) Fault {
 	reason, refused := backend.RefusalReason(err)
 	_, notForwarding := errors.AsType[*backend.ForwardingError](err)
@@ -75,6 +76,15 @@ func OfLogin(group string, err error) Fault {
 		return Fault{KnownPlayer, agentv1alpha1.RefusalCause_REFUSAL_CAUSE_GAME_REFUSED, group}
 	}
 	return Fault{}
+}
+
+// OfConfiguration returns the fault of a server that has accepted the login, and then hung or dropped the
+// connection. A stranger does not count, because a client can provoke both.
+func OfConfiguration(group string, err error) Fault {
+	if errors.Is(err, os.ErrDeadlineExceeded) {
+		return Fault{KnownPlayer, agentv1alpha1.RefusalCause_REFUSAL_CAUSE_GAME_SILENT, group}
+	}
+	return Fault{KnownPlayer, agentv1alpha1.RefusalCause_REFUSAL_CAUSE_GAME_REFUSED, group}
 }
 
 // Weakest returns the first fault with the least evidence, because one excuse explains why a player got no server.

@@ -9,6 +9,7 @@ import (
 	"io"
 	"net"
 	"net/netip"
+	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,6 +19,7 @@ import (
 	"github.com/go-logr/logr/funcr"
 	clocktesting "k8s.io/utils/clock/testing"
 
+	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement/backend"
 )
@@ -42,6 +44,17 @@ func TestEvidenceOfAFailedLogin(t *testing.T) {
 	} {
 		if got := OfLogin("lobby", fmt.Errorf("logging in: %w", tt.err)).Evidence; got != tt.want {
 			t.Errorf("%s: evidence = %d, want %d", name, got, tt.want)
+		}
+	}
+}
+
+func TestCauseOfAFailedConfiguration(t *testing.T) {
+	for err, want := range map[error]agentv1alpha1.RefusalCause{
+		&net.OpError{Op: "read", Err: os.ErrDeadlineExceeded}: agentv1alpha1.RefusalCause_REFUSAL_CAUSE_GAME_SILENT,
+		io.EOF: agentv1alpha1.RefusalCause_REFUSAL_CAUSE_GAME_REFUSED,
+	} {
+		if got := OfConfiguration("lobby", err); got != (Fault{KnownPlayer, want, "lobby"}) {
+			t.Errorf("%v: fault = %v, want %v for a known player", err, got, want)
 		}
 	}
 }

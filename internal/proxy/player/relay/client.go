@@ -160,11 +160,14 @@ func (c *Client) relay(f *protocol.Frame) error {
 	return nil
 }
 
+// ErrClientFailed is the cause of a server connection that has ended because of the client.
+var ErrClientFailed = errors.New("writing to the client")
+
 // clientFailed ends the session after a failed write to the client. During a disconnect the
 // connection stays open, so that the client can read the reason.
 func (c *Client) clientFailed(err error) error {
 	if !c.ending.Load() {
 		c.conn.Close()
 	}
-	return fmt.Errorf("writing to the client: %w", err)
+	return fmt.Errorf("%w: %w", ErrClientFailed, err)
 }

@@ -64,6 +64,12 @@ func (s *Server) onShowDialog(f *protocol.Frame) error {
 	s.client.mu.Lock()
 	defer s.client.mu.Unlock()
 	s.client.dialogShown = true
+	return s.onPrompt(f)
+}
+
+// onPrompt relays a packet that the player may take any time to answer.
+func (s *Server) onPrompt(f *protocol.Frame) error {
+	s.prompted.Store(true)
 	return s.client.relay(f)
 }
 

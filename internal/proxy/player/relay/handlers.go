@@ -98,6 +98,7 @@ func (h *packetHandlers) registerServerHandlers(p *protocol.Version) {
 	h.configFromServer.set(config.RegistryData, (*Server).onRegistryData)
 	h.configFromServer.set(config.KnownPacks, (*Server).onKnownPacksRequest)
 	h.configFromServer.set(config.ShowDialog, (*Server).onShowDialog)
+	h.configFromServer.set(config.CodeOfConduct, (*Server).onPrompt)
 
 	h.playFromServer.set(play.Disconnect, (*Server).onDisconnect)
 	h.playFromServer.set(play.StartConfiguration, (*Server).onStartConfiguration)

@@ -108,6 +108,13 @@ func (q *pendingQueries) peek(key query) (querySender, bool) {
 	return q.pending[i].sender, true
 }
 
+// hasFrom reports whether a query of the server is pending.
+func (q *pendingQueries) hasFrom(server *Server) bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return slices.ContainsFunc(q.pending, func(entry pendingQuery) bool { return entry.sender.server == server })
+}
+
 func (q *pendingQueries) find(key query) int {
 	return slices.IndexFunc(q.pending, func(entry pendingQuery) bool { return entry.query == key })
 }

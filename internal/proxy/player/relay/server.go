@@ -43,6 +43,8 @@ type Server struct {
 	// inPlay is true while writeState is the play state. It exists for readers that must not block,
 	// because writeMu may be held for a long time during a write to a stalled server.
 	inPlay atomic.Bool
+	// prompted is set once the server has shown a dialog or its code of conduct in the configuration phase.
+	prompted atomic.Bool
 
 	// The goroutine that runs Read owns these fields.
 	readState     protocol.State // state of the packets from the server
@@ -88,6 +90,9 @@ func (s *Server) HasArrived() bool { return s.joined }
 
 // End returns why the connection ended. Call it only after Read has reported the loss.
 func (s *Server) End() End { return s.end }
+
+// MayAwaitClient reports whether the server lacks a response from the client, or has prompted the player.
+func (s *Server) MayAwaitClient() bool { return s.prompted.Load() || s.client.queries.hasFrom(s) }
 
 // Abandon closes a connection that was never attached, and releases its seat.
 func (s *Server) Abandon() {
