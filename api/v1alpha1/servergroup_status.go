@@ -266,13 +266,23 @@ type ServerGroupStatus struct {
 	LastDecision string `json:"lastDecision,omitempty"`
 
 	// startProblem explains why a Persistent group could not start a world again: its spec is invalid, or
-	// the API server has refused the next pod in a dry run. While it is set, running worlds are not replaced.
+	// the API server has refused the next pod in a dry run. While it is set, running worlds are not replaced,
+	// except as refusedServer describes.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=1024
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Start problem",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text"}
 	StartProblem string `json:"startProblem,omitempty"`
+
+	// refusedServer is the Server whose next pod startProblem is about. Another world may still stop if a
+	// dry run of its own next pod passes. It is unset if startProblem applies to every world.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=253
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Refused server",xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text"}
+	RefusedServer string `json:"refusedServer,omitempty"`
 
 	// decision is the structured form of an Ephemeral group's lastDecision, including why a scale-down
 	// keeps each server. It is updated only when another status field changes, so the reasons

@@ -112,7 +112,7 @@ type Reconciler struct {
 	headrooms syncmap.Map[types.NamespacedName, headroom]
 	// boostRefusals delays the next attempt to write a scheduled boost.
 	boostRefusals syncmap.Map[types.UID, boosting.Refusals]
-	// trials has the latest dry run of each Persistent group.
+	// trials has the reported refusal of each Persistent group, or else its latest dry run.
 	trials syncmap.Map[types.UID, stopcheck.Trial]
 	// consolidation stores, for each group, the timers that delay a consolidation (retiring a
 	// server with few players). They exist only in memory. A new leader restarts them, so a leader
@@ -160,7 +160,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ServerGroup)
 		return ctrl.Result{}, err
 	}
 	decided := observed.mode.decide(in)
-	if in.NextPodProblem = observed.mode.tryNextPod(ctx, decided); in.NextPodProblem != "" {
+	if in.NextPodProblem, in.NextPodPassed = observed.mode.tryNextPod(ctx, decided); in.NextPodProblem != "" {
 		decided = observed.mode.decide(in)
 	}
 	r.recordHeadroom(key, observed.seats, decided.Summary)

@@ -37,7 +37,7 @@ func (e *ephemeral) observe(ctx context.Context) (plan.Input, error) {
 func (e *ephemeral) decide(in plan.Input) plan.Plan { return decidePossible(in, *e.observed) }
 
 // tryNextPod has nothing to ask, because a rollout starts the new server first.
-func (*ephemeral) tryNextPod(context.Context, plan.Plan) string { return "" }
+func (*ephemeral) tryNextPod(context.Context, plan.Plan) (string, []string) { return "", nil }
 
 func (e *ephemeral) act(ctx context.Context, decided *plan.Plan) result.Outcome {
 	if len(decided.ConsolidationTimers) == 0 {

@@ -17,8 +17,9 @@ type mode interface {
 	observe(ctx context.Context) (plan.Input, error)
 	// decide computes the plan. It reads nothing, and changes nothing.
 	decide(in plan.Input) plan.Plan
-	// tryNextPod returns why the plan must not stop a server for its next pod, or "". It changes no object.
-	tryNextPod(ctx context.Context, decided plan.Plan) string
+	// tryNextPod returns why the plan must not stop a server for its next pod, or "", and the servers
+	// that may stop nevertheless. It changes no object.
+	tryNextPod(ctx context.Context, decided plan.Plan) (problem string, passed []string)
 	// act carries out the plan for the Servers, and what else the plan has for this mode.
 	act(ctx context.Context, decided *plan.Plan) result.Outcome
 	// report adds this mode's conditions and fields to a status.

@@ -30,6 +30,8 @@ type persistent struct {
 	backups *worldbackups.State
 	// trialOutcome stops if a dry run has been refused or has failed.
 	trialOutcome result.Outcome
+	// refusedServer is set if the refusal in trialOutcome may apply to this Server only.
+	refusedServer string
 }
 
 func (p *persistent) observe(ctx context.Context) (plan.Input, error) {
@@ -99,8 +101,9 @@ func (p *persistent) report(conditions *status.Conditions, built *v1alpha1.Serve
 	reportResize(conditions, p.group, *p.observed, decided.Worlds.Status)
 	p.worlds.Report(conditions, built, decided, outcome)
 	built.StartProblem = status.EventNote(cmp.Or(p.observed.invalidSpec.Message, p.trialOutcome.Message))
+	built.RefusedServer = p.refusedServer
 	if p.trialOutcome.Err != nil {
-		built.StartProblem = p.group.Status.StartProblem
+		built.StartProblem, built.RefusedServer = p.group.Status.StartProblem, p.group.Status.RefusedServer
 	}
 	built.Backup = p.backups.Report(conditions, decided)
 	conditions.SummarizeGroup(status.GroupProgress{

@@ -5,6 +5,7 @@ package servergroup
 import (
 	"context"
 	"slices"
+	"time"
 
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
@@ -18,47 +19,79 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/stopcheck"
 )
 
+// trialBudget limits the dry runs that follow a refusal. Each may wait for a webhook that is down.
+const trialBudget = 10 * time.Second
+
 // tryNextPod lets a plan stop a world only right after a dry run of that world's next pod has passed.
-func (p *persistent) tryNextPod(ctx context.Context, decided plan.Plan) string {
+// After a refusal, the group's worlds are tried once in each stopcheck.RetryInterval.
+func (p *persistent) tryNextPod(ctx context.Context, decided plan.Plan) (string, []string) {
 	observed := p.observed
 	if observed.Network == nil || observed.invalidSpec.Found() {
-		return ""
+		return "", nil
 	}
 	last, _ := p.r.trials.Get(p.group.UID)
 	if last.Refusal.Found() && last.Holds(observed.podHash, observed.now) && p.runningWorld(last.Server) != nil {
-		return p.waitAfter(last)
+		return p.waitAfter(last), nil
 	}
-	for _, server := range p.worldsToTry(decided, last) {
-		refusal, err := p.try(ctx, server)
-		if err != nil {
-			p.trialOutcome = result.Retry(err)
-			return "the API server has not answered a dry run of the next pod"
+	reported, passed, err := p.tryAll(ctx, p.worldsToTry(decided, last))
+	if err != nil {
+		p.trialOutcome = result.Retry(err)
+		return "the API server has not answered a dry run of the next pod", nil
+	}
+	if reported.Server != "" {
+		p.r.trials.Set(p.group.UID, reported)
+	}
+	if !reported.Refusal.Found() {
+		return "", nil
+	}
+	return p.waitAfter(reported), passed
+}
+
+// tryAll returns the first refusal or else the last trial, and the Servers whose dry runs have passed.
+func (p *persistent) tryAll(ctx context.Context, servers []*v1alpha1.Server) (stopcheck.Trial, []string, error) {
+	var reported stopcheck.Trial
+	var passed []string
+	for _, server := range servers {
+		trial, err := p.try(ctx, server)
+		if err != nil || trial.OfGroup {
+			return trial, nil, err
 		}
-		last = stopcheck.Trial{Server: server.Name, PodHash: observed.podHash, At: observed.now, Refusal: refusal}
-		p.r.trials.Set(p.group.UID, last)
-		if refusal.Found() {
-			return p.waitAfter(last)
+		if !trial.Refusal.Found() {
+			passed = append(passed, server.Name)
+		}
+		if !reported.Refusal.Found() {
+			reported = trial
+		}
+		if reported.Refusal.Found() && p.r.Clock.Since(p.observed.now) > trialBudget {
+			break
 		}
 	}
-	return ""
+	return reported, passed, nil
 }
 
 // waitAfter schedules the next dry run, and returns the refusal's message.
 func (p *persistent) waitAfter(refused stopcheck.Trial) string {
 	p.trialOutcome = result.Wait(refused.At.Add(stopcheck.RetryInterval).Sub(p.observed.now), refused.Refusal.Reason, refused.Refusal.Message)
+	if !refused.OfGroup {
+		p.refusedServer = refused.Server
+	}
 	return refused.Refusal.Message
 }
 
-// worldsToTry returns the Servers whose replacements need a dry run now.
+// worldsToTry returns the Servers whose replacements need a dry run now. A refused one stays the first,
+// so that the status keeps its refusal while other worlds stop.
 func (p *persistent) worldsToTry(decided plan.Plan, last stopcheck.Trial) []*v1alpha1.Server {
-	var stopped []*v1alpha1.Server
+	var servers []*v1alpha1.Server
+	if server := p.runningWorld(last.Server); server != nil && last.Refusal.Found() {
+		servers = append(servers, server)
+	}
 	for _, stop := range slices.Concat(decided.Remove, decided.Retire) {
-		if server := p.runningWorld(stop.Name); server != nil {
-			stopped = append(stopped, server)
+		if server := p.runningWorld(stop.Name); server != nil && !slices.Contains(servers, server) {
+			servers = append(servers, server)
 		}
 	}
-	if len(stopped) > 0 {
-		return stopped
+	if len(servers) > 0 {
+		return servers
 	}
 	if server := p.sampleWorld(last); server != nil {
 		return []*v1alpha1.Server{server}
@@ -97,12 +130,17 @@ func (p *persistent) runningWorld(name string) *v1alpha1.Server {
 	return server
 }
 
-func (p *persistent) try(ctx context.Context, server *v1alpha1.Server) (stopcheck.Problem, error) {
+func (p *persistent) try(ctx context.Context, server *v1alpha1.Server) (stopcheck.Trial, error) {
 	r, observed := p.r, *p.observed
+	trial := stopcheck.Trial{Server: server.Name, PodHash: observed.podHash, At: observed.now, OfGroup: true}
 	next := buildServer(p.group, observed, plan.Creation{Ordinal: server.Spec.Ordinal}, func(int) int { return 0 })
-	refusal, err := stopcheck.Refusal("the next Server "+next.Name, dryrun.AfterStop(dryrun.Create(ctx, r.Client, next), nil))
-	if refusal.Found() || err != nil {
-		return refusal, err
+	var err error
+	trial.Refusal, err = stopcheck.Refusal("the next Server "+next.Name, dryrun.AfterStop(dryrun.Create(ctx, r.Client, next), nil))
+	if trial.Refusal.Found() || err != nil {
+		return trial, err
 	}
-	return stopcheck.Replacement{Network: observed.Network, Group: p.group, Server: server, OperatorImage: r.Image}.Try(ctx, r.Client, r.Live)
+	trial.Refusal, err = stopcheck.Replacement{Network: observed.Network, Group: p.group, Server: server, OperatorImage: r.Image}.Try(ctx, r.Client, r.Live)
+	// A user's dry run says nothing about the manager's permissions.
+	trial.OfGroup = trial.Refusal.Reason == v1alpha1.ReasonPermissionDenied
+	return trial, err
 }

@@ -4116,6 +4116,13 @@ spec:
                 maxItems: 5
                 type: array
                 x-kubernetes-list-type: atomic
+              refusedServer:
+                description: |-
+                  refusedServer is the Server whose next pod startProblem is about. Another world may still stop if a
+                  dry run of its own next pod passes. It is unset if startProblem applies to every world.
+                maxLength: 253
+                minLength: 1
+                type: string
               replicas:
                 description: replicas is the current number of servers.
                 format: int32
@@ -4200,7 +4207,8 @@ spec:
               startProblem:
                 description: |-
                   startProblem explains why a Persistent group could not start a world again: its spec is invalid, or
-                  the API server has refused the next pod in a dry run. While it is set, running worlds are not replaced.
+                  the API server has refused the next pod in a dry run. While it is set, running worlds are not replaced,
+                  except as refusedServer describes.
                 maxLength: 1024
                 minLength: 1
                 type: string

@@ -1168,6 +1168,13 @@ spec:
           first. The games' own error lines are in the ConfigMap spawnery-crashes.
         displayName: Recent crashes
         path: recentCrashes
+      - description: |-
+          refusedServer is the Server whose next pod startProblem is about. Another world may still stop if a
+          dry run of its own next pod passes. It is unset if startProblem applies to every world.
+        displayName: Refused server
+        path: refusedServer
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:text
       - description: replicas is the current number of servers.
         displayName: Servers
         path: replicas
@@ -1187,7 +1194,8 @@ spec:
         path: sleepingReplicas
       - description: |-
           startProblem explains why a Persistent group could not start a world again: its spec is invalid, or
-          the API server has refused the next pod in a dry run. While it is set, running worlds are not replaced.
+          the API server has refused the next pod in a dry run. While it is set, running worlds are not replaced,
+          except as refusedServer describes.
         displayName: Start problem
         path: startProblem
         x-descriptors:

@@ -24,18 +24,18 @@ func AddForceFlag(cmd *cobra.Command, force *bool) {
 // ProspectOf reads whether the world of a Server could come back after a stop.
 func ProspectOf(ctx context.Context, c client.Client, server *v1alpha1.Server) (ordinals.Prospect, error) {
 	return stopcheck.Observer{Client: c, Live: c, Try: func(ctx context.Context, next stopcheck.Replacement) (stopcheck.Problem, error) {
-		return tryAsUser(ctx, c, next), nil
+		return tryAsUser(ctx, c, next)
 	}}.Observe(ctx, server)
 }
 
 // tryAsUser submits the next pod with the user's credentials. Without an answer about the pod, as for a
 // user who may not create pods, only the manager's report counts.
-func tryAsUser(ctx context.Context, c client.Client, next stopcheck.Replacement) stopcheck.Problem {
+func tryAsUser(ctx context.Context, c client.Client, next stopcheck.Replacement) (stopcheck.Problem, error) {
 	refusal, err := next.Try(ctx, c, c)
 	if err != nil || refusal.Reason == v1alpha1.ReasonPermissionDenied {
-		return stopcheck.Problem{}
+		return stopcheck.Problem{}, stopcheck.ErrNoAnswer
 	}
-	return refusal
+	return refusal, nil
 }
 
 // CheckStop refuses a command that would lose, damage or strand the world of a Server.

@@ -51,6 +51,8 @@ type Input struct {
 	InvalidSpec string
 	// NextPodProblem explains why the API server may not accept the next pod of a running world.
 	NextPodProblem string
+	// NextPodPassed names the servers to which NextPodProblem does not apply.
+	NextPodPassed []string
 	// Stranded names the servers of an ephemeral group that are on leaving nodes and for which no
 	// node could run a replacement. Standby names the servers that have naming.AnnotationStandby.
 	Stranded, Standby []string
@@ -216,6 +218,7 @@ func (p *Plan) planPersistent(in Input) {
 		Startup:        time.Duration(in.Group.Spec.StartupDeadlineSeconds) * time.Second,
 		InvalidSpec:    in.InvalidSpec,
 		NextPodProblem: in.NextPodProblem,
+		NextPodPassed:  in.NextPodPassed,
 		Claims:         in.Claims,
 		Deferral:       DeferralOf(in.Group),
 		Backups:        p.planBackups(in),

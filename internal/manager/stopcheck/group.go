@@ -24,6 +24,8 @@ type GroupState struct {
 
 	// network is nil unless it is accepted and the caller may read it.
 	network *v1alpha1.Network
+	// podRefusal is the manager's report about the next pod of status.refusedServer.
+	podRefusal string
 }
 
 // ObserveGroup repeats the checks of the group's controller. The group's status adds what only the
@@ -33,11 +35,14 @@ func (o Observer) ObserveGroup(ctx context.Context, group *v1alpha1.ServerGroup)
 	if problem := NetworkProblem(group, network); problem.Found() && !apierrors.IsForbidden(err) {
 		return GroupState{Problem: problem.Message, Frozen: true}, err
 	}
-	var reported string
+	var reported, podRefusal string
 	if ptr.Deref(group.Status.ObservedGeneration, 0) >= group.Generation {
 		reported = group.Status.StartProblem
 	}
+	if group.Status.RefusedServer != "" {
+		reported, podRefusal = "", reported
+	}
 	inEffect, hold := joinable.ApplyHolds(group)
 	spec := Spec{Group: inEffect, Allowed: group.Status.AllowedVersion, VersionHold: cmp.Or(reported, hold.Message)}
-	return GroupState{Problem: cmp.Or(spec.Problem().Message, reported), network: network.Network}, nil
+	return GroupState{Problem: cmp.Or(spec.Problem().Message, reported), network: network.Network, podRefusal: podRefusal}, nil
 }

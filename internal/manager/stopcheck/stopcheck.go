@@ -27,6 +27,9 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
+// ErrNoAnswer is returned by an Observer's Try to leave the decision to the manager's last dry run.
+var ErrNoAnswer = errors.New("the dry run says nothing about the pod")
+
 // Observer reads the objects. It skips what the caller may not read.
 type Observer struct {
 	// Client may be a cache, and Live must not be.
@@ -66,14 +69,25 @@ func (o Observer) read(ctx context.Context, server *v1alpha1.Server) (*world, er
 }
 
 // readGroup checks that the group would create the next pod, and that the API server would accept it.
+// The refusal of another world's pod counts only if this world's own dry run gives no answer.
 func (o Observer) readGroup(ctx context.Context, w *world) error {
 	var err error
-	if w.state, err = o.ObserveGroup(ctx, w.group); err != nil || w.state.Problem != "" || w.state.network == nil || w.pod == nil || o.Try == nil {
+	if w.state, err = o.ObserveGroup(ctx, w.group); err != nil || w.state.Problem != "" {
 		return err
 	}
+	w.refusal = w.state.podRefusal
+	isRefused := w.refusal != "" && w.group.Status.RefusedServer == w.server.Name
+	if isRefused || w.state.network == nil || w.pod == nil || o.Try == nil {
+		return nil
+	}
 	group, _ := joinable.Recorded(w.group)
-	w.refusal, err = o.Try(ctx, Replacement{Network: w.state.network, Group: group.ServerGroup, Server: w.server})
-	return err
+	switch own, err := o.Try(ctx, Replacement{Network: w.state.network, Group: group.ServerGroup, Server: w.server}); {
+	case err == nil:
+		w.refusal = own.Message
+	case !errors.Is(err, ErrNoAnswer):
+		return err
+	}
+	return nil
 }
 
 // readNext checks the claim and the node that the world's next pod needs.

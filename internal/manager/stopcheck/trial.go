@@ -32,6 +32,8 @@ type Trial struct {
 	Server, PodHash string
 	At              time.Time
 	Refusal         Problem
+	// OfGroup is true for a refusal that a dry run of another world's pod cannot disprove.
+	OfGroup bool
 }
 
 // Holds reports whether the result is recent, and about the spec with podHash.

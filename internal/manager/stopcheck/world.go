@@ -28,8 +28,8 @@ type world struct {
 	problem claims.Problem
 	node    model.NodeState
 	state   GroupState
-	// refusal is the result of a dry run of the next pod.
-	refusal Problem
+	// refusal explains why the API server would refuse the next pod, or is empty.
+	refusal string
 }
 
 // IsWanted reports whether the owner expects the world with an ordinal back after a stop.
@@ -50,7 +50,7 @@ func (w *world) prospect() ordinals.Prospect {
 		return prospect
 	}
 	group, _ := joinable.Recorded(w.group)
-	prospect.InvalidSpec = cmp.Or(w.state.Problem, w.refusal.Message)
+	prospect.InvalidSpec = cmp.Or(w.state.Problem, w.refusal)
 	prospect.Downgrade = joinable.PredictDowngrade(group.ServerGroup, w.server, w.pod)
 	prospect.PartlyPublic = !w.group.HasPrivateWorlds() &&
 		slices.ContainsFunc(w.group.Status.Worlds, func(world v1alpha1.WorldStatus) bool { return world.Title != "" })

@@ -37,11 +37,13 @@ type dryRuns struct {
 
 	count  int
 	answer error
+	// only limits answer to the pod with this name, unless it is empty.
+	only string
 }
 
 func (d *dryRuns) Create(ctx context.Context, object client.Object, options ...client.CreateOption) error {
 	if _, isPod := object.(*corev1.Pod); isPod && slices.Contains(options, client.CreateOption(client.DryRunAll)) {
-		if d.count++; d.answer != nil {
+		if d.count++; d.answer != nil && (d.only == "" || d.only == object.GetName()) {
 			return d.answer
 		}
 	}
@@ -69,12 +71,20 @@ func requestMemory(size string) func(*v1alpha1.ServerGroupSpec) {
 	}
 }
 
-func freezeWorld() {
+// fillQuotaOfTwoWorlds leaves no room beside a world with 1Gi, a world with 2Gi, and their agents.
+func fillQuotaOfTwoWorlds() {
+	GinkgoHelper()
+	full := corev1.ResourceList{corev1.ResourcePods: *quantity("2"), corev1.ResourceRequestsMemory: *quantity("3500Mi")}
+	f.admission.createQuota("full", full, full)
+	f.admission.waitForRefusal(newProbePod(), "quota")
+}
+
+func freezeWorld(name string) {
 	GinkgoHelper()
 	report := hungGameReport()
 	report.SilentSeconds = 300
-	f.agents.sendSampledAt(checkedWorld, report, f.clock.Now().Add(-time.Minute))
-	f.markPodNotReady(checkedWorld)
+	f.agents.sendSampledAt(name, report, f.clock.Now().Add(-time.Minute))
+	f.markPodNotReady(name)
 }
 
 var _ = Describe("The dry run before a world stops", Label("servergroup", "server"), func() {
@@ -170,6 +180,63 @@ var _ = Describe("The dry run before a world stops", Label("servergroup", "serve
 		Expect(strings.HasPrefix(accepted(), "False QuotaExceeded")).To(Equal(!fits), accepted())
 	}, Entry("for a smaller pod", "1000Mi", true), Entry("for a larger pod", "1100Mi", false))
 
+	DescribeTable("does not hold the other worlds of the group", func(refuse func()) {
+		const other = "survival-1"
+		restartOther := func(c client.Client) error {
+			return worlds.CheckStop(f.ctx, c, get[v1alpha1.Server](other), ordinals.ForRestartCommand)
+		}
+		f.reportAndReconcile(checkedWorld, 1)
+		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) {
+			spec.Replicas, spec.DeferUpdate.Until, spec.Sleep.AfterSeconds = new(int32(2)), v1alpha1.UntilEmpty, 600
+			requestMemory("2Gi")(spec)
+		})
+		f.startServer(other, 0)
+		refuse()
+		reportAfter := func(step time.Duration) {
+			f.clock.Step(step)
+			f.reportAndReconcile(checkedWorld, 0)
+			f.reportAndReconcile(other, 0)
+			f.reconcileUntilStable(serverGroupKind, "survival")
+		}
+		reportAfter(time.Second)
+		reportAfter(5 * time.Minute)
+		Expect(accepted()).To(MatchRegexp("^False .*next pod of survival-0"))
+
+		By("letting commands restart or start another world")
+		Expect(checkRestart(f.Client)).To(MatchError(ContainSubstring("next pod of survival-0")))
+		Expect(restartOther(f.Client)).To(Succeed())
+		Expect(restartOther(withoutPodCreation())).To(MatchError(ContainSubstring("next pod of survival-0")))
+		Expect(stopcheck.Observer{Client: f.Client}.ObserveGroup(f.ctx, get[v1alpha1.ServerGroup]("survival"))).To(HaveField("Problem", ""))
+
+		By("letting it sleep")
+		reportAfter(10 * time.Minute)
+		Expect(f.get.retireReason(other)).To(BeEquivalentTo(v1alpha1.RetireSleep))
+		Expect(f.get.retireReason(checkedWorld)).To(BeEmpty())
+		Expect(f.isDeleted(serverKind, checkedWorld)).To(BeFalse())
+		Expect(f.get.groupStatus("survival").RefusedServer).To(Equal(checkedWorld))
+	},
+		Entry("if a quota has room for one larger pod only", fillQuotaOfTwoWorlds),
+		Entry("if a webhook denies one pod", func() {
+			runs.only, runs.answer = checkedWorld, apierrors.NewBadRequest(`admission webhook "a.example.com" denied the request: no`)
+		}),
+	)
+
+	It("does not keep the frozen game of a world that fits a quota", func() {
+		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.Replicas = new(int32(2)) })
+		f.startServer("survival-1", 0)
+		f.editSurvival(requestMemory("2Gi"))
+		Expect(f.get.terminatingServers()).To(ConsistOf("survival-1"))
+		f.forceDelete(get[v1alpha1.Server]("survival-1"))
+		f.kubelet.removePod("survival-1")
+		f.reconcileUntilStable(serverGroupKind, "survival")
+		f.startServer("survival-1", 0)
+		fillQuotaOfTwoWorlds()
+		after(time.Second)
+		Expect(accepted()).To(MatchRegexp("^False QuotaExceeded: .*next pod of survival-0"))
+		freezeWorld("survival-1")
+		Expect(f.isDeleted(&corev1.Pod{}, "survival-1")).To(BeTrue())
+	})
+
 	It("does not count a webhook that cannot do dry runs", func() {
 		runs.answer = apierrors.NewBadRequest(`admission webhook "old.example.com" does not support dry run`)
 		f.changeSurvivalImage()
@@ -203,10 +270,10 @@ var _ = Describe("The dry run before a world stops", Label("servergroup", "serve
 	It("protects the world from a policy that is newer than its pod", func() {
 		f.admission.limitPodMemory()
 		Expect(checkRestart(f.Client)).To(MatchError(ContainSubstring("maximum memory usage")))
-		freezeWorld()
+		freezeWorld(checkedWorld)
 		Expect(runs.count).To(Equal(1))
 		f.clock.Step(10 * time.Minute)
-		freezeWorld()
+		freezeWorld(checkedWorld)
 		Expect(f.get.serverCondition(checkedWorld, "Ready")).To(MatchRegexp("Its pod is not replaced.*maximum memory usage"))
 		Expect(f.isDeleted(&corev1.Pod{}, checkedWorld)).To(BeFalse())
 	})
@@ -342,7 +409,7 @@ var _ = Describe("A command in a group that is not Accepted", Label("servergroup
 		start(exposeGame)
 		closeExposedService()
 		f.reconcileAndExpect(serverGroupKind, "survival", "Accepted", "False ConfirmationRequired")
-		freezeWorld()
+		freezeWorld(checkedWorld)
 		Expect(f.isDeleted(&corev1.Pod{}, checkedWorld)).To(BeTrue())
 	})
 })

@@ -2062,6 +2062,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.Crash
           elementRelationship: atomic
+    - name: refusedServer
+      type:
+        scalar: string
     - name: replicas
       type:
         scalar: numeric

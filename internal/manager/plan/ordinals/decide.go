@@ -38,11 +38,13 @@ type Input struct {
 	// NextPodProblem explains why the API server may not accept the next pod of a running world. Missing
 	// Servers are still created, because they have nothing to lose.
 	NextPodProblem string
-	Claims         Claims
-	Deferral       Deferral
-	Backups        Backups
-	Schedule       Schedule
-	Worlds         Worlds
+	// NextPodPassed names the servers to which NextPodProblem does not apply.
+	NextPodPassed []string
+	Claims        Claims
+	Deferral      Deferral
+	Backups       Backups
+	Schedule      Schedule
+	Worlds        Worlds
 
 	// resting has the ordinals below Replicas that need no server, because their world sleeps or is stopped.
 	resting map[int]bool

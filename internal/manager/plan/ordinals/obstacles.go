@@ -57,7 +57,9 @@ var checks = [...]struct {
 		return when(in.Gate.State() == model.GateGivenUp,
 			"too many starts have failed, and no server is created until you edit the group or change its "+v1alpha1.AnnotationRetry+" annotation")
 	}},
-	{specInvalid, func(in *Input, _ *model.Server) string { return cmp.Or(in.InvalidSpec, in.NextPodProblem) }},
+	{specInvalid, func(in *Input, s *model.Server) string {
+		return cmp.Or(in.InvalidSpec, when(!slices.Contains(in.NextPodPassed, s.Name), in.NextPodProblem))
+	}},
 	{otherStarting, findOtherStarting},
 	{specUnproven, findSpecUnproven},
 	{specUntested, findSpecUntested},

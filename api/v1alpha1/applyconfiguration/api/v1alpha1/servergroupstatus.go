@@ -107,8 +107,12 @@ type ServerGroupStatusApplyConfiguration struct {
 	// is based on. It is updated when the decision changes.
 	LastDecision *string `json:"lastDecision,omitempty"`
 	// startProblem explains why a Persistent group could not start a world again: its spec is invalid, or
-	// the API server has refused the next pod in a dry run. While it is set, running worlds are not replaced.
+	// the API server has refused the next pod in a dry run. While it is set, running worlds are not replaced,
+	// except as refusedServer describes.
 	StartProblem *string `json:"startProblem,omitempty"`
+	// refusedServer is the Server whose next pod startProblem is about. Another world may still stop if a
+	// dry run of its own next pod passes. It is unset if startProblem applies to every world.
+	RefusedServer *string `json:"refusedServer,omitempty"`
 	// decision is the structured form of an Ephemeral group's lastDecision, including why a scale-down
 	// keeps each server. It is updated only when another status field changes, so the reasons
 	// CountUnknown, Occupied, Consolidating and Stabilizing can lag behind the status of a Server.
@@ -423,6 +427,14 @@ func (b *ServerGroupStatusApplyConfiguration) WithLastDecision(value string) *Se
 // If called multiple times, the StartProblem field is set to the value of the last call.
 func (b *ServerGroupStatusApplyConfiguration) WithStartProblem(value string) *ServerGroupStatusApplyConfiguration {
 	b.StartProblem = &value
+	return b
+}
+
+// WithRefusedServer sets the RefusedServer field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the RefusedServer field is set to the value of the last call.
+func (b *ServerGroupStatusApplyConfiguration) WithRefusedServer(value string) *ServerGroupStatusApplyConfiguration {
+	b.RefusedServer = &value
 	return b
 }
 
