@@ -45,7 +45,7 @@ func (r *Reconciler) submitNextPod(ctx context.Context, observed observation) er
 	if err != nil {
 		return err
 	}
-	return dryrun.AfterStop(dryrun.Create(ctx, r.Client, next), old)
+	return dryrun.NextPod(ctx, r.Client, next, old)
 }
 
 // act applies the plan. A policy that cannot be written is reported and does not block the pod.

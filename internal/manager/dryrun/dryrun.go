@@ -35,6 +35,27 @@ func Create(ctx context.Context, c client.Writer, object client.Object) error {
 // ServerPod submits the pod of a server. Like the real request, it tries again without user IDs if
 // OpenShift refuses them.
 func ServerPod(ctx context.Context, c client.Writer, inputs podspec.Inputs, runtime podspec.Runtime) error {
+	return submitServerPod(inputs, runtime, func(pod *corev1.Pod) error { return Create(ctx, c, pod) })
+}
+
+// NextServerPod is ServerPod for a pod that replaces old. See NextPod.
+func NextServerPod(ctx context.Context, c client.Writer, inputs podspec.Inputs, runtime podspec.Runtime, old *corev1.Pod) error {
+	return submitServerPod(inputs, runtime, func(pod *corev1.Pod) error { return NextPod(ctx, c, pod, old) })
+}
+
+// NextPod submits a pod, and returns the error that remains when old is gone. old may be nil.
+func NextPod(ctx context.Context, c client.Writer, next, old *corev1.Pod) error {
+	err := Create(ctx, c, next.DeepCopy())
+	if old != nil && fitsQuotaWithout(err, old) {
+		// If the same pod passes in the scopes of the old one, the full quota does not count the old one.
+		if probe, differs := inScopesOf(old, next); differs && Create(ctx, c, probe) == nil {
+			return err
+		}
+	}
+	return AfterStop(err, old)
+}
+
+func submitServerPod(inputs podspec.Inputs, runtime podspec.Runtime, submit func(*corev1.Pod) error) error {
 	runtime.StopToken = stopToken
 	pod, err := podspec.BuildServerPod(inputs, runtime)
 	if err != nil {
@@ -43,10 +64,10 @@ func ServerPod(ctx context.Context, c client.Writer, inputs podspec.Inputs, runt
 	if runtime.Server.UID == "" {
 		pod.OwnerReferences = nil
 	}
-	err = Create(ctx, c, pod.DeepCopy())
+	err = submit(pod.DeepCopy())
 	if podspec.IsSCCRefusal(err) {
 		if withoutIDs, ok := podspec.WithoutDefaultIDs(inputs, pod); ok {
-			return Create(ctx, c, withoutIDs)
+			return submit(withoutIDs)
 		}
 	}
 	return err

@@ -36,6 +36,8 @@ func TestWhichErrorsAreRefusalsAfterTheStop(t *testing.T) {
 		"the new pod is too large":          {quota("pods=1,requests.memory=1089Mi", "pods=1,requests.memory=4Gi", "pods=1,requests.memory=4Gi"), true},
 		"the same limit":                    {quota("limits.memory=2Gi", "limits.memory=2Gi", "limits.memory=3Gi"), false},
 		"a resource that the old pod lacks": {quota("requests.nvidia.com/gpu=1", "requests.nvidia.com/gpu=1", "requests.nvidia.com/gpu=1"), true},
+		"a quota that counts no pod":        {quota("pods=1", "pods=0", "pods=0"), true},
+		"a quota that counts a smaller pod": {quota("memory=1Gi", "memory=512Mi", "memory=1Gi"), true},
 		"a quota requires limits":           {forbidden("failed quota: small: must specify limits.cpu"), true},
 		"a webhook without dry runs":        {apierrors.NewBadRequest(`admission webhook "a.example.com" does not support dry run`), false},
 		"a webhook denies":                  {apierrors.NewBadRequest(`admission webhook "a.example.com" denied the request: no`), true},

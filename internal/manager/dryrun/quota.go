@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
 	resourcehelper "k8s.io/component-helpers/resource"
@@ -30,12 +31,23 @@ func fitsQuotaWithout(err error, old *corev1.Pod) bool {
 	used, limited := parseAmounts(match[2]), parseAmounts(match[3])
 	for name, needed := range parseAmounts(match[1]) {
 		needed.Add(used[name])
-		needed.Sub(usageOf(old, name))
+		// A quota that has counted less than the old pod uses does not count that pod.
+		if freed := usageOf(old, name); freed.Cmp(used[name]) <= 0 {
+			needed.Sub(freed)
+		}
 		if needed.Cmp(limited[name]) > 0 {
 			return false
 		}
 	}
 	return true
+}
+
+// inScopesOf returns next with the priority class and the affinity of old, and whether that changes it.
+// A quota's scopes can select pods by both (kubernetes/kubernetes, pkg/quota/v1/evaluator/core/pods.go).
+func inScopesOf(old, next *corev1.Pod) (*corev1.Pod, bool) {
+	probe := next.DeepCopy()
+	probe.Spec.PriorityClassName, probe.Spec.Affinity = old.Spec.PriorityClassName, old.Spec.Affinity.DeepCopy()
+	return probe, !equality.Semantic.DeepEqual(probe.Spec, next.Spec)
 }
 
 func parseAmounts(list string) map[string]resource.Quantity {

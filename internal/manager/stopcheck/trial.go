@@ -58,10 +58,10 @@ func (r Replacement) Try(ctx context.Context, c client.Writer, live client.Reade
 	if old == nil {
 		return Problem{}, err
 	}
-	err = dryrun.ServerPod(ctx, c, podspec.ResolveServer(r.Network.DeepCopy(), r.Group.DeepCopy()), podspec.Runtime{
+	err = dryrun.NextServerPod(ctx, c, podspec.ResolveServer(r.Network.DeepCopy(), r.Group.DeepCopy()), podspec.Runtime{
 		Server: r.Server, OperatorImage: cmp.Or(r.OperatorImage, agentImage(old)), ExistingClaim: podspec.ExistingClaimOf(r.Group, r.Server.Spec.Ordinal),
-	})
-	return Refusal("the next pod of "+r.Server.Name, dryrun.AfterStop(err, old))
+	}, old)
+	return Refusal("the next pod of "+r.Server.Name, err)
 }
 
 func agentImage(pod *corev1.Pod) string {

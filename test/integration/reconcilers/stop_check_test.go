@@ -180,6 +180,31 @@ var _ = Describe("The dry run before a world stops", Label("servergroup", "serve
 		Expect(strings.HasPrefix(accepted(), "False QuotaExceeded")).To(Equal(!fits), accepted())
 	}, Entry("for a smaller pod", "1000Mi", true), Entry("for a larger pod", "1100Mi", false))
 
+	DescribeTable("frees no room in a quota that does not count the old pod", func(pods string, scoped bool) {
+		const class = "system-cluster-critical"
+		full := corev1.ResourceList{corev1.ResourcePods: *quantity(pods)}
+		quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Name: "full"}, Spec: corev1.ResourceQuotaSpec{Hard: full}}
+		if scoped {
+			quota.Spec.ScopeSelector = &corev1.ScopeSelector{MatchExpressions: []corev1.ScopedResourceSelectorRequirement{{
+				ScopeName: corev1.ResourceQuotaScopePriorityClass, Operator: corev1.ScopeSelectorOpIn, Values: []string{class},
+			}}}
+		}
+		f.create(quota)
+		quota.Status.Hard, quota.Status.Used = full, full
+		Expect(f.Client.Status().Update(f.ctx, quota)).To(Succeed())
+		probe := newProbePod()
+		probe.Spec.PriorityClassName = class
+		f.admission.waitForRefusal(probe, "exceeded quota")
+
+		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.Scheduling = &v1alpha1.Scheduling{PriorityClassName: class} })
+		Expect(f.isDeleted(serverKind, checkedWorld)).To(Equal(!scoped), accepted())
+		Expect(strings.HasPrefix(accepted(), "False QuotaExceeded")).To(Equal(scoped), accepted())
+	},
+		Entry("if the new priority class allows no pod", "0", true),
+		Entry("if another pod fills the quota of that class", "1", true),
+		Entry("but frees it in a quota for every class", "1", false),
+	)
+
 	DescribeTable("does not hold the other worlds of the group", func(refuse func()) {
 		const other = "survival-1"
 		restartOther := func(c client.Client) error {
