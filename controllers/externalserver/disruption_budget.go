@@ -30,7 +30,8 @@ func (r *Reconciler) protect(ctx context.Context, observed observation) result.O
 	case pod != nil, observed.Network == nil, observed.rival.Holds:
 		return result.Continue()
 	}
-	if adoption := r.adoptBudget(ctx, external); adoption.Stops() {
+	adoption := r.adoptBudget(ctx, external)
+	if adoption.Stops() {
 		return adoption
 	}
 	due, err := r.budgets.Reconcile(ctx, r.clients(), pdb.Group{
@@ -41,9 +42,9 @@ func (r *Reconciler) protect(ctx context.Context, observed observation) result.O
 		},
 	}, observed.now)
 	if err == nil && due > 0 {
-		return result.Wait(due, "", "")
+		return result.Join(result.Wait(due, "", ""), adoption)
 	}
-	return kube.OutcomeOfWrite(err, v1alpha1.ReasonPodRefused)
+	return result.Join(kube.OutcomeOfWrite(err, v1alpha1.ReasonPodRefused), adoption)
 }
 
 // The admission plugin OwnerReferencesPermissionEnforcement requires delete on an object whose owner

@@ -124,7 +124,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ProxyGroup) 
 		r.sizes.Delete(group.UID)
 		return ctrl.Result{}, nil
 	}
-	if adoption := r.adopt(ctx, group); adoption.Stops() {
+	adoption := r.adopt(ctx, group)
+	if adoption.Stops() {
 		return adoption.Result(0), adoption.Err
 	}
 	observed, err := r.observe(ctx, group)
@@ -139,7 +140,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ProxyGroup) 
 	} else {
 		r.sizes.Delete(group.UID)
 	}
-	outcome := result.Join(r.act(ctx, group, observed, decided), r.protect(ctx, group, observed, decided))
+	outcome := result.Join(r.act(ctx, group, observed, decided), r.protect(ctx, group, observed, decided), adoption)
 	due, err := r.report(ctx, group, observed, decided, outcome)
 	if err != nil {
 		return ctrl.Result{}, err

@@ -37,7 +37,7 @@ func (r *Reconciler) adoptPod(ctx context.Context, server *v1alpha1.Server, obse
 	case apierrors.IsConflict(err):
 		return result.Wait(result.StaleCacheDelay, "", "")
 	case err != nil:
-		return result.Retry(err)
+		return result.ContinueAfter(err)
 	}
 	return adopter.Adopt(ctx, observed.conflictingPod)
 }
@@ -58,9 +58,13 @@ func (r *Reconciler) copyPodHash(ctx context.Context, server *v1alpha1.Server, p
 	if server.Spec.PodHash == hash && server.Spec.ClaimName == claim {
 		return nil
 	}
-	patch := client.MergeFromWithOptions(server.DeepCopy(), client.MergeFromWithOptimisticLock{})
-	server.Spec.PodHash, server.Spec.ClaimName = hash, claim
-	return kube.Wrap(r.Client.Patch(ctx, server, patch, fieldOwner), "copy the digest of pod %s to podHash", pod.Name)
+	updated := server.DeepCopy()
+	updated.Spec.PodHash, updated.Spec.ClaimName = hash, claim
+	if err := r.Client.Patch(ctx, updated, client.MergeFromWithOptions(server, client.MergeFromWithOptimisticLock{}), fieldOwner); err != nil {
+		return kube.Wrap(err, "copy the digest of pod %s to podHash", pod.Name)
+	}
+	*server = *updated
+	return nil
 }
 
 // assumeRegistered marks a Server as registered in the past if the pod that it has just adopted is

@@ -141,13 +141,14 @@ func (r *Reconciler) Reconcile(ctx context.Context, server *v1alpha1.Server) (ct
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	if adoption := r.adoptPod(ctx, server, observed); adoption.Stops() {
+	adoption := r.adoptPod(ctx, server, observed)
+	if adoption.Stops() {
 		return adoption.Result(0), adoption.Err
 	}
 	lifecycle := r.buildLifecycle(observed)
 	decision := phase.Decide(lifecycle.Input(server))
 	rs := &reconcileState{server: server, observed: observed, lifecycle: lifecycle, decision: decision}
-	outcome := result.Run(ctx, rs, r.steps())
+	outcome := result.Join(result.Run(ctx, rs, r.steps()), adoption)
 	if rs.released {
 		r.writes.forget(server.UID)
 		r.failing.Forget(server.UID)

@@ -143,7 +143,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ServerGroup)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	if adoption := r.adopt(ctx, group, servers); adoption.Stops() {
+	adoption := r.adopt(ctx, group, servers)
+	if adoption.Stops() {
 		return adoption.Result(0), adoption.Err
 	}
 	observed, err := r.observe(ctx, group, servers)
@@ -171,7 +172,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ServerGroup)
 	exposer := exposure.Reconciler{Clients: r.clients(), Manager: r.Manager}
 	policyOutcome := exposer.Policy(ctx, group, observed.Network, observed.pods)
 	outcome := result.Join(observed.mode.act(ctx, &decided), policyOutcome, r.protect(ctx, group, observed), exposer.Service(ctx, group, observed.Network),
-		exposer.Direct(ctx, exposure.Members{Now: observed.now, Group: observed.exposed(), Network: observed.Network, Pods: observed.pods}))
+		exposer.Direct(ctx, exposure.Members{Now: observed.now, Group: observed.exposed(), Network: observed.Network, Pods: observed.pods}), adoption)
 	due, err := r.report(ctx, group, observed, decided, outcome)
 	if err != nil {
 		return ctrl.Result{}, err

@@ -13,7 +13,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/kube/rejection"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
@@ -46,8 +45,8 @@ func (a Adopter) FindFormerChildren(ctx context.Context, children map[client.Obj
 
 // Adopt adds the owner reference to each child that is not being deleted. The outcome stops the
 // reconcile until the cache shows the references, so that the owner does not replace what it has
-// just adopted. If the API server refuses an adoption, the reconcile continues and treats that
-// child as a foreign object.
+// just adopted. If an adoption fails, the outcome carries the error, and the reconcile continues and
+// treats that child as a foreign object.
 func (a Adopter) Adopt(ctx context.Context, children ...client.Object) result.Outcome {
 	children = slices.DeleteFunc(children, func(child client.Object) bool { return child.GetDeletionTimestamp() != nil })
 	if len(children) == 0 {
@@ -61,15 +60,12 @@ func (a Adopter) Adopt(ctx context.Context, children ...client.Object) result.Ou
 	}
 	outcome := result.Continue()
 	for _, child := range children {
-		logger := ctrl.LoggerFrom(ctx).WithValues("type", kindOf(child), "object", child.GetName())
 		switch err := a.addReference(ctx, child); {
 		case err == nil:
-			logger.Info("Adopted an object that had no owner")
-		case rejection.Reason(err) != "":
-			logger.Error(err, "Could not adopt an object that has no owner")
-			continue
+			ctrl.LoggerFrom(ctx).Info("Adopted an object that had no owner", "type", kindOf(child), "object", child.GetName())
 		case IgnoreStale(err) != nil:
-			outcome = result.Join(outcome, result.Retry(fmt.Errorf("adopt %s %s: %w", kindOf(child), child.GetName(), err)))
+			outcome = result.Join(outcome, result.ContinueAfter(fmt.Errorf("adopt %s %s: %w", kindOf(child), child.GetName(), err)))
+			continue
 		}
 		outcome = result.Join(outcome, waitForCache)
 	}

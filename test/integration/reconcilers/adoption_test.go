@@ -5,18 +5,21 @@
 package reconcilers
 
 import (
+	"errors"
 	"reflect"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/status"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
@@ -112,6 +115,45 @@ var _ = Describe("An object without an owner", Label("adoption"), func() {
 			HaveField("OwnerReferences", ConsistOf(podspec.ControlledBy(podspec.KindServerGroup, get[v1alpha1.ServerGroup]("hub")))),
 			HaveField("Finalizers", ConsistOf(v1alpha1.FinalizerDrain))))
 	})
+
+	DescribeTable("is reported if its adoption keeps failing", func(kind client.Object, name string, failure error, orphan func()) {
+		synced := func() string {
+			object := kind.DeepCopyObject().(client.Object)
+			Expect(f.Client.Get(f.ctx, f.key(name), object)).To(Succeed())
+			return formatCondition(conditionsOf(object), "Synced")
+		}
+		orphan()
+		f.cache.Client = failingClient{f.Client, func() error { return failure }}
+		for range 2 {
+			Expect(f.tryReconcile(kind, name)).Error().To(MatchError(failure))
+			f.clock.Step(status.WritePatience)
+		}
+		Expect(synced()).To(And(HavePrefix("False WriteFailing"), MatchRegexp("adopt |copy the digest"), ContainSubstring(failure.Error())))
+
+		f.cache.Client = f.Client
+		f.reconcile(kind, name)
+		f.reconcileUntilStable(kind, name)
+		Expect(synced()).To(BeEmpty())
+	},
+		Entry("for a ServerGroup, if a webhook denies it", serverGroupKind, "survival", apierrors.NewBadRequest("admission webhook denied the request"), func() {
+			f.createPersistentGroup()
+			edit("survival-0", func(s *v1alpha1.Server) { s.OwnerReferences = nil })
+		}),
+		Entry("for a ProxyGroup, if a webhook is down", proxyGroupKind, "front", apierrors.NewInternalError(errors.New("failed calling webhook")), func() {
+			f.startProxies(1)
+			edit("front-proxy", func(s *corev1.Service) { s.OwnerReferences = nil })
+		}),
+		Entry("for a Server, if a policy forbids it", serverKind, "survival-0", apierrors.NewForbidden(corev1.Resource("pods"), "survival-0", errors.New("no")), func() {
+			f.createPersistentGroup()
+			f.startServer("survival-0", 0)
+			edit("survival-0", func(p *corev1.Pod) { p.OwnerReferences = nil })
+		}),
+		Entry("for a Server that cannot record the pod's digest", serverKind, "survival-0", apierrors.NewBadRequest("admission webhook denied the request"), func() {
+			f.createPersistentGroup()
+			restorePod("survival-0", func(p *corev1.Pod) { p.Annotations[naming.AnnotationPodHash] = "older" })
+			f.reconcileUntilStable(serverGroupKind, "survival")
+		}),
+	)
 
 	It("is not adopted by a deleted group that the cache still shows", func() {
 		name := f.startEmptyHub(1)[0]

@@ -40,6 +40,10 @@ type Outcome struct {
 // Continue returns an outcome that runs the next step.
 func Continue() Outcome { return Outcome{Kind: KindContinue} }
 
+// ContinueAfter returns an outcome for a failed write that must not stop the reconcile. The caller joins
+// it with the final outcome, so that the error is reported and the write is retried.
+func ContinueAfter(err error) Outcome { return Outcome{Kind: KindContinue, Err: err} }
+
 // Wait returns an outcome that requeues the object after the given delay.
 func Wait(after time.Duration, reason, message string) Outcome {
 	return Outcome{Kind: KindWait, After: after, Reason: reason, Message: message}
