@@ -53,6 +53,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, backup *v1alpha1.Backup) (ct
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	case observed == nil:
 		return ctrl.Result{RequeueAfter: backuprun.PollInterval}, nil
+	case observed.annotateErr != nil && !observed.Started():
+		decision, err := backuprun.BlockAfter(observed.annotateErr)
+		return r.Report(ctx, observed.Observation, observed.Claim, backuprun.Outcome{Decision: observed.LimitWait(decision), Err: err})
 	}
 	decision := decide(observed)
 	lock := r.Lock(observed.Observation, decision)
@@ -80,12 +83,18 @@ func (r *Reconciler) recordAndObserve(ctx context.Context, backup *v1alpha1.Back
 	if err != nil || observed.isAnnotated() {
 		return observed, err
 	}
-	patch := client.MergeFromWithOptions(backup.DeepCopy(), client.MergeFromWithOptimisticLock{})
-	backup.Annotations = observed.annotations()
-	if err := r.Client.Patch(ctx, backup, patch, observed.Run.FieldOwner()); err != nil {
-		return nil, kube.Wrap(err, "set the annotations")
+	annotated := backup.DeepCopy()
+	annotated.Annotations = observed.annotations()
+	err = r.Client.Patch(ctx, annotated, client.MergeFromWithOptions(backup, client.MergeFromWithOptimisticLock{}), observed.Run.FieldOwner())
+	if err == nil {
+		*backup = *annotated
+		return r.observe(ctx, r.Client, backup)
 	}
-	return r.observe(ctx, r.Client, backup)
+	if apierrors.IsConflict(err) || apierrors.IsNotFound(err) {
+		return nil, err
+	}
+	observed.annotateErr = kube.Wrap(err, "set the annotations")
+	return observed, nil
 }
 
 // start creates the pod. Without a server, no agent can make the files hold still, so no other pod

@@ -46,6 +46,8 @@ type observation struct {
 	// sameWorld are the Backups whose snapshots the pod looks for. They are read only if that pod
 	// exists or the Backup is a scheduled one.
 	sameWorld []v1alpha1.Backup
+	// annotateErr is set if the Backup's annotations could not be written.
+	annotateErr error
 }
 
 func (r *Reconciler) observe(ctx context.Context, reader client.Reader, backup *v1alpha1.Backup) (*observation, error) {

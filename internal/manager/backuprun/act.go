@@ -152,6 +152,12 @@ func (d *Driver) cancelStart(ctx context.Context, run *Run, cause error) (Decisi
 	if err := d.writeStatus(ctx, run, waiting); err != nil {
 		return Decision{}, errors.Join(cause, err)
 	}
+	return BlockAfter(cause)
+}
+
+// BlockAfter lets a run that has not started wait after a failed write. It also returns the error if a
+// retry may resolve it.
+func BlockAfter(cause error) (Decision, error) {
 	decision := Block(v1alpha1.ReasonPodRefused, cause.Error())
 	switch rejection.Reason(cause) {
 	case "":

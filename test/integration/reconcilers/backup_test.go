@@ -5,11 +5,13 @@
 package reconcilers
 
 import (
+	"errors"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -57,6 +59,26 @@ var _ = Describe("A Backup", Label("backup"), func() {
 		Expect(r.hasPod()).To(BeFalse())
 		Expect(f.takeEvents()).To(ContainSubstring("Normal Completed"))
 	})
+
+	DescribeTable("reports that its annotations cannot be written, and starts when they can", func(failure error, wantRetry bool) {
+		expectNoServerPod()
+		r := run{&v1alpha1.Backup{ObjectMeta: metav1.ObjectMeta{Name: "nightly"}, Spec: v1alpha1.BackupSpec{
+			GroupRef: v1alpha1.GroupReference{Name: "survival"}, Ordinal: new(int32(0)),
+		}}}
+		f.create(r.object)
+		f.cache.Client = failingClient{f.Client, func() error { return failure }}
+		_, err := f.tryReconcile(r.object, "nightly")
+		Expect(err != nil).To(Equal(wantRetry), "the error is: %v", err)
+		Expect(r.succeeded()).To(Equal("Unknown PodRefused: set the annotations: " + failure.Error()))
+		Expect(r.hasPod()).To(BeFalse())
+
+		f.cache.Client = f.Client
+		r.expect("Unknown PodStarting")
+	},
+		Entry("if a policy forbids it", apierrors.NewForbidden(corev1.Resource("backups"), "nightly", errors.New("no")), false),
+		Entry("if a webhook denies it", apierrors.NewBadRequest("admission webhook denied the request"), true),
+		Entry("if a webhook is down", apierrors.NewInternalError(errors.New("failed calling webhook")), true),
+	)
 
 	It("names the world's failed Backups to its pod, and counts the removed snapshots", func() {
 		expectNoServerPod()
