@@ -9,6 +9,8 @@ import (
 	"context"
 	"os"
 	"os/exec"
+	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -95,7 +97,24 @@ func (o origin) publish(ctx context.Context) version {
 	if o.ownNumber == "" {
 		return publish(ctx, inBin("released", o.name), nil)
 	}
-	return publish(ctx, inBin("e2e-olm", o.name), func(csv []byte) []byte {
+	folder := inBin("e2e-olm", o.name)
+	if o == commit615ca04 {
+		folder = withoutCostlyRule(folder)
+	}
+	return publish(ctx, folder, func(csv []byte) []byte {
 		return bytes.ReplaceAll(csv, []byte(o.ownNumber), []byte(o.number))
 	})
+}
+
+// withoutCostlyRule returns a copy of a version whose ServerGroup CRD lacks one validation rule. Kubernetes 1.34
+// estimates that rule's cost above its budget, and refuses the CRD. The rule does not affect what is stored.
+func withoutCostlyRule(folder string) string {
+	GinkgoHelper()
+	folder = copyDir(folder)
+	file := filepath.Join(folder, "bundle", "manifests", "spawnery.cloud_servergroups.yaml")
+	content := readFile(file)
+	rule := regexp.MustCompile(`(?s) *- message: a layer must not be a claim of the group's own worlds\n.*?-data\$'\)\)\n`)
+	Expect(rule.FindAll(content, -1)).To(HaveLen(1))
+	Expect(os.WriteFile(file, rule.ReplaceAll(content, nil), 0o644)).To(Succeed())
+	return folder
 }
