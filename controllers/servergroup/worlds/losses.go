@@ -31,9 +31,9 @@ const unknownClaim = "-"
 // observeRecords reads status.integrity. Before a claim counts as gone, it asks the API server, because the
 // cache also lacks a claim that has only lost its label.
 func (r Observer) observeRecords(ctx context.Context, s *State) error {
-	s.records = losses.Load(s.Group.Status.Integrity, string(s.Group.UID), int(ptr.Deref(s.Group.Spec.Replicas, 0)))
+	s.records = losses.Load(s.Group.Status.Integrity, string(s.Group.UID), s.replicas())
 	suspect := false
-	for i := range s.records {
+	for i := range s.replicas() {
 		world, record := &s.Worlds[i], &s.records[i]
 		if s.Group.Status.Integrity.GroupUID == "" && claims.WorldStatus(s.Group, world.Ordinal).Claim == v1alpha1.WorldClaimLost && s.isLost(world) {
 			*record = losses.Record{Title: titleOf(world), Place: placeOf(world), Claim: unknownClaim}
@@ -54,6 +54,8 @@ func (r Observer) observeRecords(ctx context.Context, s *State) error {
 	return nil
 }
 
+func (s *State) replicas() int { return int(ptr.Deref(s.Group.Spec.Replicas, 0)) }
+
 // seemsNewlyGone reports whether the cache lacks the claim that a record describes.
 func seemsNewlyGone(world *claims.World, record *losses.Record) bool {
 	return world.Wanted && world.Claim == nil && record.Claim != "" && record.Loss != v1alpha1.ReasonClaimLost &&
@@ -70,11 +72,14 @@ func (s *State) DecideLosses(backups map[string]*v1alpha1.Backup) {
 		open[*loss.Ordinal] = true
 	}
 	for i, record := range s.records {
-		s.records[i] = losses.Record{}
-		if world := &s.Worlds[i]; world.Wanted {
-			seen := s.describeForLosses(world, backups)
-			seen.Acknowledged = record.Loss != "" && !open[world.Ordinal]
+		switch {
+		case i >= s.replicas() && open[int32(i)]:
+		case i < s.replicas() && s.Worlds[i].Wanted:
+			seen := s.describeForLosses(&s.Worlds[i], backups)
+			seen.Acknowledged = record.Loss != "" && !open[int32(i)]
 			s.records[i] = losses.Next(record, seen, s.Now.Truncate(time.Second))
+		default:
+			s.records[i] = losses.Record{}
 		}
 	}
 }
@@ -130,15 +135,16 @@ func stateOf(claim *corev1.PersistentVolumeClaim, world *claims.World) losses.Cl
 // reportLosses sets the condition WorldsIntact, and returns status.integrity.
 func (s *State) reportLosses(conditions *status.Conditions) v1alpha1.WorldIntegrity {
 	integrity := losses.Status(s.records, string(s.Group.UID))
-	if len(integrity.Losses) == 0 {
+	lost := losses.Reported(s.Group, integrity.Losses)
+	if len(lost) == 0 {
 		return integrity
 	}
 	// The oldest loss gives the reason, so that a further one does not look like its end.
-	first := slices.MinFunc(integrity.Losses, func(a, b v1alpha1.WorldLoss) int { return a.Time.Compare(b.Time.Time) })
+	first := slices.MinFunc(lost, func(a, b v1alpha1.WorldLoss) int { return a.Time.Compare(b.Time.Time) })
 	message := claims.DescribeLoss(s.Group, first)
-	if len(integrity.Losses) > 1 {
-		names := make([]string, len(integrity.Losses))
-		for i, loss := range integrity.Losses {
+	if len(lost) > 1 {
+		names := make([]string, len(lost))
+		for i, loss := range lost {
 			names[i] = naming.PersistentServerName(s.Group.Name, *loss.Ordinal)
 		}
 		message = fmt.Sprintf("%d worlds are lost (%s). First, %s", len(names), shorten.Join(names, maxListedServers), message)

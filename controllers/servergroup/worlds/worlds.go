@@ -76,7 +76,7 @@ type State struct {
 
 	claims ordinals.Claims
 	pool   claims.Pool
-	// records has an entry for each ordinal below replicas. liveClaims is nil unless a claim seems to be gone.
+	// records is indexed by ordinal, and covers at least replicas. liveClaims is nil unless a claim seems to be gone.
 	records    []losses.Record
 	liveClaims map[string]*corev1.PersistentVolumeClaim
 	// assignmentsKnown is false while the manager cannot read that kind.

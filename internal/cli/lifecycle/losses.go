@@ -13,6 +13,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 	"github.com/spawnery/spawnery-operator/internal/cli/worlds"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/losses"
 	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
@@ -59,7 +60,7 @@ func (o *operation) acknowledgeLoss(ctx context.Context, argument string) error 
 
 // warnOfLosses precedes a start, which may generate a new world.
 func (o *operation) warnOfLosses(selection worlds.Selection) {
-	lost := selection.Losses()
+	lost := losses.Reported(selection.Group, selection.Losses())
 	for _, loss := range lost[:min(len(lost), manyWorlds)] {
 		o.Cmd.PrintErrf("Warning: %s\n", cluster.HintsOf(o.Cmd.Flags()).Complete(terminal.Clean(claims.DescribeLoss(selection.Group, loss))))
 	}

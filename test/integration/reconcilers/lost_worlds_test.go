@@ -85,6 +85,26 @@ var _ = Describe("A lost world", Label("servergroup", "persistent", "storage"), 
 		Expect(measure("02", mebibyte)).To(ConsistOf("WorldShrunk"), "the annotation does not cover a later loss")
 	})
 
+	It("is reported again when replicas includes its ordinal again, unless it was acknowledged", func() {
+		scale := func(replicas int32) []string {
+			GinkgoHelper()
+			f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.Replicas, spec.StoppedOrdinals = &replicas, nil })
+			return reasons()
+		}
+		stop()
+		deleteClaim()
+		Expect(reasons()).To(ConsistOf("ClaimLost"))
+		Expect(scale(0)).To(BeEmpty())
+		Expect(scale(1)).To(ConsistOf("ClaimLost"))
+		Expect(scale(0)).To(BeEmpty())
+
+		group := get[v1alpha1.ServerGroup]("survival")
+		Expect(worlds.Acknowledge(f.ctx, f.Client, group, group.Status.Integrity.Losses)).To(Succeed())
+		Expect(reasons()).To(BeEmpty())
+		Expect(f.get.groupStatus("survival").Integrity.Losses).To(BeEmpty())
+		Expect(scale(1)).To(BeEmpty())
+	})
+
 	It("is found by the backup of a stopped world, and ends with a restore", func() {
 		stop()
 		backup, result := createBackup("manual"), goodResult

@@ -138,7 +138,11 @@ func TestStatusKeepsTheRecordsOfItsOwnGroup(t *testing.T) {
 	if diff := cmp.Diff(records, Load(status, "uid", 3)); diff != "" {
 		t.Errorf("the records differ (-want +got):\n%s", diff)
 	}
-	if diff := cmp.Diff(make([]Record, 4), append(Load(status, "copy", 3), Load(status, "uid", 1)...)); diff != "" {
-		t.Errorf("a copy of the group, or fewer replicas, have records:\n%s", diff)
+	if diff := cmp.Diff(make([]Record, 3), Load(status, "copy", 3)); diff != "" {
+		t.Errorf("a copy of the group has records:\n%s", diff)
+	}
+	records[0], records[2] = Record{Claim: "intact"}, Record{Claim: "intact"}
+	if diff := cmp.Diff([]Record{{}, records[1]}, Load(Status(records, "uid"), "uid", 0)); diff != "" {
+		t.Errorf("above replicas, only a lost world must keep its record (-want +got):\n%s", diff)
 	}
 }

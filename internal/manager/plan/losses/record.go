@@ -68,7 +68,8 @@ func unpack(packed string) Record {
 	return r
 }
 
-// Load returns a record for each of a number of ordinals. It discards the status of another group.
+// Load returns a record for each of a number of ordinals. Of the higher ordinals, only lost worlds keep
+// theirs. It discards the status of another group.
 func Load(status v1alpha1.WorldIntegrity, groupUID string, ordinals int) []Record {
 	records := make([]Record, ordinals)
 	if status.GroupUID != groupUID {
@@ -78,9 +79,13 @@ func Load(status v1alpha1.WorldIntegrity, groupUID string, ordinals int) []Recor
 		records[i] = unpack(status.Records[i])
 	}
 	for _, loss := range status.Losses {
-		if loss.Ordinal != nil && int(*loss.Ordinal) < ordinals {
-			records[*loss.Ordinal].Loss, records[*loss.Ordinal].LostAt = loss.Reason, loss.Time.Time
+		if loss.Ordinal == nil || int(*loss.Ordinal) >= len(status.Records) {
+			continue
 		}
+		i := int(*loss.Ordinal)
+		records = append(records, make([]Record, max(0, i+1-len(records)))...)
+		records[i] = unpack(status.Records[i])
+		records[i].Loss, records[i].LostAt = loss.Reason, loss.Time.Time
 	}
 	return records
 }
@@ -112,5 +117,12 @@ func IsAcknowledged(annotations map[string]string, loss v1alpha1.WorldLoss) bool
 func Open(group *v1alpha1.ServerGroup) []v1alpha1.WorldLoss {
 	return slices.DeleteFunc(slices.Clone(group.Status.Integrity.Losses), func(loss v1alpha1.WorldLoss) bool {
 		return loss.Ordinal == nil || IsAcknowledged(group.Annotations, loss)
+	})
+}
+
+// Reported returns the losses that are an Error. The others wait until replicas includes their ordinal again.
+func Reported(group *v1alpha1.ServerGroup, all []v1alpha1.WorldLoss) []v1alpha1.WorldLoss {
+	return slices.DeleteFunc(slices.Clone(all), func(loss v1alpha1.WorldLoss) bool {
+		return loss.Ordinal == nil || group.Spec.Replicas == nil || *loss.Ordinal >= *group.Spec.Replicas
 	})
 }
