@@ -60,7 +60,7 @@ type event struct {
 	Type eventType `json:"type"`
 	Time time.Time `json:"time"`
 	subject
-	// Headline says what has happened. It is a constant from the catalogue of conditions, or from package health.
+	// Headline says what has happened. It is a constant of this package, the catalogue of conditions or package health.
 	Headline string `json:"headline,omitempty"`
 	// Summary describes the last of Count crashes, or the test.
 	Summary string `json:"summary,omitempty"`

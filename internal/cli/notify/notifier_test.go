@@ -209,6 +209,33 @@ func TestFailingBackupsAreResolvedOnlyByABackup(t *testing.T) {
 	s.expect(time.Hour, "Resolved")
 }
 
+func TestEachLostWorldIsPosted(t *testing.T) {
+	s := newScene(t, "NTFY")
+	s.hub().Spec.Replicas = new(int32(4))
+	lose := func(ordinals ...int32) {
+		status := &s.hub().Status
+		status.Conditions, status.Integrity.Losses = nil, nil
+		for _, ordinal := range ordinals {
+			status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionWorldsIntact, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonClaimLost}}
+			status.Integrity.Losses = append(status.Integrity.Losses, v1alpha1.WorldLoss{Ordinal: &ordinal, Reason: v1alpha1.ReasonClaimLost, Time: metav1.NewTime(start)})
+		}
+	}
+	lose(0)
+	s.expect(time.Hour, "Test", "Error: ServerGroup hub: ClaimLost")
+	lose(0, 1)
+	s.expect(time.Hour, headlineFurtherLoss)
+	lose(1, 2)
+	s.expect(interval)
+	lose(1, 9)
+	s.expect(time.Hour)
+	lose()
+	s.expect(interval)
+	lose(3)
+	s.expect(time.Hour, headlineFurtherLoss)
+	lose()
+	s.expect(time.Hour, "Resolved")
+}
+
 func TestASilentManagerIsPostedAndStopsTheHeartbeat(t *testing.T) {
 	s := newScene(t, "NTFY", "HEARTBEAT")
 	s.objects.Networks.Items[0].Status.LastHeartbeatTime = &metav1.Time{Time: start}

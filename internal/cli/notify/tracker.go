@@ -10,6 +10,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/overview"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/losses"
 	"github.com/spawnery/spawnery-operator/internal/objects/crashes"
 )
 
@@ -27,6 +28,8 @@ const (
 
 	// reasonUnreadable is the notifier's own Error, for an API server that fails or refuses its requests.
 	reasonUnreadable = "CannotReadNetwork"
+
+	headlineFurtherLoss = "Another world of the group is lost."
 )
 
 func doubled(base time.Duration, times int) time.Duration { return base << min(times, maxDoublings) }
@@ -68,6 +71,19 @@ func (o observation) objection() string {
 	return ""
 }
 
+// lossesOf returns the lost worlds behind an Error. Other Errors have none.
+func (o observation) lossesOf(about subject) []v1alpha1.WorldLoss {
+	if about.backupCondition != v1alpha1.ConditionWorldsIntact {
+		return nil
+	}
+	for i := range o.objects.ServerGroups.Items {
+		if group := &o.objects.ServerGroups.Items[i]; group.Name == about.Name {
+			return losses.Reported(group, group.Status.Integrity.Losses)
+		}
+	}
+	return nil
+}
+
 // subjectOf attributes a Server's problem to its group, so that servers that fail alike or replace each
 // other share one message.
 func subjectOf(problem *overview.Problem) subject {
@@ -98,6 +114,9 @@ type incident struct {
 	since, goneSince time.Time
 	posted           bool
 	ends             int
+	// losses has the IDs of the lost worlds that were posted. grownSince is zero unless there is another.
+	losses     map[string]bool
+	grownSince time.Time
 }
 
 func (t *tracker) advance(seen observation) []event {
@@ -108,6 +127,8 @@ func (t *tracker) advance(seen observation) []event {
 		case !i.Outage && !i.backups && listed[i.outage()]:
 			i.suspend()
 		case listed[i.key()]:
+			// A first message covers all losses, so it must come second.
+			events = append(events, i.followLosses(seen.lossesOf(i.subject), seen.now)...)
 			events = append(events, i.present(seen.now)...)
 		case seen.objects != nil:
 			events = append(events, i.absent(seen.now)...)
@@ -166,8 +187,25 @@ func (i *incident) present(now time.Time) []event {
 	return []event{{Type: began, Time: i.since, subject: i.subject, Headline: i.headline, Command: i.command}}
 }
 
+// followLosses posts the Error again if another world is lost, because all share one condition.
+func (i *incident) followLosses(lost []v1alpha1.WorldLoss, now time.Time) []event {
+	var events []event
+	if at := slices.IndexFunc(lost, func(loss v1alpha1.WorldLoss) bool { return !i.losses[loss.ID()] }); at >= 0 && i.posted {
+		if i.grownSince = cmp.Or(i.grownSince, now); now.Sub(i.grownSince) < beginAfter {
+			return nil
+		}
+		i.Reason = lost[at].Reason
+		events = []event{{Type: began, Time: i.grownSince, subject: i.subject, Headline: headlineFurtherLoss, Command: i.command}}
+	}
+	i.losses, i.grownSince = make(map[string]bool, len(lost)), time.Time{}
+	for _, loss := range lost {
+		i.losses[loss.ID()] = true
+	}
+	return events
+}
+
 func (i *incident) absent(now time.Time) []event {
-	i.goneSince = cmp.Or(i.goneSince, now)
+	i.goneSince, i.grownSince = cmp.Or(i.goneSince, now), time.Time{}
 	switch gone := now.Sub(i.goneSince); {
 	case !i.posted && gone >= endAfter:
 		i.since = time.Time{}
