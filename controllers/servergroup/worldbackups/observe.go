@@ -92,13 +92,23 @@ func (s *State) Fill(in *plan.Schedules) {
 		case !s.hasPolicy():
 		case world.Exists():
 			in.Worlds = append(in.Worlds, s.describe(world, histories[world.Ordinal]))
-		case slices.Contains([]v1alpha1.WorldClaimState{v1alpha1.WorldClaimUnusable, v1alpha1.WorldClaimLost}, s.ClaimState(world)):
-			in.Absent = append(in.Absent, world.Name)
+		case world.Wanted:
+			s.addAbsent(in, world, &histories[world.Ordinal].record)
 		}
 	}
 	revision := sha256.Sum256(fmt.Appendf(nil, "%s/%d", s.Group.UID, s.Group.Generation))
 	in.Backup, in.Drill, in.Repository = s.schedule, s.drillSchedule, s.repository.Repository
 	in.Revision = hex.EncodeToString(revision[:])[:backups.RevisionLength]
+}
+
+// addAbsent adds a wanted world that has no claim to back up.
+func (s *State) addAbsent(in *plan.Schedules, world *claims.World, record *backups.Record) {
+	if state := s.ClaimState(world); state == v1alpha1.WorldClaimUnusable || state == v1alpha1.WorldClaimLost {
+		in.Absent = append(in.Absent, world.Name)
+	}
+	if record.Claim != "" && (world.Assignment == nil || world.Assignment.Spec.Title == record.Title) {
+		in.Suspended = append(in.Suspended, backups.Suspended{Server: world.Name, Record: *record})
+	}
 }
 
 // history holds the runs of one ordinal by name, whichever world they were made for, and its record.

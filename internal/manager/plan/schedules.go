@@ -20,8 +20,9 @@ type Schedules struct {
 	// Worlds is empty unless the group has spec.backup. Revision is backups.Input.Revision.
 	Worlds   []backups.World
 	Revision string
-	// Absent and Repository are the same fields of backups.Input.
+	// Absent, Suspended and Repository are the same fields of backups.Input.
 	Absent     []string
+	Suspended  []backups.Suspended
 	Repository backups.Repository
 	// Running names, by server name, a Backup that has not ended, in any repository.
 	Running map[string]string
@@ -46,7 +47,7 @@ func (p *Plan) planBackups(in Input) ordinals.Backups {
 		Now: in.Now, Replicas: int(ptr.Deref(in.Group.Spec.Replicas, 0)), Keep: int(policy.Keep), Calendar: backups.CalendarOf(policy),
 		Due: p.BackupTimes.Last, PreviousDue: previous.Last, Revision: in.Schedules.Revision, Worlds: in.Schedules.Worlds,
 		Running: in.Schedules.Running, DrillDue: p.DrillTimes.Last, PreviousDrillDue: previousDrills.Last,
-		Absent: in.Schedules.Absent, Repository: in.Schedules.Repository,
+		Absent: in.Schedules.Absent, Suspended: in.Schedules.Suspended, Repository: in.Schedules.Repository,
 	}
 	if in.Schedules.Backup != nil {
 		backupInput.PlannedDue, backupInput.NextDue = previous.Next, in.Schedules.Backup.Next

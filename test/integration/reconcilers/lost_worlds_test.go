@@ -10,6 +10,7 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -141,6 +142,28 @@ var _ = Describe("A lost world", Label("servergroup", "persistent", "storage"), 
 		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.Replicas = new(int32(1)) })
 		Expect(reasons()).To(BeEmpty())
 	})
+
+	DescribeTable("does not end the Errors of its backups and drills", func(remove func()) {
+		stop()
+		group, missed := get[v1alpha1.ServerGroup]("survival"), metav1.NewTime(f.clock.Now())
+		group.Status.Backup.MissedOrdinals, group.Status.Backup.MissedSince = []int32{0}, &missed
+		group.Status.Backup.Worlds[0].Drill = v1alpha1.WorldDrillStatus{Result: v1alpha1.DrillFailed, Reason: v1alpha1.ReasonRepositoryDamaged, CompletedAt: &missed}
+		Expect(f.Client.Status().Update(f.ctx, group)).To(Succeed())
+		expectErrors := func() {
+			GinkgoHelper()
+			reasons()
+			Expect(health.Backups(get[v1alpha1.ServerGroup]("survival"), f.clock.Now())).To(ConsistOf(Satisfy(health.Problem.IsError)))
+			Expect(f.get.groupCondition("survival", "Restorable")).To(HavePrefix("False DrillFailed"))
+		}
+		remove()
+		expectErrors()
+		giveFirstOrdinal("")
+		expectErrors()
+	},
+		Entry("with a mistyped claim", func() { giveFirstOrdinal("mistyped") }),
+		Entry("with a deleted claim", deleteClaim),
+		Entry("with a claim that is being restored", func() { createRestore("back"); giveFirstOrdinal("back") }),
+	)
 
 	It("is reported after an upgrade only if the earlier manager knew of it", func() {
 		forget := func(integrity *v1alpha1.WorldIntegrity) { *integrity = v1alpha1.WorldIntegrity{} }

@@ -25,7 +25,7 @@ type Plan struct {
 	Create []Creation
 	// Delete names old Backups.
 	Delete []string
-	// Records has the new record of each world, in the order of Input.Worlds.
+	// Records has the new record of each world, sorted by ordinal.
 	Records []Record
 	// Holds explains, by server name, why a running server must not stop yet: its next pod would have
 	// another image.
@@ -77,6 +77,7 @@ func Decide(in Input) Plan {
 	plan.summarize(&in)
 	plan.summarizeDrills(&in)
 	plan.withdrawSuccess(&in)
+	plan.keepSuspendedErrors(&in)
 	return plan.Plan
 }
 

@@ -39,6 +39,8 @@ type Input struct {
 	Running map[string]string
 	// Absent names the worlds that are wanted, and are not in Worlds because their claim is lost or unusable.
 	Absent []string
+	// Suspended has the wanted worlds that have a record, and are not in Worlds for whatever reason.
+	Suspended []Suspended
 	// Repository is what the runs have found out about the repository.
 	Repository Repository
 }
@@ -72,6 +74,12 @@ type World struct {
 	Backups []Backup
 	// Drills are the drills of the ordinal's newest snapshot in the group's repository.
 	Drills []Drill
+}
+
+// Suspended is a world that cannot be backed up for now.
+type Suspended struct {
+	Server string
+	Record Record
 }
 
 // Content indicates whether a claim may hold a world.

@@ -3,6 +3,9 @@
 package backups
 
 import (
+	"cmp"
+	"fmt"
+	"slices"
 	"time"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -61,4 +64,28 @@ func (r *Record) inheritErrors(old *Record) {
 	if old.Drill.Result == v1alpha1.DrillFailed {
 		r.Drill.Result, r.Drill.Reason, r.Drill.CompletedAt = old.Drill.Result, old.Drill.Reason, old.Drill.CompletedAt
 	}
+}
+
+// keepSuspendedErrors keeps a claim's absence from ending an Error. The records hold nothing else, so whichever
+// claim follows counts as a new one. It comes last, because other steps index Records like Input.Worlds.
+func (p *planner) keepSuspendedErrors(in *Input) {
+	const cause = ", and its claim is missing or unusable"
+	for i := range in.Suspended {
+		server, old := in.Suspended[i].Server, &in.Suspended[i].Record
+		record := Record{Ordinal: old.Ordinal, Claim: old.Claim, Title: old.Title, Repository: old.Repository}
+		record.inheritErrors(old)
+		missed, failed := !record.MissedSince.IsZero(), record.Drill.Result == v1alpha1.DrillFailed
+		if missed && (p.Summary.Reason == v1alpha1.ReasonBackedUp || p.Summary.Reason == v1alpha1.ReasonNoBackupYet) {
+			p.Summary.Reason = v1alpha1.ReasonBackupOverdue
+			p.Summary.Message = fmt.Sprintf("the backup of %s has been due since %s%s", server, model.FormatTime(record.MissedSince), cause)
+		}
+		if failed && p.Drills.Reason != v1alpha1.ReasonDrillFailed {
+			p.Drills.Reason = v1alpha1.ReasonDrillFailed
+			p.Drills.Message = fmt.Sprintf("the last drill of %s failed at %s with %s%s", server, model.FormatTime(record.Drill.CompletedAt), record.Drill.Reason, cause)
+		}
+		if missed || failed {
+			p.Records = append(p.Records, record)
+		}
+	}
+	slices.SortFunc(p.Records, func(a, b Record) int { return cmp.Compare(a.Ordinal, b.Ordinal) })
 }
