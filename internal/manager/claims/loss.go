@@ -18,6 +18,9 @@ func DescribeLoss(group *v1alpha1.ServerGroup, loss v1alpha1.WorldLoss) string {
 	event := fmt.Sprintf("the world of %s is lost: its claim was deleted or replaced (noticed at %s)", world, at)
 	if loss.Reason == v1alpha1.ReasonWorldShrunk {
 		event = fmt.Sprintf("the main world of %s has lost more than half of its terrain (noticed at %s)", world, at)
+		if !MountOf(group, ptr.Deref(loss.Ordinal, 0)).Existing {
+			event += ". If you have removed its entry from storage.existingClaims, put the entry back"
+		}
 	}
 	// Without --before, the restore would choose a snapshot of the new world.
 	remedy := fmt.Sprintf("To restore the last backup from before the loss, run: kubectl spawnery restore %s --before %s -n %s", world, at, group.Namespace)

@@ -6,11 +6,13 @@
 //	the claim is gone, or has another UID    the same claim, or a copy of its directory, is back
 //	the terrain has more than halved         the terrain returns at once
 //
+// An ordinal that falls back to its default claim keeps its record, unless it had left an intact world there.
 // A restored claim, another claim that the owner chooses, an import and an acknowledgement end either loss.
 // A world that grows again, a start and a backup end neither.
 package losses
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -59,17 +61,10 @@ type World struct {
 
 // Next returns the new record of a world. now must be in whole seconds.
 func Next(r Record, w World, now time.Time) Record {
-	if w.Acknowledged || r.isReplacedBy(w) {
-		r = Record{}
+	if w.Acknowledged || r.Claim != "" && r.isReplacedBy(w) {
+		r = Record{Left: r.leftBehind(w)}
 	}
-	if r.Claim == "" {
-		if w.State < InUse || w.Place == "" {
-			return Record{}
-		}
-		r = Record{Place: w.Place, Claim: w.Claim}
-	}
-	if r.Title = w.Title; w.Place != "" && w.Place != r.Place {
-		// The other claim holds no world yet, and its name may be mistyped.
+	if !r.followPlace(w) {
 		return r
 	}
 	r.followClaim(w, now)
@@ -89,9 +84,42 @@ func (r *Record) isReplacedBy(w World) bool {
 		return false
 	case w.Place != r.Place:
 		// The empty claim that follows the removal of an entry from existingClaims repairs nothing.
-		return r.Loss == "" || w.Chosen || w.State == Restored || w.CreatedAt.Before(r.LostAt)
+		return w.Chosen || w.State == Restored || w.Claim == r.Left || w.CreatedAt.Before(r.LostAt)
 	}
 	return w.State == Restored && w.Claim != r.Claim
+}
+
+// leftBehind returns Left for the record that succeeds r.
+func (r *Record) leftBehind(w World) string {
+	switch {
+	case !w.Chosen:
+		return ""
+	case r.Loss != "":
+		return r.Left
+	}
+	return cmp.Or(r.Left, r.Claim)
+}
+
+// followPlace begins the record, or moves it to the default claim. It returns false if there is nothing
+// to compare the record with.
+func (r *Record) followPlace(w World) bool {
+	moved := w.Place != "" && w.Place != r.Place
+	switch {
+	case r.Claim == "" && (w.Place == "" || w.State < InUse):
+		return false
+	case r.Claim == "":
+		r.Place, r.Claim = w.Place, w.Claim
+	case moved && w.State < InUse:
+		// The other claim holds no world yet, and its name may be mistyped.
+		r.Title = w.Title
+		return false
+	case moved:
+		if r.Place, r.Left = w.Place, ""; r.Loss != v1alpha1.ReasonClaimLost {
+			r.Claim = w.Claim
+		}
+	}
+	r.Title = w.Title
+	return true
 }
 
 func (r *Record) followClaim(w World, now time.Time) {

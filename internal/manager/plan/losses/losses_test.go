@@ -54,8 +54,15 @@ func vanishes(want string) step {
 // gets gives the ordinal a new claim.
 func gets(place string, state ClaimState, want string) step {
 	return step{func(w *World, _ *content, now time.Time) {
-		w.Place, w.Chosen, w.State, w.Claim, w.CreatedAt, w.Running = place, place == "chosen", state, place+now.Format("0405"), now, content{}
+		w.Place, w.Chosen, w.State, w.Claim, w.CreatedAt, w.Running = place, place == "chosen", state, place+now.UTC().Format("0405"), now, content{}
 	}, want}
+}
+
+// returns gives the ordinal its first claim again.
+func returns(want string) step {
+	return world(func(w *World) {
+		w.Place, w.Chosen, w.State, w.Claim, w.Running = "default", false, InUse, "default0100", content{}
+	}, want)
 }
 
 func size(mebibytes int64) func(*content) {
@@ -108,8 +115,23 @@ func TestLossesBeginAndEnd(t *testing.T) {
 		"only a large upload ends a loss":                 {starts(small, size(1)), starts(small, edited(2)), starts(none, edited(70))},
 		"a backup finds the loss in a stopped world":      {stops(none), backsUp(small, size(1)), backsUp(small, size(1))},
 		"a backup from before the last report is ignored": {backsUp(none, size(1)), stops(none), stops(none)},
+		"a removed entry leads to a new claim, until it is put back": {
+			gets("chosen", InUse, none), starts(none), gets("default", Blank, none), gets("default", InUse, none), starts(small, emptied),
+			gets("chosen", InUse, none), starts(none, copied),
+		},
+		"a removed entry leads to the world that a restore had replaced": {
+			starts(small, size(1)), gets("chosen", Restored, none), starts(none, copied), returns(none), starts(small, size(1)),
+		},
+		"a removed entry leads back to an intact and smaller world": {
+			gets("chosen", Restored, none), starts(none, size(900)), gets("chosen", Restored, none), starts(none), returns(none), starts(none, copied),
+		},
+		"a removed entry leads to a recovered claim": {gets("chosen", InUse, none), starts(none), gets("default", Restored, none), starts(none, size(1))},
+		"a removed entry leads to an import":         {gets("chosen", InUse, none), starts(none), gets("default", InUse, none), starts(none, edited(1), imported)},
+		"an import ends a loss after a removed entry": {
+			gets("chosen", InUse, none), vanishes(gone), gets("default", InUse, gone), starts(gone, emptied), starts(none, edited(1), imported),
+		},
 		"a pod on the earlier subPath is not measured": {
-			world(func(w *World) { w.Place, w.Outdated = "subPath", true }, none), world(func(w *World) { w.Outdated, w.Running = false, content{} }, none), starts(none, emptied),
+			world(func(w *World) { w.Place, w.Chosen, w.Outdated = "subPath", true, true }, none), world(func(w *World) { w.Outdated, w.Running = false, content{} }, none), starts(none, emptied),
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -133,7 +155,7 @@ func TestLossesBeginAndEnd(t *testing.T) {
 
 func TestStatusKeepsTheRecordsOfItsOwnGroup(t *testing.T) {
 	at := time.Unix(1_800_000_000, 0)
-	records := []Record{{}, {"t", "p", "c", "i", "f", "e", 1 << 40, at, small, at, true}, {}}
+	records := []Record{{}, {"t", "p", "c", "i", "f", "e", 1 << 40, at, small, at, true, "l"}, {}}
 	status := Status(records, "uid")
 	if diff := cmp.Diff(records, Load(status, "uid", 3)); diff != "" {
 		t.Errorf("the records differ (-want +got):\n%s", diff)

@@ -30,6 +30,9 @@ type Record struct {
 	LostAt time.Time
 	// Regrown is true once a new world has half the size of the lost one, so that size proves nothing any more.
 	Regrown bool
+
+	// Left is the Claim with an intact world that the ordinal has left for a chosen one, or empty.
+	Left string
 }
 
 // The fields of a packed record are in the order of Record. A later release may only append fields.
@@ -51,7 +54,11 @@ func (r *Record) pack() string {
 	if r.Regrown {
 		flags = regrownFlag
 	}
-	return strings.Join([]string{r.Title, r.Place, r.Claim, r.ID, r.Folder, r.Edit, strconv.FormatInt(r.Terrain, numberBase), measuredAt, flags}, separator)
+	fields := []string{r.Title, r.Place, r.Claim, r.ID, r.Folder, r.Edit, strconv.FormatInt(r.Terrain, numberBase), measuredAt, flags}
+	if r.Left != "" {
+		fields = append(fields, r.Left)
+	}
+	return strings.Join(fields, separator)
 }
 
 // unpack returns zero for a record that it cannot read.
@@ -64,6 +71,9 @@ func unpack(packed string) Record {
 	r.Terrain, _ = strconv.ParseInt(f[6], numberBase, 64)
 	if seconds, err := strconv.ParseInt(f[7], numberBase, 64); err == nil {
 		r.MeasuredAt = time.Unix(seconds, 0)
+	}
+	if len(f) > packedFields {
+		r.Left = f[packedFields]
 	}
 	return r
 }
