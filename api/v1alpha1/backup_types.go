@@ -143,6 +143,14 @@ type BackupStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Content of the world"
 	Content WorldContent `json:"content,omitzero"`
 
+	// earlierTerrainBytes is the size of the main world's terrain in the previous snapshot. It is set only
+	// if that snapshot is of another claim, and has more than twice as much terrain.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Earlier terrain in bytes"
+	EarlierTerrainBytes int64 `json:"earlierTerrainBytes,omitempty"`
+
 	// sizeBytes is the total size of the snapshot's files.
 	//
 	// +optional

@@ -24,6 +24,7 @@ type WorldIntegrity struct {
 	GroupUID string `json:"groupUID,omitempty"`
 
 	// losses lists the worlds that were lost, until they are restored or their loss is acknowledged.
+	// A loss at or above replicas is not an Error.
 	//
 	// +optional
 	// +listType=atomic

@@ -361,7 +361,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.7.0
-    createdAt: "2027-01-04T10:26:41Z"
+    createdAt: "2027-01-04T10:41:55Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -443,6 +443,11 @@ spec:
       - description: content describes the world on the claim at the time of the backup.
         displayName: Content of the world
         path: content
+      - description: |-
+          earlierTerrainBytes is the size of the main world's terrain in the previous snapshot. It is set only
+          if that snapshot is of another claim, and has more than twice as much terrain.
+        displayName: Earlier terrain in bytes
+        path: earlierTerrainBytes
       - description: files is the number of files in the snapshot.
         displayName: Files
         path: files

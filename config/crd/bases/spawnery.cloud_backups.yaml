@@ -287,6 +287,13 @@ spec:
                 required:
                 - folder
                 type: object
+              earlierTerrainBytes:
+                description: |-
+                  earlierTerrainBytes is the size of the main world's terrain in the previous snapshot. It is set only
+                  if that snapshot is of another claim, and has more than twice as much terrain.
+                format: int64
+                minimum: 1
+                type: integer
               files:
                 description: files is the number of files in the snapshot.
                 format: int64

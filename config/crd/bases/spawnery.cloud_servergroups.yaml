@@ -3928,8 +3928,9 @@ spec:
                     minLength: 1
                     type: string
                   losses:
-                    description: losses lists the worlds that were lost, until they
-                      are restored or their loss is acknowledged.
+                    description: |-
+                      losses lists the worlds that were lost, until they are restored or their loss is acknowledged.
+                      A loss at or above replicas is not an Error.
                     items:
                       description: WorldLoss describes a world that was lost.
                       properties:

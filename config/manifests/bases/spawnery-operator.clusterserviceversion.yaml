@@ -86,6 +86,11 @@ spec:
       - description: content describes the world on the claim at the time of the backup.
         displayName: Content of the world
         path: content
+      - description: |-
+          earlierTerrainBytes is the size of the main world's terrain in the previous snapshot. It is set only
+          if that snapshot is of another claim, and has more than twice as much terrain.
+        displayName: Earlier terrain in bytes
+        path: earlierTerrainBytes
       - description: files is the number of files in the snapshot.
         displayName: Files
         path: files

@@ -114,6 +114,7 @@ func (s *State) describeForLosses(world *claims.World, backups map[string]*v1alp
 	}
 	if backup := backups[claim.Name]; backup != nil && !backup.Status.StartedAt.Before(&claim.CreationTimestamp) {
 		seen.BackedUp, seen.BackupAt = backup.Status.Content, backup.Status.StartedAt.Time
+		seen.EarlierTerrain, seen.GroupCreatedAt = backup.Status.EarlierTerrainBytes, s.Group.CreationTimestamp.Time
 	}
 	return seen
 }

@@ -92,7 +92,8 @@ func (r *run) backup(ctx context.Context) (job.Result, error) {
 	removed := b.retain(ctx, all, made)
 	return job.Result{
 		SnapshotID: made.ID, SnapshotTime: made.Time.UTC(), SizeBytes: best.Bytes, AddedBytes: b.added, Files: best.Files,
-		Software: made.software(), Content: b.measureContent(), Removed: removed.good, RemovedIncomplete: removed.incomplete,
+		Software: made.software(), Content: b.measureContent(), EarlierTerrain: all.earlierTerrain(made),
+		Removed: removed.good, RemovedIncomplete: removed.incomplete,
 	}, nil
 }
 

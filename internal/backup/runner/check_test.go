@@ -92,7 +92,7 @@ func TestLargestResultOfABackupFits(t *testing.T) {
 	result, err := json.Marshal(job.Result{
 		Message: strings.Repeat("a", maxMessageBytes), RepositoryID: id, SnapshotID: id, SnapshotTime: time.Now(), SizeBytes: 1 << 50, AddedBytes: 1 << 50, Files: 1 << 30,
 		Software: serverspec.Software{Image: strings.Repeat("a", serverspec.MaxSoftwareBytes)}, Removed: ids[:maxRemovedCopies], RemovedIncomplete: 1 << 20, Lost: catalog{}.findLost(ids),
-		Content: worldmark.Content{TerrainBytes: 1 << 50, Folder: "abcdef", ID: "abcdef", Imported: true, Edit: "abcdef", EditedBytes: 1 << 50},
+		Content: worldmark.Content{TerrainBytes: 1 << 50, Folder: "abcdef", ID: "abcdef", Imported: true, Edit: "abcdef", EditedBytes: 1 << 50}, EarlierTerrain: 1 << 50,
 	})
 	if err != nil || len(result) >= 4096 {
 		t.Errorf("the result has %d bytes (%v)", len(result), err)

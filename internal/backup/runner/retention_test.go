@@ -82,6 +82,35 @@ func TestRetention(t *testing.T) {
 	}
 }
 
+func TestEarlierTerrainIsThatOfAReplacedClaim(t *testing.T) {
+	for copies, want := range map[string]int64{
+		"A:old-claim,overworld N":                     11,
+		"A:old-claim,overworld B:bad C:other-world N": 11,
+		"A:old-claim,overworld B N":                   0,
+		"A:old-claim,overworld B:old-claim N":         0,
+		"A:overworld N":                               0,
+		"A:old-claim,large,nether N":                  0,
+		"A:old-claim,large,unmeasured N":              0,
+		"N":                                           0,
+	} {
+		if all := history(copies); all.earlierTerrain(all[0]) != want {
+			t.Errorf("%s: the earlier terrain is %d, want %d", copies, all.earlierTerrain(all[0]), want)
+		}
+	}
+}
+
+func TestFirstBackupOfANewClaimReportsTheEarlierTerrain(t *testing.T) {
+	f := newFixture(t)
+	f.Spec.ClaimUID = "lost"
+	tree{"server.properties": "level-name=smp", "smp/region/r.0.0.mca": "chunks"}.write(t, f.WorldDir)
+	f.backUp()
+	f.Spec.ClaimUID = "new"
+	tree{"smp/region/r.0.0.mca": "c"}.write(t, f.WorldDir)
+	if got := Backup(t.Context(), f.Config); got.EarlierTerrain != 6 {
+		t.Errorf("result = %+v, want 6 bytes of earlier terrain", got)
+	}
+}
+
 func TestOneBackupRemovesOnlyTheOldestOfManyCopies(t *testing.T) {
 	var ids []string
 	for _, s := range history("A B:bad C D E").oldest(2) {

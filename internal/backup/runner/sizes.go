@@ -62,6 +62,17 @@ func (c catalog) lossBefore(s snapshot) (loss, bool) {
 	return c.good(s.Hostname).olderThan(s).findLoss(s.sizes())
 }
 
+// earlierTerrain returns the main terrain of the good copy before s, if s has another claim and less than half
+// of that terrain. Unlike lossBefore, it skips no copy, so only the first backup of a new world has a result.
+func (c catalog) earlierTerrain(s snapshot) int64 {
+	older := c.good(s.Hostname).olderThan(s)
+	if len(older) == 0 || older[0].tag(claimUIDKey) == s.tag(claimUIDKey) {
+		return 0
+	}
+	lost, _ := older[:1].findLoss(sizes{mainTerrainKey: s.sizes()[mainTerrainKey]})
+	return lost.had
+}
+
 func (c catalog) olderThan(s snapshot) catalog {
 	return c.filter(func(other snapshot) bool { return other.Time.Before(s.Time) })
 }

@@ -171,6 +171,8 @@ type Result struct {
 	Software serverspec.Software `json:"software,omitzero"`
 	// Content is what a backup has found on the claim.
 	Content worldmark.Content `json:"content,omitzero"`
+	// EarlierTerrain is v1alpha1.BackupStatus.EarlierTerrainBytes.
+	EarlierTerrain int64 `json:"earlier,omitempty"`
 	// Removed lists the good snapshots that a backup has removed, by the first ShortID digits of their IDs.
 	Removed []string `json:"removed,omitempty"`
 	// RemovedIncomplete counts the other snapshots of the world that it has removed.

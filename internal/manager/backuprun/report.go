@@ -117,6 +117,7 @@ func (o *Observation) recordResult(next *Status, snapshot job.Result) {
 	}
 	if o.Run.Kind == podspec.KindBackup {
 		next.AddedBytes, next.Content = new(max(0, snapshot.AddedBytes)), claims.ContentOf(snapshot.Content)
+		next.EarlierTerrainBytes = min(max(0, snapshot.EarlierTerrain), claims.MaxTerrainBytes)
 	} else {
 		next.Warning = clean(snapshot.Message)
 	}

@@ -16,7 +16,8 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
-// Status is the status of a run. Only a Backup has addedBytes and content, and only a Restore has worlds and a warning.
+// Status is the status of a run. Only a Backup has addedBytes, content and earlierTerrainBytes, and only
+// a Restore has worlds and a warning.
 type Status struct {
 	v1alpha1.BackupStatus `json:",inline"`
 

@@ -124,6 +124,22 @@ var _ = Describe("A lost world", Label("servergroup", "persistent", "storage"), 
 		Expect(reasons()).To(BeEmpty())
 	})
 
+	It("is found by the first backup of a group that was created again, and only once", func() {
+		backup, result := createBackup("manual"), goodResult
+		result.Content, result.EarlierTerrain = worldmark.Content{Folder: "f0", ID: "01", TerrainBytes: 100 * mebibyte}, 900*mebibyte
+		endDrill(backup, result)
+		stored := get[v1alpha1.Backup]("manual")
+		stored.Status.StartedAt = stored.Status.CompletedAt
+		Expect(f.Client.Status().Update(f.ctx, stored)).To(Succeed())
+		Expect(reasons()).To(ConsistOf("WorldShrunk"))
+
+		group := get[v1alpha1.ServerGroup]("survival")
+		Expect(worlds.Acknowledge(f.ctx, f.Client, group, group.Status.Integrity.Losses)).To(Succeed())
+		Expect(reasons()).To(BeEmpty())
+		edit("survival", func(group *v1alpha1.ServerGroup) { group.Annotations = nil })
+		Expect(reasons()).To(BeEmpty())
+	})
+
 	It("is not reported for a claim without its label, a copied status, or a claim above replicas", func() {
 		stop()
 		labels := f.get.claim().Labels

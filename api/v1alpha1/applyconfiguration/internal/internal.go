@@ -201,6 +201,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: content
       type:
         namedType: com.github.spawnery.spawnery-operator.api.v1alpha1.WorldContent
+    - name: earlierTerrainBytes
+      type:
+        scalar: numeric
     - name: files
       type:
         scalar: numeric

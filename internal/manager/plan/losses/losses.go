@@ -6,6 +6,7 @@
 //	the claim is gone, or has another UID    the same claim, or a copy of its directory, is back
 //	the terrain has more than halved         the terrain returns at once
 //
+// A new group has no sizes, so its first backup of each world compares with the previous snapshot.
 // An ordinal that falls back to its default claim keeps its record, unless it had left an intact world there.
 // A restored claim, another claim that the owner chooses, an import and an acknowledgement end either loss.
 // A world that grows again, a start and a backup end neither.
@@ -53,6 +54,10 @@ type World struct {
 	// BackupAt. Both may be zero.
 	Running, BackedUp v1alpha1.WorldContent
 	BackupAt          time.Time
+	// EarlierTerrain is the earlierTerrainBytes of that backup.
+	EarlierTerrain int64
+	// GroupCreatedAt tells the group's own backups from those of an earlier group with its name.
+	GroupCreatedAt time.Time
 	// Outdated is true if a pod may still use an earlier subPath.
 	Outdated bool
 	// Acknowledged is true if the owner has accepted the loss in the record.
@@ -72,6 +77,7 @@ func Next(r Record, w World, now time.Time) Record {
 	if content.Folder != "" && w.State >= InUse && (r.Folder != "" || !w.Outdated) {
 		r.followContent(content, w.Claim, at)
 	}
+	r.followRepository(w)
 	return r
 }
 
@@ -165,6 +171,19 @@ func (r *Record) followContent(c v1alpha1.WorldContent, claim string, at time.Ti
 	r.ID, r.Folder, r.Edit, r.Terrain = c.ID, c.Folder, c.Edit, max(r.Terrain, c.TerrainBytes)
 	if r.Terrain > max(2*c.TerrainBytes, regionHeaderBytes) {
 		r.lose(v1alpha1.ReasonWorldShrunk, at)
+	}
+}
+
+// followRepository lets the first backup report a world that was lost before the group had records.
+func (r *Record) followRepository(w World) {
+	if !r.Unchecked || w.BackupAt.IsZero() || w.BackupAt.Before(w.GroupCreatedAt) {
+		return
+	}
+	r.Unchecked = false
+	intended := w.Chosen || w.State == Restored || w.BackedUp.Edit != "" || r.Edit != ""
+	if !intended && r.Loss == "" && w.EarlierTerrain > regionHeaderBytes {
+		r.Terrain = max(r.Terrain, w.EarlierTerrain)
+		r.lose(v1alpha1.ReasonWorldShrunk, w.BackupAt)
 	}
 }
 

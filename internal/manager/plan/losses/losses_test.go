@@ -135,32 +135,64 @@ func TestLossesBeginAndEnd(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			var files content
-			var status v1alpha1.WorldIntegrity
-			w, now := World{}, time.Unix(1_800_000_000, 0)
-			for i, step := range append([]step{gets("default", InUse, none), starts(none, copied)}, steps...) {
-				now = now.Add(time.Minute)
-				step.change(&w, &files, now)
-				// Each step is decided twice from the status alone, as after a restart of the manager.
-				for range 2 {
-					next := Next(Load(status, "uid", 1)[0], w, now)
-					if status, w.Acknowledged = Status([]Record{next}, "uid"), false; next.Loss != step.want {
-						t.Fatalf("after step %d, the loss is %q, want %q", i-1, next.Loss, step.want)
-					}
-				}
-			}
+			play(t, append([]step{gets("default", InUse, none), starts(none, copied)}, steps...))
 		})
+	}
+}
+
+func TestFirstBackupOfANewGroupFindsALoss(t *testing.T) {
+	// finds is a backup whose previous snapshot had 100 MiB of terrain on another claim.
+	finds := func(want string) step {
+		return step{func(w *World, files *content, now time.Time) {
+			w.BackedUp, w.BackupAt, w.EarlierTerrain = *files, now, 100*mib
+		}, want}
+	}
+	waits, claim, generates := vanishes(none), gets("default", InUse, none), starts(none, emptied)
+	for name, steps := range map[string][]step{
+		"it is reported once":           {waits, claim, generates, finds(small), starts(small, size(9)), acknowledges, starts(none)},
+		"the world is private":          {world(func(w *World) { w.Title = "mine" }, none), claim, generates, stops(none), finds(small)},
+		"a restore ends it":             {claim, generates, finds(small), gets("chosen", Restored, none)},
+		"the terrain is copied back":    {claim, generates, finds(small), starts(none, copied), starts(none)},
+		"an older snapshot is restored": {gets("default", Restored, none), generates, finds(none)},
+		"the owner has chosen a claim":  {gets("chosen", InUse, none), generates, finds(none)},
+		"the owner has imported":        {claim, generates, stops(none), backsUp(none, func(c *content) { edited(1)(c); imported(c) }), finds(none)},
+		"the owner has reset the world": {claim, starts(none, emptied, edited(0)), finds(none)},
+		"the loss is acknowledged":      {claim, vanishes(gone), acknowledges, claim, generates, finds(none)},
+		"an earlier group has made the backup": {
+			world(func(w *World) { w.GroupCreatedAt = time.Unix(1_900_000_000, 0) }, none), claim, generates, finds(none),
+		},
+	} {
+		t.Run(name, func(t *testing.T) { play(t, steps) })
+	}
+}
+
+// play begins with a group that has no status.
+func play(t *testing.T, steps []step) {
+	t.Helper()
+	var files content
+	var status v1alpha1.WorldIntegrity
+	w, now := World{}, time.Unix(1_800_000_000, 0)
+	for i, step := range steps {
+		now = now.Add(time.Minute)
+		step.change(&w, &files, now)
+		// Each step is decided twice from the status alone, as after a restart of the manager.
+		for range 2 {
+			next := Next(Load(status, "uid", 1)[0], w, now)
+			if status, w.Acknowledged = Status([]Record{next}, "uid"), false; next.Loss != step.want {
+				t.Fatalf("after step %d, the loss is %q, want %q", i, next.Loss, step.want)
+			}
+		}
 	}
 }
 
 func TestStatusKeepsTheRecordsOfItsOwnGroup(t *testing.T) {
 	at := time.Unix(1_800_000_000, 0)
-	records := []Record{{}, {"t", "p", "c", "i", "f", "e", 1 << 40, at, small, at, true, "l"}, {}}
+	records := []Record{{}, {"t", "p", "c", "i", "f", "e", 1 << 40, at, small, at, true, true, "l"}, {}}
 	status := Status(records, "uid")
 	if diff := cmp.Diff(records, Load(status, "uid", 3)); diff != "" {
 		t.Errorf("the records differ (-want +got):\n%s", diff)
 	}
-	if diff := cmp.Diff(make([]Record, 3), Load(status, "copy", 3)); diff != "" {
+	if diff := cmp.Diff([]Record{{Unchecked: true}, {Unchecked: true}}, Load(status, "copy", 2)); diff != "" {
 		t.Errorf("a copy of the group has records:\n%s", diff)
 	}
 	records[0], records[2] = Record{Claim: "intact"}, Record{Claim: "intact"}

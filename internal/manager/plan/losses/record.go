@@ -13,8 +13,8 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 )
 
-// Record is what is remembered about a world. During a loss, it describes the world that was lost. It is
-// zero until the ordinal has had a world.
+// Record is what is remembered about a world. During a loss, it describes the world that was lost. Claim is
+// empty until the ordinal has had a world.
 type Record struct {
 	// Title, Place and Claim are those of World.
 	Title, Place, Claim string
@@ -31,20 +31,23 @@ type Record struct {
 	// Regrown is true once a new world has half the size of the lost one, so that size proves nothing any more.
 	Regrown bool
 
+	// Unchecked is true from the group's first status until a backup has compared the world with the repository.
+	Unchecked bool
 	// Left is the Claim with an intact world that the ordinal has left for a chosen one, or empty.
 	Left string
 }
 
 // The fields of a packed record are in the order of Record. A later release may only append fields.
 const (
-	separator    = "."
-	packedFields = 9
-	numberBase   = 36
-	regrownFlag  = "r"
+	separator     = "."
+	packedFields  = 9
+	numberBase    = 36
+	regrownFlag   = "r"
+	uncheckedFlag = "u"
 )
 
 func (r *Record) pack() string {
-	if r.Claim == "" {
+	if r.Claim == "" && !r.Unchecked {
 		return ""
 	}
 	var measuredAt, flags string
@@ -53,6 +56,9 @@ func (r *Record) pack() string {
 	}
 	if r.Regrown {
 		flags = regrownFlag
+	}
+	if r.Unchecked {
+		flags += uncheckedFlag
 	}
 	fields := []string{r.Title, r.Place, r.Claim, r.ID, r.Folder, r.Edit, strconv.FormatInt(r.Terrain, numberBase), measuredAt, flags}
 	if r.Left != "" {
@@ -67,7 +73,8 @@ func unpack(packed string) Record {
 	if len(f) < packedFields {
 		return Record{}
 	}
-	r := Record{Title: f[0], Place: f[1], Claim: f[2], ID: f[3], Folder: f[4], Edit: f[5], Regrown: strings.Contains(f[8], regrownFlag)}
+	r := Record{Title: f[0], Place: f[1], Claim: f[2], ID: f[3], Folder: f[4], Edit: f[5]}
+	r.Regrown, r.Unchecked = strings.Contains(f[8], regrownFlag), strings.Contains(f[8], uncheckedFlag)
 	r.Terrain, _ = strconv.ParseInt(f[6], numberBase, 64)
 	if seconds, err := strconv.ParseInt(f[7], numberBase, 64); err == nil {
 		r.MeasuredAt = time.Unix(seconds, 0)
@@ -81,10 +88,10 @@ func unpack(packed string) Record {
 // Load returns a record for each of a number of ordinals. Of the higher ordinals, only lost worlds keep
 // theirs. It discards the status of another group.
 func Load(status v1alpha1.WorldIntegrity, groupUID string, ordinals int) []Record {
-	records := make([]Record, ordinals)
 	if status.GroupUID != groupUID {
-		return records
+		return slices.Repeat([]Record{{Unchecked: true}}, ordinals)
 	}
+	records := make([]Record, ordinals)
 	for i := range min(ordinals, len(status.Records)) {
 		records[i] = unpack(status.Records[i])
 	}

@@ -39,6 +39,9 @@ type BackupStatusApplyConfiguration struct {
 	Software *WorldSoftwareApplyConfiguration `json:"software,omitempty"`
 	// content describes the world on the claim at the time of the backup.
 	Content *WorldContentApplyConfiguration `json:"content,omitempty"`
+	// earlierTerrainBytes is the size of the main world's terrain in the previous snapshot. It is set only
+	// if that snapshot is of another claim, and has more than twice as much terrain.
+	EarlierTerrainBytes *int64 `json:"earlierTerrainBytes,omitempty"`
 	// sizeBytes is the total size of the snapshot's files.
 	SizeBytes *int64 `json:"sizeBytes,omitempty"`
 	// files is the number of files in the snapshot.
@@ -151,6 +154,14 @@ func (b *BackupStatusApplyConfiguration) WithSoftware(value *WorldSoftwareApplyC
 // If called multiple times, the Content field is set to the value of the last call.
 func (b *BackupStatusApplyConfiguration) WithContent(value *WorldContentApplyConfiguration) *BackupStatusApplyConfiguration {
 	b.Content = value
+	return b
+}
+
+// WithEarlierTerrainBytes sets the EarlierTerrainBytes field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the EarlierTerrainBytes field is set to the value of the last call.
+func (b *BackupStatusApplyConfiguration) WithEarlierTerrainBytes(value int64) *BackupStatusApplyConfiguration {
+	b.EarlierTerrainBytes = &value
 	return b
 }
 

@@ -13,6 +13,7 @@ type WorldIntegrityApplyConfiguration struct {
 	// another group, for example by a backup tool, is discarded.
 	GroupUID *string `json:"groupUID,omitempty"`
 	// losses lists the worlds that were lost, until they are restored or their loss is acknowledged.
+	// A loss at or above replicas is not an Error.
 	Losses []WorldLossApplyConfiguration `json:"losses,omitempty"`
 	// records identifies the claim of each ordinal, and holds the size of its terrain. The entries are
 	// packed, so that 1,000 worlds fit into one object. Only the operator reads them.
