@@ -418,6 +418,30 @@ func TestASecondConvertKeepsTheWayBack(t *testing.T) {
 	h.expectOn(oldSide)
 }
 
+func TestADeletedServiceComesBack(t *testing.T) {
+	for next, want := range map[string]side{forward: newSide, back: oldSide} {
+		h := start(t, helmRelease)
+		h.succeeds(forward)
+		h.play()
+		h.ensure(false, find[corev1.Service](h, "mc"))
+		h.ensure(false, find[v1alpha1.ServerGroup](h, "mc"))
+		h.settle()
+		h.succeeds(next)
+		if h.expectOn(want); find[corev1.Service](h, "mc") == nil {
+			t.Errorf("migrate %s has left no Service", next)
+		}
+	}
+}
+
+func TestARollbackNamesAServiceThatItCannotCreate(t *testing.T) {
+	h := start(t, helmRelease)
+	h.succeeds(forward)
+	h.ensure(false, find[corev1.Service](h, "mc"))
+	tree{"spawnery.yaml": h.result.Manifest[:strings.LastIndex(h.result.Manifest, "---")]}.Write(t, ".")
+	h.succeeds(back, "Create that Service again")
+	h.expectOn(oldSide)
+}
+
 func TestAStatefulSetKeepsItsClaimAndGetsItsRouterSettingsBack(t *testing.T) {
 	const router = "mc-router.itzg.me/"
 	input := strings.NewReplacer("kind: Deployment", "kind: StatefulSet", "  replicas: 1", "  replicas: 1\n  persistentVolumeClaimRetentionPolicy: {whenScaled: Delete}",

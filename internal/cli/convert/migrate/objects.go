@@ -76,9 +76,14 @@ func (m *move) patch(ctx context.Context, ref setup.Ref, change fields, options 
 	return wrap(m.client.Patch(ctx, m.object(ref), patch, append(options, client.FieldOwner(naming.LastingOwner))...), "changing %s", ref)
 }
 
+// annotate accepts a missing object if it removes the key, and a missing Service, which the manifest brings back.
 func (m *move) annotate(ctx context.Context, key string, value any, refs ...setup.Ref) error {
 	return each(refs, func(ref setup.Ref) error {
-		return m.patch(ctx, ref, fields{"metadata": fields{"annotations": fields{key: value}}})
+		err := m.patch(ctx, ref, fields{"metadata": fields{"annotations": fields{key: value}}})
+		if value == nil || ref.Kind == setup.Service {
+			return client.IgnoreNotFound(err)
+		}
+		return err
 	})
 }
 

@@ -10,6 +10,7 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
@@ -133,12 +134,13 @@ func (m *move) point(ctx context.Context, ref setup.Ref, spec corev1.ServiceSpec
 	return wrap(m.client.Patch(ctx, m.object(ref), client.RawPatch(types.JSONPatchType, patch), options...), "changing %s", ref)
 }
 
+// pointAtNew leaves a missing Service to the apply that follows.
 func (m *move) pointAtNew(ctx context.Context, name string, options ...client.PatchOption) error {
 	var service corev1.Service
 	if err := m.decode("Service", name, &service); err != nil {
 		return err
 	}
-	return m.point(ctx, setup.Ref{Kind: setup.Service, Name: name}, service.Spec, options...)
+	return client.IgnoreNotFound(m.point(ctx, setup.Ref{Kind: setup.Service, Name: name}, service.Spec, options...))
 }
 
 // pointServices also resets the Services that only an attempt with other flags has used.
@@ -152,7 +154,17 @@ func (m *move) pointServices(ctx context.Context) error {
 	}, m.Services...))
 }
 
+// restoreService creates a Service again that was deleted with the manifest. If it cannot, the server still starts.
 func (m *move) restoreService(ctx context.Context, ref setup.Ref) error {
+	if _, err := m.read(ctx, ref); apierrors.IsNotFound(err) {
+		if service := m.find("Service", ref.Name); service != nil {
+			err = m.apply(ctx, service)
+		}
+		if err != nil {
+			m.note(fmt.Sprintf("Warning: %v. Create that Service again from your own files, or players cannot connect through it.", err))
+			return nil
+		}
+	}
 	if err := m.point(ctx, ref, m.Objects[ref].Service); err != nil {
 		return err
 	}
