@@ -104,8 +104,8 @@ func (m *move) checkUpgrade(_ context.Context, w *world) error {
 
 // checkSource opens each file on this machine, and compares their size with the claim's.
 func (m *move) checkSource(ctx context.Context, w *world) error {
-	if m.Compose == nil && !w.oldRuns && w.latest(worldArchive) == "" {
-		return fmt.Errorf("%s does not run, and this directory has no archive of its world; start it, or run migrate in the directory of the first attempt", w.Old.Name)
+	if m.Compose == nil && !w.oldRuns {
+		return cmp.Or(m.checkArchive(ctx, w), m.checkRoom(w, 0))
 	}
 	var bytes int64
 	err := each(w.Old.Folders, func(folder setup.Folder) error {
@@ -118,6 +118,20 @@ func (m *move) checkSource(ctx context.Context, w *world) error {
 		return err
 	}
 	return cmp.Or(m.checkContainer(ctx, w), m.checkRoom(w, bytes), checkFreeSpace(w.Old.Name, bytes))
+}
+
+// checkArchive lets an archive stand for a stopped pod. Without the fence, a pod may have run since it was written.
+func (m *move) checkArchive(ctx context.Context, w *world) error {
+	if w.latest(worldArchive) == "" {
+		return fmt.Errorf("%s does not run, and this directory has no archive of its world; start it, or run migrate in the directory of the first attempt", w.Old.Name)
+	}
+	object, err := m.read(ctx, w.Old.Ref())
+	_, isFenced, _ := unstructured.NestedString(object.Object, "spec", "template", "spec", "nodeSelector", setup.Fence)
+	if err != nil || isFenced || side(m.keep[w.name]) == newSide {
+		return err
+	}
+	return fmt.Errorf("%s does not run, and its world may be newer than %s; start it, or use --keep %s=new to continue with the world of the earlier attempt",
+		w.Old.Name, w.latest(worldArchive), w.name)
 }
 
 // checkFreeSpace finds a full disk before the downtime, in which the archive is written.

@@ -342,6 +342,30 @@ func TestARestartedPodDoesNotReplaceItsArchivedWorld(t *testing.T) {
 	}
 }
 
+func TestAnArchiveDoesNotStandForAServerThatItsOwnerHasStopped(t *testing.T) {
+	for name, row := range map[string]struct {
+		attempt func(*harness)
+		flags   string
+	}{
+		"after a rollback": {func(h *harness) { h.succeeds(forward); h.succeeds(back) }, " --keep mc=old"},
+		"after an interruption before the stop": {attempt: func(h *harness) {
+			for effects := 1; len(h.kept()) == 0; effects++ {
+				h.runFor(effects, forward)
+			}
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := start(t, inPod)
+			row.attempt(h)
+			h.build("w", "newer")
+			h.add(strings.Replace(inPod, "replicas: 1", "replicas: 0", 1))
+			h.fails(forward+row.flags, "may be newer", "start it", "--keep mc=new")
+			h.succeeds(forward + " --keep mc=new")
+			h.expectOn(newSide)
+		})
+	}
+}
+
 // begin leaves what the steps of 0.6.0 leave after the copy, with these labels on the claim.
 func (h *harness) begin(marks string) {
 	filetree.Read(h, os.DirFS("w")).Write(h, h.claim)
