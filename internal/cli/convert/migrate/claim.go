@@ -74,8 +74,13 @@ func (m *move) archiveClaim(ctx context.Context, w *world, kind string) error {
 	return nil
 }
 
-// emptyClaim lets a copy start with nothing, so that no two worlds are mixed. It archives whatever is not marked as an
-// unused copy. No session stays open meanwhile, because an idle one ends after files.Lease.
+// hasSpareCopy reports whether the claim has an unused copy of files that are still here. A pod's are only in its archive.
+func (m *move) hasSpareCopy(w *world) bool {
+	return w.state == unused && w.claim.Labels[copying] != "" && (m.Compose != nil || w.latest(worldArchive) != "")
+}
+
+// emptyClaim lets a copy start with nothing, so that no two worlds are mixed. It archives whatever is not a
+// spare copy. No session stays open meanwhile, because an idle one ends after files.Lease.
 func (m *move) emptyClaim(ctx context.Context, w *world) error {
 	var names []string
 	err := m.onClaim(ctx, w, func(s *remote.Session) error {
@@ -88,7 +93,7 @@ func (m *move) emptyClaim(ctx context.Context, w *world) error {
 		return err
 	})
 	marks := fields{copying: "true"}
-	if err == nil && len(names) > 0 && (w.state != unused || w.claim.Labels[copying] == "") {
+	if err == nil && len(names) > 0 && !m.hasSpareCopy(w) {
 		marks[returned], err = settled, m.archiveClaim(ctx, w, backupArchive)
 	}
 	if err != nil {

@@ -366,6 +366,27 @@ func TestAnArchiveDoesNotStandForAServerThatItsOwnerHasStopped(t *testing.T) {
 	}
 }
 
+func TestTheOnlyCopyOfAPodsWorldIsArchivedBeforeItIsReplaced(t *testing.T) {
+	for name, restart := range map[string]func(*harness){
+		"a rollback":      func(h *harness) { h.succeeds(back) },
+		"a start by hand": func(h *harness) { h.add(inPod) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := start(t, inPod)
+			for effects := 1; !exists(filepath.Join(h.claim, house)); effects++ {
+				h.runFor(effects, forward)
+			}
+			restart(h)
+			h.build("w", "empty")
+			archives, _ := filepath.Glob("mc-*.tar")
+			h.must(each(archives, os.Remove))
+			if h.succeeds(forward); !slices.Contains(h.kept(), "house") {
+				t.Errorf("the archives hold only %q", h.kept())
+			}
+		})
+	}
+}
+
 // begin leaves what the steps of 0.6.0 leave after the copy, with these labels on the claim.
 func (h *harness) begin(marks string) {
 	filetree.Read(h, os.DirFS("w")).Write(h, h.claim)
