@@ -63,7 +63,7 @@ func (m *move) checkFinalize(ctx context.Context) error {
 		if err := m.checkChoice(ctx, w); err != nil {
 			return err
 		}
-		if !m.isMoved() || w.group == nil || w.group.Status.Phase != v1alpha1.GroupReady {
+		if !m.isMoved() || !w.isReady() {
 			return fmt.Errorf("the group %s is not ready on the newest world, so the old server is still needed; finish the move first: %s", w.name, m.Migrate())
 		}
 		return nil

@@ -251,7 +251,7 @@ func (h *harness) settleNew() {
 
 func (h *harness) report(group *v1alpha1.ServerGroup) {
 	runs := h.newRuns()
-	phase := map[bool]v1alpha1.GroupPhase{true: v1alpha1.GroupReady, false: v1alpha1.GroupPending}[runs]
+	phase := map[bool]v1alpha1.GroupPhase{true: v1alpha1.GroupReady, false: v1alpha1.GroupPending}[runs || len(group.Spec.StoppedOrdinals) > 0]
 	if group.UID != "" && group.Status.Phase == phase && *group.Status.ObservedGeneration == group.Generation {
 		return
 	}

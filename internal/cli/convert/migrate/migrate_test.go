@@ -584,6 +584,22 @@ func TestFinalizeRemovesOnlyTheOldServer(t *testing.T) {
 	}
 }
 
+func TestFinalizeNeedsAServerThatIsReadyOrAsleep(t *testing.T) {
+	for state, isAccepted := range map[v1alpha1.WorldState]bool{v1alpha1.WorldStopped: false, v1alpha1.WorldWaking: false, v1alpha1.WorldAsleep: true} {
+		h := start(t, helmRelease)
+		h.succeeds(forward)
+		group := find[v1alpha1.ServerGroup](h, "mc")
+		group.Status.Worlds = []v1alpha1.WorldStatus{{Ordinal: new(int32), State: state}}
+		h.must(h.store.Update(t.Context(), group))
+		h.ensure(false, find[v1alpha1.Server](h, "mc-0"))
+		if h.broken = true; isAccepted {
+			h.succeeds("--yes --finalize")
+		} else {
+			h.fails("--yes --finalize", "still needed")
+		}
+	}
+}
+
 func TestEachToolLetsGoBeforeTheOldServerStops(t *testing.T) {
 	const (
 		kustomization = "---\n{apiVersion: kustomize.toolkit.fluxcd.io/v1, kind: Kustomization, metadata: {name: k, namespace: flux}, status: {inventory: {entries: [{id: %s}]}}}"

@@ -25,6 +25,7 @@ import (
 // replace a failed server of an earlier attempt.
 const explainInterval = 30 * time.Second
 
+// isReady accepts a sleeping world, which has started once. The group's phase is also Ready for a stopped one.
 func (n newServer) isReady() bool {
 	return n.group != nil && worlds.IsObserved(n.group) && n.group.Status.Phase == v1alpha1.GroupReady &&
 		(n.server != nil && n.server.Status.Phase == v1alpha1.ServerReady || cluster.World{Group: n.group}.Status().State == v1alpha1.WorldAsleep)
