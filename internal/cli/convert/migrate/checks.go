@@ -46,16 +46,16 @@ func (m *move) checkMove(ctx context.Context) error {
 }
 
 func (m *move) checkRollback(ctx context.Context) error {
+	checkReturns := bind(m.checkReturn, m.worldsWhere(func(w *world) bool { return w.IsCopied && w.keep == newSide })...)
 	if m.Compose == nil {
 		// Without the old workload, a rollback would leave no server.
-		return inOrder(ctx, bind(m.checkExists, m.Workloads()...), m.findReleases, bind(m.checkUpgrade, m.worlds...))
+		return inOrder(ctx, bind(m.checkExists, m.Workloads()...), m.findReleases, bind(m.checkUpgrade, m.worlds...), checkReturns)
 	}
 	if len(m.worldsWhere(func(w *world) bool { return w.state != absent || w.oldRuns })) == 0 {
 		return fmt.Errorf("the namespace %s has no claim %s, so there is nothing to roll back; check -n and --context. To start the old server anyway: %s",
 			m.Namespace, m.worlds[0].Claim, m.composeLine(append([]string{"start"}, m.oldNames()...)...))
 	}
-	returning := m.worldsWhere(func(w *world) bool { return w.keep == newSide })
-	return inOrder(ctx, bind(m.checkChoice, m.worlds...), checkDirectory, bind(m.checkUpgrade, m.worlds...), bind(checkOwner, returning...))
+	return inOrder(ctx, bind(m.checkChoice, m.worlds...), checkDirectory, bind(m.checkUpgrade, m.worlds...), checkReturns)
 }
 
 func (m *move) checkFinalize(ctx context.Context) error {
@@ -105,7 +105,7 @@ func (m *move) checkUpgrade(_ context.Context, w *world) error {
 // checkSource opens each file on this machine, and compares their size with the claim's.
 func (m *move) checkSource(ctx context.Context, w *world) error {
 	if m.Compose == nil && !w.oldRuns {
-		return cmp.Or(m.checkArchive(ctx, w), m.checkRoom(w, 0))
+		return cmp.Or(m.checkArchive(ctx, w), m.checkRoom(w, w.archivedBytes()))
 	}
 	var bytes int64
 	err := each(w.Old.Folders, func(folder setup.Folder) error {
@@ -117,7 +117,7 @@ func (m *move) checkSource(ctx context.Context, w *world) error {
 	if err != nil {
 		return err
 	}
-	return cmp.Or(m.checkContainer(ctx, w), m.checkRoom(w, bytes), checkFreeSpace(w.Old.Name, bytes))
+	return cmp.Or(m.checkContainer(ctx, w), m.checkRoom(w, bytes), m.checkFreeSpace(w, bytes))
 }
 
 // checkArchive lets an archive stand for a stopped pod. Without the fence, a pod may have run since it was written.
@@ -135,11 +135,21 @@ func (m *move) checkArchive(ctx context.Context, w *world) error {
 }
 
 // checkFreeSpace finds a full disk before the downtime, in which the archive is written.
-func checkFreeSpace(server string, bytes int64) error {
-	if free, known := freeBytes("."); known && free < bytes {
-		return fmt.Errorf("the archive of %s needs %d MiB in this directory, but only %d MiB are free; free some space", server, bytes>>20, free>>20)
+func (m *move) checkFreeSpace(w *world, bytes int64) error {
+	if free, known := m.free("."); known && free < bytes {
+		return fmt.Errorf("the files of %s need about %d MiB in this directory, but only %d MiB are free; free some space", w.Old.Name, bytes>>20, free>>20)
 	}
 	return nil
+}
+
+// checkReturn takes the size of the move's archive for that of the claim, so that a rollback's checks need no pod.
+func (m *move) checkReturn(ctx context.Context, w *world) error {
+	bytes := w.archivedBytes()
+	// Compose also needs the unpacked files or an archive of the old ones. A folder elsewhere may be on another disk.
+	if m.Compose != nil && filepath.IsLocal(cmp.Or(w.folder(), ".")) {
+		bytes *= 2
+	}
+	return cmp.Or(checkDirectory(ctx), m.checkFreeSpace(w, bytes), checkOwner(w))
 }
 
 // checkUnlocked finds a game that runs on the old server's folders although Compose shows no container.
@@ -189,7 +199,7 @@ func (m *move) checkRoom(w *world, bytes int64) error {
 }
 
 // checkOwner makes sure that the returned files can get the owner of their folder.
-func checkOwner(_ context.Context, w *world) error {
+func checkOwner(w *world) error {
 	if w.folder() == "" {
 		return nil
 	}

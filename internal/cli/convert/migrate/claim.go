@@ -41,8 +41,8 @@ func (m *move) files(ctx context.Context, w *world, verb string, args ...string)
 	return m.call(ctx, filescommand.NewCommandThrough(m.client, m.exec), io.Discard, append([]string{verb, "pvc/" + w.Claim}, args...)...)
 }
 
-func (m *move) onClaim(ctx context.Context, w *world, work func(*remote.Session) error) error {
-	return remote.Connector{Client: m.client, Run: m.exec, Note: m.note}.With(ctx, "pvc/"+w.Claim, remote.Write, work)
+func (m *move) onClaim(ctx context.Context, w *world, access remote.Access, work func(*remote.Session) error) error {
+	return remote.Connector{Client: m.client, Run: m.exec, Note: m.note}.With(ctx, "pvc/"+w.Claim, access, work)
 }
 
 // markClaim changes labels and annotations in one request, so that no interruption separates them.
@@ -56,12 +56,19 @@ func (m *move) markClaim(ctx context.Context, w *world, labels, annotations fiel
 	return m.patch(ctx, setup.Ref{Kind: setup.Claim, Name: w.Claim}, fields{"metadata": metadata})
 }
 
-// checkAccess cannot try a claim that only one pod may mount.
+// checkAccess also measures the claim for its archive. It cannot try a claim that only one pod may mount.
 func (m *move) checkAccess(ctx context.Context, w *world) error {
 	if slices.Contains(w.claim.Spec.AccessModes, corev1.ReadWriteOncePod) {
 		return nil
 	}
-	return m.files(ctx, w, "ls")
+	return m.onClaim(ctx, w, remote.Read, func(s *remote.Session) error {
+		entries, err := s.List(ctx, files.Request{Operation: files.List, Paths: []string{"."}, Folder: true})
+		var bytes int64
+		for _, entry := range entries {
+			bytes += entry.Size
+		}
+		return cmp.Or(err, m.checkFreeSpace(w, bytes))
+	})
 }
 
 func (m *move) archiveClaim(ctx context.Context, w *world, kind string) error {
@@ -83,7 +90,7 @@ func (m *move) hasSpareCopy(w *world) bool {
 // spare copy. No session stays open meanwhile, because an idle one ends after files.Lease.
 func (m *move) emptyClaim(ctx context.Context, w *world) error {
 	var names []string
-	err := m.onClaim(ctx, w, func(s *remote.Session) error {
+	err := m.onClaim(ctx, w, remote.Write, func(s *remote.Session) error {
 		entries, err := s.List(ctx, files.Request{Operation: files.List, Paths: []string{"."}})
 		for _, entry := range entries {
 			if entry.Name != "lost+found" {
@@ -102,7 +109,7 @@ func (m *move) emptyClaim(ctx context.Context, w *world) error {
 	if err := m.markClaim(ctx, w, marks, nil); err != nil || len(names) == 0 {
 		return err
 	}
-	return m.onClaim(ctx, w, func(s *remote.Session) error {
+	return m.onClaim(ctx, w, remote.Write, func(s *remote.Session) error {
 		// The directory has the mount points of the group's other volumes.
 		s.Place.OtherVolumes = nil
 		return s.Call(ctx, files.Request{Operation: files.Remove, Paths: names, Folder: true}, func(stream files.Stream) error { return stream.Receive(&files.Reply{}) })

@@ -115,6 +115,8 @@ type harness struct {
 	// broken keeps the new game from starting. answer is typed on a terminal, unless it is nil.
 	broken bool
 	answer io.Reader
+	// free is the space in the working directory. Zero means that it is unknown.
+	free int64
 	// built is what the players have built so far.
 	built string
 	// owners holds the field managers that have patched each object.
@@ -457,6 +459,7 @@ func (h *harness) runFor(effects int, flags string) string {
 	m := &move{
 		Writer: steps.Writer{Result: h.result, File: "input.yaml"}, exec: h.exec, program: h.docker, in: h.answer, out: out, errOut: out,
 		client: &cluster.Client{WithWatch: h.client(), Namespace: namespace, Kube: kube{kinds: h.kinds}, Config: &rest.Config{Host: "https://cluster.example"}},
+		free:   func(string) (int64, bool) { return h.free, h.free > 0 },
 	}
 	m.AddFlags(cmd)
 	h.must(cmd.ParseFlags(strings.Fields("--timeout=5s " + flags)))

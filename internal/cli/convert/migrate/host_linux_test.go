@@ -3,9 +3,7 @@
 package migrate
 
 import (
-	"math"
 	"os"
-	"strings"
 	"testing"
 
 	"golang.org/x/sys/unix"
@@ -24,11 +22,8 @@ func TestAGameThatComposeDoesNotShowStopsEveryMode(t *testing.T) {
 	}
 }
 
-func TestAnArchiveNeedsRoom(t *testing.T) {
-	if err := checkFreeSpace("mc", math.MaxInt64); err == nil || !strings.Contains(err.Error(), "free some space") {
-		t.Errorf("got %v, want a refusal", err)
-	}
-	if err := checkFreeSpace("mc", 1); err != nil {
-		t.Error(err)
+func TestTheFreeSpaceIsKnown(t *testing.T) {
+	if free, known := freeBytes("."); !known || free <= 0 {
+		t.Errorf("got %d, %t", free, known)
 	}
 }

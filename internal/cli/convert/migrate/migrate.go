@@ -60,6 +60,8 @@ type move struct {
 	exec   podexec.Runner
 	// program runs a program on this machine. Its stdin may be nil.
 	program func(ctx context.Context, words []string, stdin io.Reader, stdout io.Writer) error
+	// free returns the free bytes of a directory, if they are known.
+	free func(directory string) (int64, bool)
 	// in is nil without a terminal.
 	in          io.Reader
 	out, errOut io.Writer
@@ -80,7 +82,7 @@ type move struct {
 func Run(cmd *cobra.Command, c *cluster.Client, w steps.Writer, request Request) error {
 	c.Namespace = w.Namespace
 	m := &move{Writer: w, Request: request, client: c, exec: podexec.NewRunner(c), out: cmd.OutOrStdout(), errOut: cmd.ErrOrStderr()}
-	m.program = m.runProgram
+	m.program, m.free = m.runProgram, freeBytes
 	if terminal.IsTerminal(cmd.InOrStdin()) {
 		m.in = cmd.InOrStdin()
 	}

@@ -700,6 +700,35 @@ func TestChecksComeBeforeAnyChange(t *testing.T) {
 	}
 }
 
+func TestALackOfSpaceIsFoundBeforeTheDowntime(t *testing.T) {
+	const mebibyte = 1 << 20
+	large := tree{"w/world/large": strings.Repeat("x", mebibyte)}
+	for name, row := range map[string]struct {
+		input, flags string
+		copies       int64
+	}{
+		"a folder moves in":   {inFolder, forward, 1},
+		"a claim moves in":    {marked("labels: {}"), forward, 1},
+		"a folder moves back": {inFolder, back, 2},
+		"a volume moves back": {inVolume, back, 2},
+		"a pod moves back":    {inPod, back, 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := newHarness(t, row.input, "", large)
+			if row.flags == back {
+				h.succeeds(forward)
+			}
+			h.free = row.copies * mebibyte
+			h.fails(row.flags, "free some space")
+			h.free += mebibyte / 2
+			h.succeeds(row.flags)
+		})
+	}
+	h := newHarness(t, inPod, "", large)
+	tree{"spawnery.yaml": strings.ReplaceAll(h.result.Manifest, "10Gi", "1Mi")}.Write(t, ".")
+	h.fails(forward, "raise storage.size")
+}
+
 func TestOnlyTheOwnerChoosesBetweenTwoWorlds(t *testing.T) {
 	for s := absent; s <= superseded; s++ {
 		for bits := range 8 {

@@ -55,6 +55,15 @@ func (w *world) latest(kind string) string {
 	return ""
 }
 
+// archivedBytes returns the size of the newest archive of the old server, or 0.
+func (w *world) archivedBytes() int64 {
+	info, err := os.Stat(w.latest(worldArchive))
+	if err != nil {
+		return 0
+	}
+	return info.Size()
+}
+
 // visitor receives an entry of a tar stream.
 type visitor = func(*tar.Header, io.Reader) error
 
@@ -186,12 +195,16 @@ func (m *move) archivePod(ctx context.Context, w *world) error {
 	if w.keepsPod {
 		name = w.newName(worldArchive, "."+string(w.oldPod.UID)+".tar")
 	}
-	return m.save(w, name, func(file io.Writer) error {
+	err := m.save(w, name, func(file io.Writer) error {
 		packer := files.NewPacker(file)
 		return pipe(func(out io.Writer) error {
 			return m.inOldGame(ctx, w, out, "tar", "-cf", "-", "-C", setup.DataDir, ".")
 		}, func(in io.Reader) error { return cmp.Or(files.EachEntry(in, packer.Copy), packer.Close()) })
 	})
+	if err != nil || !w.needsCopy() {
+		return err
+	}
+	return m.checkRoom(w, w.archivedBytes())
 }
 
 // save gives an archive its name only when it is complete and on the disk. The next run replaces an incomplete one.

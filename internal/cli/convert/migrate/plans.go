@@ -80,7 +80,7 @@ func (m *move) planPreparation(p *plan) {
 		case w.needsCopy():
 			p.addf(bind(m.emptyClaim, w), "Check that the claim %s can be mounted, and remove any unfinished copy", w.Claim)
 		case m.archivesInPlace(w):
-			p.addf(bind(m.checkAccess, w), "Check that the claim %s can be read", w.Claim)
+			p.addf(bind(m.checkAccess, w), "Check that the claim %s can be read, and that its archive fits in this directory", w.Claim)
 		}
 	}
 }
