@@ -107,7 +107,7 @@ func (m *move) mustCommit(tasks setup.Texts, advice string) error {
 		_, err := io.WriteString(m.out, steps.Bullets("Without --dry-run, migrate stops before the downtime and asks for this. Do not commit it earlier:", tasks))
 		return err
 	}
-	return errors.New("a change in Git must come first. No server was stopped." + steps.Bullets("Commit and push this, and wait until your GitOps tool has applied it:", tasks) + advice)
+	return errors.New("a change in Git must come first. This run has not stopped a server." + steps.Bullets("Commit and push this, and wait until your GitOps tool has applied it:", tasks) + advice)
 }
 
 func (m *move) awaitRemovalFromGit(ctx context.Context) error {

@@ -155,6 +155,9 @@ func (m *move) repeat(flags ...string) string {
 	if m.noStart {
 		flags = append(flags, "--no-start")
 	}
+	if m.committed {
+		flags = append(flags, "--committed")
+	}
 	return m.Migrate(flags...)
 }
 

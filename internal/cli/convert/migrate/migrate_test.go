@@ -567,6 +567,16 @@ func TestTheCommandToContinueKeepsTheChoices(t *testing.T) {
 	}
 }
 
+func TestOnlyTheCommandToContinueKeepsAConfirmedCommit(t *testing.T) {
+	for flags, want := range map[string]string{forward: "input.yaml --committed -n", back: "input.yaml --rollback --committed -n"} {
+		h := start(t, marked("annotations: {argocd.argoproj.io/tracking-id: a}"))
+		h.succeeds(forward + " --committed")
+		if said := h.runFor(1, flags+" --committed"); !strings.Contains(said, want) || strings.Count(said, "--committed") != 1 {
+			t.Errorf("want %q once in:\n%s", want, said)
+		}
+	}
+}
+
 func TestFinalizeRemovesOnlyTheOldServer(t *testing.T) {
 	for _, input := range []string{inFolder, helmRelease} {
 		h := start(t, input)
