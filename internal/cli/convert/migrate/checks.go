@@ -169,6 +169,8 @@ func checkUnlocked(w *world) error {
 	})
 }
 
+var errNoContainer = errors.New("has no container through which to read its volumes")
+
 // checkContainer fails after docker compose down, if the old server has a volume.
 func (m *move) checkContainer(ctx context.Context, w *world) error {
 	if !slices.ContainsFunc(w.Old.Folders, func(folder setup.Folder) bool { return folder.Path == "" }) {
@@ -176,7 +178,7 @@ func (m *move) checkContainer(ctx context.Context, w *world) error {
 	}
 	ids, err := m.containers(ctx, "--all", w.Old.Name)
 	if err == nil && len(ids) == 0 {
-		return fmt.Errorf("%s has no container through which to read its volumes; to create it: %s", w.Old.Name, m.composeLine("create", "--no-recreate", w.Old.Name))
+		return fmt.Errorf("%s %w; to create it: %s", w.Old.Name, errNoContainer, m.composeLine("create", "--no-recreate", w.Old.Name))
 	}
 	return err
 }

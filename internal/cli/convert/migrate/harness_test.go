@@ -386,7 +386,7 @@ func (h *harness) docker(_ context.Context, words []string, stdin io.Reader, std
 		line := strings.TrimPrefix(strings.Join(words[1:], " "), "compose ")
 		switch h.calls = append(h.calls, line); line {
 		case "ps --quiet mc", "ps --quiet --all mc":
-			if h.oldRuns || slices.Contains(words, "--all") {
+			if h.oldRuns || slices.Contains(words, "--all") && !slices.Contains(h.calls, "rm --force mc") {
 				_, _ = io.WriteString(stdout, "1d\n")
 			}
 		case "update --restart=always 1d", "update --restart=unless-stopped 1d":

@@ -578,7 +578,7 @@ func TestOnlyTheCommandToContinueKeepsAConfirmedCommit(t *testing.T) {
 }
 
 func TestFinalizeRemovesOnlyTheOldServer(t *testing.T) {
-	for _, input := range []string{inFolder, helmRelease} {
+	for _, input := range []string{inFolder, inVolume, helmRelease} {
 		h := start(t, input)
 		h.fails("--yes --finalize", "finish the move first")
 		h.succeeds(forward)
@@ -590,6 +590,8 @@ func TestFinalizeRemovesOnlyTheOldServer(t *testing.T) {
 		}
 		if h.expectFile("w/"+house, "house"); input == helmRelease {
 			h.fails(back, "Deployment mc", "not found")
+		} else if input == inVolume {
+			h.fails(back, "has no container", "create --no-recreate mc")
 		}
 	}
 }

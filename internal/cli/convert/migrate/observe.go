@@ -105,6 +105,10 @@ func (m *move) chooseWorld(ctx context.Context, w *world) error {
 		f.newRan = m.Compose == nil || w.newRan()
 		f.oldRan, err = m.oldRan(ctx, w)
 	}
+	if m.finalize && errors.Is(err, errNoContainer) {
+		// Nothing is left to remove, and the volumes stay.
+		f.oldRan, err = false, nil
+	}
 	w.keep = decide(f)
 	w.keepsPod = w.oldPod != nil && w.keep == oldSide && (!f.oldRestarted || f.choice == oldSide)
 	return err
