@@ -55,7 +55,9 @@ func TestAKillAfterAnyEffectLeavesBothWaysOpen(t *testing.T) {
 		"a folder moves in":       {inFolder, []string{forward}},
 		"a folder moves back":     {inFolder, []string{forward, back}},
 		"a folder moves in again": {inFolder, []string{forward, back, forward}},
+		"a volume moves in":       {inVolume, []string{forward}},
 		"a volume moves back":     {inVolume, []string{forward, back}},
+		"a volume moves in again": {inVolume, []string{forward, back, forward}},
 		"a release moves in":      {helmRelease, []string{forward}},
 		"a release moves back":    {helmRelease, []string{forward, back}},
 	} {
@@ -449,11 +451,8 @@ func TestASecondConvertKeepsTheWayBack(t *testing.T) {
 	h := start(t, helmRelease)
 	h.succeeds(forward)
 	h.play()
-	// The steps of 0.6.0 write the same record, and change the objects in the same way.
-	const record = `{"replicas":1,"groups":["mc"],"services":{"mc":{"ports":[{"port":25565,"targetPort":0}],"selector":{"app":"mc"}}},` +
-		`"annotations":{"namespace/games":{"helm.sh/resource-policy":null},"pvc/world":{"helm.sh/resource-policy":null},"service/mc":{"helm.sh/resource-policy":null}}}`
 	old, service, claim := find[appsv1.Deployment](h, "mc"), find[corev1.Service](h, "mc"), h.worldClaim()
-	if got := old.Annotations[setup.RollbackAnnotation]; got != record {
+	if got := old.Annotations[setup.RollbackAnnotation]; got != recordOf060 {
 		t.Errorf("the record is %s", got)
 	}
 	old.Kind, service.Kind, claim.Kind = "Deployment", "Service", "PersistentVolumeClaim"
@@ -536,6 +535,22 @@ func TestARandomPasswordStaysAndAnUpgradeIsNotInterrupted(t *testing.T) {
 	server.Status = v1alpha1.ServerStatus{Phase: v1alpha1.ServerStarting, Conditions: []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonUpgradingWorld}}}
 	h.must(h.store.Update(t.Context(), server))
 	h.fails(back, "upgrading its world")
+}
+
+func TestTheArchivesOfABackupSidecarGetAClaimThatFits(t *testing.T) {
+	const worldBytes, archives = 16 << 20, 7 * 24 * 4
+	h := newHarness(t, `services: {mc: {image: itzg/minecraft-server, volumes: [./w:/data]}, b: {image: itzg/mc-backup, environment: {BACKUP_INTERVAL: 15m}, volumes: [./w:/data, ./b:/backups]}}`,
+		"", tree{"w/world/large": strings.Repeat("x", worldBytes), "b/old.tgz": ""})
+	// The stand-in for Docker knows only the game.
+	h.result.Servers[0].Companions = nil
+	h.succeeds(forward)
+	claim := find[corev1.PersistentVolumeClaim](h, "mc-backups")
+	if claim == nil || claim.Spec.Resources.Requests.Storage().Value() < archives*worldBytes {
+		t.Errorf("want a claim for %d archives, got %v", archives, claim)
+	}
+	if volumes := setup.ToJSON(find[v1alpha1.ServerGroup](h, "mc").Spec.Volumes); !strings.Contains(volumes, "mc-backups") {
+		t.Errorf("the group has the volumes %s", volumes)
+	}
 }
 
 func TestNoServerStopsOnAClaimThatIsBeingDeleted(t *testing.T) {
