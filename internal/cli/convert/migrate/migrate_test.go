@@ -21,6 +21,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
+	"github.com/spawnery/spawnery-operator/internal/cli/convert/steps"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/filetree"
 )
@@ -297,6 +298,10 @@ func TestAWorldWithoutAClaimIsArchivedBeforeItsPodStops(t *testing.T) {
 	h.play()
 	tree{"server.properties": ""}.Write(t, "w")
 	h.succeeds(back, "may start with an empty world")
+	printed := steps.Writer{Result: h.result, File: "input.yaml"}.Instructions()
+	if !regexp.MustCompile(`(?s)To go back:.*empty world.*--no-start.*--rollback --yes`).MatchString(printed) {
+		t.Errorf("want a warning before the rollback in:\n%s", printed)
+	}
 	h.succeeds(back)
 	h.fails(forward, "two different worlds")
 	h.succeeds(forward + " --keep mc=new")

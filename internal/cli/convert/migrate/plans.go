@@ -148,10 +148,6 @@ func (m *move) planRollback() *plan {
 }
 
 func (m *move) planReturn(p *plan, w *world) {
-	if w.IsCopied && m.Compose == nil {
-		p.final = append(p.final, w.Old.Name+" did not keep its world on a claim, and may start with an empty world. To prevent that, add --no-start. Then mount the claim "+
-			w.Claim+" in the old server, or unpack the newest archive in this directory into that server's volume.")
-	}
 	if !w.IsCopied || w.keep == oldSide {
 		p.addf(bind(m.takeBack, w), "Take the claim %s back from the group %s", w.Claim, w.name)
 		return

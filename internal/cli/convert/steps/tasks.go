@@ -113,6 +113,12 @@ func (w Writer) TasksBeforeRollback() setup.Texts {
 		tasks.Addf("These keys of server.properties keep the values that Spawnery wrote, unless the old server's environment variables overwrite them: %s. "+
 			"If you had set one of these keys in the file, copy the old value from the migration's archive.", strings.Join(keys, ", "))
 	}
+	for _, world := range w.Worlds {
+		if world.IsCopied && w.Compose == nil {
+			tasks.Addf("%s did not keep its world on a claim, and may start with an empty world or an outdated one. To prevent that, add --no-start to the rollback. "+
+				"Then mount the claim %s in the old server, or unpack the newest archive in this directory into that server's volume, and repeat the rollback without that flag.", world.Old.Name, world.Claim)
+		}
+	}
 	return tasks
 }
 
