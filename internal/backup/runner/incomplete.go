@@ -71,12 +71,13 @@ func (b *backup) recordFailure(ctx context.Context) {
 	}
 }
 
-// reportUnconfirmed warns of the world's unconfirmed copies, unless an earlier backup has warned of all of
-// them. It returns the tags with which a receipt records that.
+// reportUnconfirmed warns of the world's unconfirmed copies, unless the newest receipt names all of them.
+// An older one may name a copy that was confirmed in between. It returns the tags for this backup's receipt.
 func (b *backup) reportUnconfirmed() []string {
 	explained := append(b.abandoned(), b.passes...)
 	unconfirmed := b.earlier.filter(func(s snapshot) bool { return s.isUnconfirmed() && !slices.Contains(explained, s.tag(copyKey)) })
-	reported := b.earlier.tagValues(reportedKey)
+	receipts := b.earlier.filter(snapshot.isReceipt)
+	reported := receipts[:min(len(receipts), 1)].tagValues(reportedKey)
 	var ids []string
 	var news catalog
 	for _, s := range unconfirmed[:min(len(unconfirmed), maxNamedCopies)] {

@@ -147,6 +147,25 @@ func TestFailedBackupDoesNotCostTheSnapshotOfANamesake(t *testing.T) {
 	f.expectSnapshots(2)
 }
 
+func TestAReceiptThatIsLostAgainIsReportedAgain(t *testing.T) {
+	unconfirmed := snapshot{Tags: []string{ownTag, "copy=a"}}
+	naming := snapshot{Tags: []string{receiptTag, "copy=b", "reported=a"}}
+	for name, test := range map[string]struct {
+		newest      snapshot
+		wantWarning bool
+	}{
+		"the last backup has warned":        {naming, false},
+		"a backup has failed since":         {snapshot{Tags: []string{ownTag, "copy=c"}, incomplete: true}, false},
+		"the last backup found the receipt": {snapshot{Tags: []string{receiptTag, "copy=c"}}, true},
+	} {
+		b := (&run{}).newBackup()
+		b.earlier = catalog{test.newest, naming, unconfirmed}
+		if b.reportUnconfirmed(); (len(b.warnings) > 0) != test.wantWarning {
+			t.Errorf("%s: warnings = %q", name, b.warnings)
+		}
+	}
+}
+
 func TestTagsOfManyUnconfirmedCopiesFitIntoAnArgument(t *testing.T) {
 	b := (&run{Config: Config{Spec: job.Spec{FailedUIDs: []string{"failed"}}}}).newBackup()
 	for i := range 10 * maxNamedCopies {
