@@ -183,7 +183,7 @@ func TestStrangerIsReportedOnlyAtAHostOfTheNetwork(t *testing.T) {
 	n.waitForDisconnect(n.connect(p, "Scanner"))
 	n.waitForDisconnect(n.connect(p, "Ada", withHost("mc.example.org")))
 	if got := n.refusedPlayers(p); got != "ada@lobby" {
-		t.Errorf("the report has %q, want only Ada", got)
+		t.Errorf("refused players = %q, want only Ada", got)
 	}
 	n.joinPermissions = nil
 	n.publish()
@@ -220,7 +220,7 @@ func TestScannerAtThePlayersAddressIsNotReported(t *testing.T) {
 				t.Fatalf("disconnect reason = %q, want that of the plugin", reason)
 			}
 			if got := n.refusedPlayers(p); got != "" {
-				t.Errorf("the report has %q, want nobody", got)
+				t.Errorf("refused players = %q, want none", got)
 			}
 		})
 	}
@@ -269,7 +269,7 @@ func TestNewProxyReportsThePlayersThatTheOwnerHasListed(t *testing.T) {
 				n.waitForDisconnect(n.connect(p, "Ada"))
 				n.waitForDisconnect(n.connect(p, "Scanner"))
 				if got := n.refusedPlayers(p); got != tt.want {
-					t.Errorf("the report has %q, want %q", got, tt.want)
+					t.Errorf("refused players = %q, want %q", got, tt.want)
 				}
 			})
 		}
@@ -286,7 +286,7 @@ func TestPassedLoginOfAListedPlayerIsReported(t *testing.T) {
 	f.waitForDisconnect(f.pass("Ada"))
 	f.waitForDisconnect(f.pass("Scanner"))
 	if got := f.refusedPlayers(f.proxy); got != "ada@survival" {
-		t.Errorf("the report has %q, want only Ada", got)
+		t.Errorf("refused players = %q, want only Ada", got)
 	}
 }
 
@@ -349,7 +349,7 @@ func TestUnfinishedConfigurationIsReportedOnlyIfTheGameIsAtFault(t *testing.T) {
 			}
 			client.Close()
 			if got := n.refusedPlayers(p); got != tt.want {
-				t.Errorf("the report has %q, want %q", got, tt.want)
+				t.Errorf("refused players = %q, want %q", got, tt.want)
 			}
 		})
 	}
