@@ -162,6 +162,7 @@ func TestSoak(t *testing.T) {
 		s.addServer(name, serverOptions{playable: players, realAgent: true})
 	}
 	s.proxies = []*Proxy{s.startProxy(), s.startProxy()}
+	s.fillKnownNames()
 	begin := s.steadyFootprint()
 	t.Logf("before the first player: %s", begin)
 	s.run(players, seed+1, 5*time.Second)
@@ -190,6 +191,18 @@ func TestSoak(t *testing.T) {
 		t.Errorf("too little activity, want at least %d joins, switches and lines: %s", least, s.summary())
 	}
 	s.expectNoViolations()
+}
+
+// fillKnownNames gives each proxy more names than it remembers, so that the growth of this bounded
+// cache does not count as a leak.
+func (s *soak) fillKnownNames() {
+	for _, p := range s.proxies {
+		outcomes := p.front.Players.Outcomes
+		for i := range 50_000 {
+			outcomes.Joined(fmt.Sprintf("e%d", i))
+			outcomes.Left()
+		}
+	}
 }
 
 // steadyFootprint measures the process's resource usage after the number of goroutines has been
