@@ -9,6 +9,17 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 time=$1 wanted=${2:-.}
+log=$(mktemp)
+trap 'rm -f "$log"' EXIT
+
+# fuzz PACKAGE TARGET TAGS
+fuzz() {
+	PATH=$PWD/bin:$PATH go test -tags "$3" -run '^$' -fuzz "^$2\$" -fuzztime "$time" -fuzzminimizetime 2s -parallel "${PARALLEL:-$(nproc)}" "$1" | tee "$log"
+}
+
+# Go can report the end of -fuzztime as a failure, because of a race in CoordinateFuzzing
+# (golang/go go1.26.8, src/internal/fuzz/fuzz.go). Such a target runs once more.
+only_ran_out_of_time() { grep -qx '    context deadline exceeded' "$log" && ! grep -q 'Failing input written' "$log"; }
 
 count=0 failed=()
 while IFS=: read -r file line; do
@@ -20,7 +31,7 @@ while IFS=: read -r file line; do
 	printf '\n== %s %s\n' "$package" "$target"
 	tags=$(sed -n 's|^//go:build restic$|restic|p' "$file")
 	[[ -z $tags ]] || hack/programs.sh restic
-	PATH=$PWD/bin:$PATH go test -tags "$tags" -run '^$' -fuzz "^$target\$" -fuzztime "$time" -fuzzminimizetime 2s -parallel "${PARALLEL:-$(nproc)}" "$package" || failed+=("$package $target")
+	fuzz "$package" "$target" "$tags" || { only_ran_out_of_time && fuzz "$package" "$target" "$tags"; } || failed+=("$package $target")
 done < <(grep -rHo '^func Fuzz[A-Za-z0-9]*(' --include='*_test.go' internal | sort -u)
 
 printf '\n%d targets, %d failed\n' $count ${#failed[@]}
