@@ -157,7 +157,7 @@ func TestRenderLimitsSizeOfNestedMessages(t *testing.T) {
 }
 
 func FuzzRenderKeepsPlainWords(f *testing.F) {
-	for _, seed := range []string{"%s ist voll", "%1$s%%", "<red>%s</red>", "%", "%9$s", "§a%s"} {
+	for _, seed := range []string{"%s ist voll", "%1$s%%", "<red>%s</red>", "%", "%9$s", "§a%s", `a\\\b`} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, source string) {
@@ -166,8 +166,8 @@ func FuzzRenderKeepsPlainWords(f *testing.F) {
 			return
 		}
 		got := all.Render(Languages{Player: "de_de"}, Text(JoinFull, protocol.Plain("BedWars"))).String()
-		if !strings.ContainsAny(source, "%<§") && got != source {
-			t.Errorf("%q became %q", source, got)
+		if want := strings.ReplaceAll(source, `\\`, `\`); !strings.ContainsAny(source, "%<§") && got != want {
+			t.Errorf("%q became %q, want %q", source, got, want)
 		}
 	})
 }
