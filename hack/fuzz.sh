@@ -18,8 +18,11 @@ fuzz() {
 }
 
 # Go can report the end of -fuzztime as a failure, because of a race in CoordinateFuzzing
-# (golang/go go1.26.8, src/internal/fuzz/fuzz.go). Such a target runs once more.
-only_ran_out_of_time() { grep -qx '    context deadline exceeded' "$log" && ! grep -q 'Failing input written' "$log"; }
+# (golang/go go1.26.8, src/internal/fuzz/fuzz.go).
+only_ran_out_of_time() {
+	grep -qx '    context deadline exceeded' "$log" && ! grep -q 'Failing input written' "$log" &&
+		echo 'This is not a failure: the target ran for its whole time, and no input failed.'
+}
 
 count=0 failed=()
 while IFS=: read -r file line; do
@@ -31,7 +34,7 @@ while IFS=: read -r file line; do
 	printf '\n== %s %s\n' "$package" "$target"
 	tags=$(sed -n 's|^//go:build restic$|restic|p' "$file")
 	[[ -z $tags ]] || hack/programs.sh restic
-	fuzz "$package" "$target" "$tags" || { only_ran_out_of_time && fuzz "$package" "$target" "$tags"; } || failed+=("$package $target")
+	fuzz "$package" "$target" "$tags" || only_ran_out_of_time || failed+=("$package $target")
 done < <(grep -rHo '^func Fuzz[A-Za-z0-9]*(' --include='*_test.go' internal | sort -u)
 
 printf '\n%d targets, %d failed\n' $count ${#failed[@]}
