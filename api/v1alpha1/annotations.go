@@ -18,8 +18,17 @@ const (
 
 	// AnnotationConfirmAuthentication on a ServerGroup confirms a change of server.authentication or
 	// server.forwarding that gives every player a different UUID. Its value is the new mode, "Game" or
-	// "Proxy". If the mode stays, it is the new forwarding, "Velocity" or "None".
+	// "Proxy". If the mode stays, it is the new forwarding, "Velocity" or "None". A world whose group or
+	// Network was recreated with another mode asks for "AccountUUIDs" or "NameUUIDs".
 	AnnotationConfirmAuthentication = GroupName + "/confirm-authentication"
+
+	// AnnotationConfirmNoCopy on a ServerGroup lets new software open worlds whose claims have no room for a
+	// copy. The message of the held change has the value, which covers only that change.
+	AnnotationConfirmNoCopy = GroupName + "/confirm-no-copy"
+
+	// AnnotationWorldResets with the value "true" on a ServerGroup declares that a plugin or a script resets its
+	// worlds. A world that shrinks is then not lost.
+	AnnotationWorldResets = GroupName + "/world-resets"
 
 	// AnnotationRetry on a ServerGroup resets the count of failed starts. Each new, non-empty value
 	// resets the count once. The value can be any text, such as a timestamp.

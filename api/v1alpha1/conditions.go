@@ -155,6 +155,8 @@ const (
 	ReasonPodNameConflict      = "PodNameConflict"
 	ReasonClaimNotOurs         = "ClaimNotOurs"
 	ReasonClaimOfAnotherWorld  = "ClaimOfAnotherWorld"
+	ReasonNewerWorldExists     = "NewerWorldExists"
+	ReasonDiskFull             = "DiskFull"
 	ReasonWorldNotAssigned     = "WorldNotAssigned"
 	ReasonClaimTerminating     = "ClaimTerminating"
 	ReasonClaimNotFound        = "ClaimNotFound"
@@ -322,8 +324,11 @@ const (
 	ReasonNoPrivateWorlds  = "NoPrivateWorlds"
 )
 
-// ReasonWorldShrunk is a reason of the WorldsIntact condition, which also uses ReasonClaimLost.
-const ReasonWorldShrunk = "WorldShrunk"
+// Reasons of the condition WorldsIntact. It also uses ReasonClaimLost.
+const (
+	ReasonWorldShrunk     = "WorldShrunk"
+	ReasonWorldNotOnClaim = "WorldNotOnClaim"
+)
 
 // Reasons of the SleepReady condition. It also uses ReasonInvalidSchedule.
 const (

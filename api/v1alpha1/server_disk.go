@@ -21,4 +21,15 @@ type DiskUsage struct {
 	//
 	// +optional
 	Shared *bool `json:"shared,omitempty"`
+
+	// lacksRoomForCopy is true if a copy of the worlds would not fit. A change of the software that needs
+	// one is then held.
+	//
+	// +optional
+	LacksRoomForCopy *bool `json:"lacksRoomForCopy,omitempty"`
+
+	// unused is true if the game runs, and has written nothing to the claim.
+	//
+	// +optional
+	Unused *bool `json:"unused,omitempty"`
 }

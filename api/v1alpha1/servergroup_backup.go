@@ -62,6 +62,14 @@ func (r *BackupRepository) Key() string {
 	return r.SecretRef.Name + "/" + r.ClaimName
 }
 
+// GuardsChanges reports whether a world is backed up before other software starts on it.
+func (p *BackupPolicy) GuardsChanges() bool {
+	if p.BeforeImageChange != nil {
+		return *p.BeforeImageChange
+	}
+	return p.Repository.SecretRef.Name != ""
+}
+
 // BackupPolicy defines where and when the worlds of a Persistent group are backed up.
 type BackupPolicy struct {
 	// repository is the restic repository. The first backup initializes it. Several groups can share
@@ -110,8 +118,9 @@ type BackupPolicy struct {
 	Keep int32 `json:"keep,omitempty"`
 
 	// keepDaily is the number of days for which the day's last snapshot and its Backup object are also
-	// kept. As with restic's --keep-daily, only days with a snapshot count. If unset, no daily snapshots
-	// are kept.
+	// kept. As with restic's --keep-daily, only days with a snapshot count. If schedule is set, and
+	// keepDaily, keepWeekly and keepMonthly are not, it defaults to keep, so that backups on request do not
+	// push out the scheduled ones. Otherwise no daily snapshots are kept if it is unset.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=1
@@ -133,10 +142,11 @@ type BackupPolicy struct {
 	KeepMonthly int32 `json:"keepMonthly,omitempty"`
 
 	// beforeImageChange backs up each world before a server starts on it with a different value of
-	// spec.image, or of a variable in spec.env that selects the game's version, such as VERSION or TYPE.
-	// A running server is replaced only after its backup has succeeded. If the world cannot be backed up
-	// while it runs, the server stops first. A world whose last image is unknown is backed up too.
-	// Changing only the claim does not trigger a backup. Defaults to false.
+	// spec.image, or of a variable in spec.env that selects the game's version, such as VERSION or TYPE,
+	// or that lists mods. A running server is replaced only after its backup has succeeded. If the world
+	// cannot be backed up while it runs, the server stops first. Changing only the claim does not trigger
+	// a backup. Defaults to true. If the field is set to true, a world whose last image is unknown is
+	// backed up too. A world that gets no backup is copied on its claim instead.
 	//
 	// +optional
 	BeforeImageChange *bool `json:"beforeImageChange,omitempty"`

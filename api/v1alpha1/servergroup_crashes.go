@@ -28,6 +28,8 @@ const (
 	CrashEULANotAccepted CrashCause = "EULANotAccepted"
 	// CrashBrokenDataPack means that the game could not load the data packs or the settings of its world.
 	CrashBrokenDataPack CrashCause = "BrokenDataPack"
+	// CrashUpgradeAborted means that the game could not move the files of its world into a new layout.
+	CrashUpgradeAborted CrashCause = "UpgradeAborted"
 	// CrashPortUnavailable means that the game could not open its port.
 	CrashPortUnavailable CrashCause = "PortUnavailable"
 	// CrashWatchdog means that the game ended itself, because one tick took too long.
@@ -38,6 +40,8 @@ const (
 	CrashSuspectedMod CrashCause = "SuspectedMod"
 	// CrashStopTimeout means that the game was killed at the end of a stop, before it had finished saving.
 	CrashStopTimeout CrashCause = "StopTimeout"
+	// CrashStopFailed means that the game exited with an error during a stop, before it had saved its world.
+	CrashStopFailed CrashCause = "StopFailed"
 )
 
 // Crash records a run of a game that ended unexpectedly. It does not include the game's output.
@@ -65,7 +69,8 @@ type Crash struct {
 	ExitCode *int32 `json:"exitCode,omitempty"`
 
 	// cause is OutOfMemory, WrongJava, BrokenMod, DownloadFailed, DiskFull, EULANotAccepted,
-	// BrokenDataPack, PortUnavailable, Watchdog, TickingEntity, SuspectedMod or StopTimeout. It is
+	// BrokenDataPack, UpgradeAborted, PortUnavailable, Watchdog, TickingEntity, SuspectedMod,
+	// StopTimeout or StopFailed. It is
 	// unset if the cause is not known.
 	//
 	// +optional

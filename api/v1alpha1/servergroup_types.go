@@ -218,7 +218,8 @@ type ServerGroupSpec struct {
 	StartupDeadlineSeconds int32 `json:"startupDeadlineSeconds,omitempty"`
 
 	// terminationGracePeriodSeconds is the number of seconds that a stopping server has to save its
-	// world before it is killed. Defaults to 60.
+	// world before it is killed. Defaults to 60. With that value, a persistent world gets up to 15 minutes
+	// while its game saves or upgrades it.
 	//
 	// +optional
 	// +default=60

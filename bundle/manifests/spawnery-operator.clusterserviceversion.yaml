@@ -326,7 +326,6 @@ metadata:
             "storage": {
               "size": "10Gi"
             },
-            "terminationGracePeriodSeconds": 180,
             "type": "Persistent"
           },
           "status": {
@@ -361,7 +360,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.8.0
-    createdAt: "2027-01-04T21:36:26Z"
+    createdAt: "2027-01-05T11:35:36Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -1357,7 +1356,8 @@ spec:
         path: storage
       - description: |-
           terminationGracePeriodSeconds is the number of seconds that a stopping server has to save its
-          world before it is killed. Defaults to 60.
+          world before it is killed. Defaults to 60. With that value, a persistent world gets up to 15 minutes
+          while its game saves or upgrades it.
         displayName: Termination grace period in seconds
         path: terminationGracePeriodSeconds
         x-descriptors:

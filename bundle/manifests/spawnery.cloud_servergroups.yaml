@@ -162,10 +162,11 @@ spec:
                   beforeImageChange:
                     description: |-
                       beforeImageChange backs up each world before a server starts on it with a different value of
-                      spec.image, or of a variable in spec.env that selects the game's version, such as VERSION or TYPE.
-                      A running server is replaced only after its backup has succeeded. If the world cannot be backed up
-                      while it runs, the server stops first. A world whose last image is unknown is backed up too.
-                      Changing only the claim does not trigger a backup. Defaults to false.
+                      spec.image, or of a variable in spec.env that selects the game's version, such as VERSION or TYPE,
+                      or that lists mods. A running server is replaced only after its backup has succeeded. If the world
+                      cannot be backed up while it runs, the server stops first. Changing only the claim does not trigger
+                      a backup. Defaults to true. If the field is set to true, a world whose last image is unknown is
+                      backed up too. A world that gets no backup is copied on its claim instead.
                     type: boolean
                   drillSchedule:
                     description: |-
@@ -201,8 +202,9 @@ spec:
                   keepDaily:
                     description: |-
                       keepDaily is the number of days for which the day's last snapshot and its Backup object are also
-                      kept. As with restic's --keep-daily, only days with a snapshot count. If unset, no daily snapshots
-                      are kept.
+                      kept. As with restic's --keep-daily, only days with a snapshot count. If schedule is set, and
+                      keepDaily, keepWeekly and keepMonthly are not, it defaults to keep, so that backups on request do not
+                      push out the scheduled ones. Otherwise no daily snapshots are kept if it is unset.
                     format: int32
                     maximum: 1000
                     minimum: 1
@@ -3037,7 +3039,8 @@ spec:
                 default: 60
                 description: |-
                   terminationGracePeriodSeconds is the number of seconds that a stopping server has to save its
-                  world before it is killed. Defaults to 60.
+                  world before it is killed. Defaults to 60. With that value, a persistent world gets up to 15 minutes
+                  while its game saves or upgrades it.
                 format: int32
                 maximum: 604800
                 minimum: 1
@@ -4079,7 +4082,8 @@ spec:
                     cause:
                       description: |-
                         cause is OutOfMemory, WrongJava, BrokenMod, DownloadFailed, DiskFull, EULANotAccepted,
-                        BrokenDataPack, PortUnavailable, Watchdog, TickingEntity, SuspectedMod or StopTimeout. It is
+                        BrokenDataPack, UpgradeAborted, PortUnavailable, Watchdog, TickingEntity, SuspectedMod,
+                        StopTimeout or StopFailed. It is
                         unset if the cause is not known.
                       maxLength: 63
                       minLength: 1

@@ -7,7 +7,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"flag"
 	"fmt"
 	"net"
@@ -114,7 +113,7 @@ func runInServerPod(command string, opts options) {
 	}
 	if err != nil {
 		log.Error(err, "command failed")
-		code, _ := terminationOf(err)
+		code, _ := prepare.TerminationOf(err)
 		os.Exit(code)
 	}
 }
@@ -171,10 +170,10 @@ func writeData(ctx context.Context, command string, opts options) error {
 	}
 	// Merging a large file makes much garbage. The rest of the limit is for the pages of the binary.
 	debug.SetMemoryLimit(spec.MemoryLimit() - 32<<20)
-	return prepare.Run(ctx, prepare.Config{
+	return prepare.RunOrWait(ctx, prepare.Config{
 		Spec: spec, RunDir: opts.runDir, ForwardingDir: opts.forwardingDir,
 		OverlayDir: opts.overlayDir, LookupEnv: os.LookupEnv, Environment: os.Environ(), TerminationLog: opts.terminationLog,
-	})
+	}, clock.RealClock{})
 }
 
 // createFolders leaves it to prepare to report the folders that still belong to root.
@@ -196,19 +195,11 @@ func createFolders(ctx context.Context, opts options) error {
 // termination message in the Server's condition.
 func recordFailure(opts options, err error) error {
 	if err != nil {
-		_, message := terminationOf(err)
+		_, message := prepare.TerminationOf(err)
 		// A failed write is ignored, because the error is also logged.
 		_ = os.WriteFile(opts.terminationLog, []byte(message), 0o644)
 	}
 	return err
-}
-
-// terminationOf returns the exit code and the termination message for a failure.
-func terminationOf(err error) (int, string) {
-	if held, ok := errors.AsType[prepare.VersionHeldError](err); ok {
-		return serverspec.ExitVersionHeld, held.Change.String()
-	}
-	return 1, err.Error()
 }
 
 // saveMemory trades CPU time, of which the sidecar needs little, for memory. Without a CPU limit, Go

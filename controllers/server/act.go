@@ -5,7 +5,6 @@ package server
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
@@ -13,7 +12,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
-	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
@@ -25,16 +23,12 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
-	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 const (
 	// shortRetryDelay is the delay for states that pass quickly, such as a stale cache.
 	shortRetryDelay = time.Second
-	// savePollInterval is the delay between checks whether the agent has saved the world. The
-	// agent's confirmation also triggers a reconcile.
-	savePollInterval = time.Second
 )
 
 // steps returns the steps of a reconcile, in order.
@@ -45,6 +39,7 @@ func (r *Reconciler) steps() []result.Step[*reconcileState] {
 		{Name: "release the server", Do: r.release},
 		{Name: "anchor the pod", Do: r.anchorPod},
 		{Name: "delete the pod", Do: r.deletePod},
+		{Name: "stop the world before its disk is full", Do: r.stopForFullDisk},
 		{Name: "accept the server", Do: r.accept},
 		{Name: "reconcile the claim", Do: r.reconcileClaim},
 		{Name: "create the pod", Do: r.createPod},
@@ -129,25 +124,6 @@ func (r *Reconciler) release(ctx context.Context, rs *reconcileState) result.Out
 	return result.Block("", "")
 }
 
-// deletePod orders the agent to save the world and then deletes the pod. A failed save does not
-// prevent the deletion. A frozen game is not waited for, because the pod's preStop hook asks it again.
-func (r *Reconciler) deletePod(ctx context.Context, rs *reconcileState) result.Outcome {
-	if !rs.decision.Effects.Has(phase.DeletePod) || rs.observed.pod == nil {
-		return result.Continue()
-	}
-	saved, err := r.Sessions.RequestSave(rs.podUID)
-	if saved == sessions.SavePending && rs.server.Status.LastRun.Outcome != v1alpha1.RunFreeze && rs.observed.podState != phase.PodEvicted {
-		return result.Wait(savePollInterval, "", "")
-	}
-	if saved == sessions.SaveFailed && !errors.Is(err, sessions.ErrNotConnected) {
-		ctrl.LoggerFrom(ctx).Info("Could not save the world before deleting the pod", "reason", err.Error())
-	}
-	if err := kube.DeleteChild(ctx, r.Client, rs.observed.pod); err != nil {
-		return result.Retry(err)
-	}
-	return result.Continue()
-}
-
 // accept stops the reconcile if the Server is being deleted, lacks its group or an accepted
 // Network, or has a duplicate ordinal.
 func (r *Reconciler) accept(_ context.Context, rs *reconcileState) result.Outcome {
@@ -185,8 +161,11 @@ func evictionKey(server *v1alpha1.Server) client.ObjectKey {
 }
 
 func (r *Reconciler) createPod(ctx context.Context, rs *reconcileState) result.Outcome {
-	if hold := rs.observed.versionHold; hold != "" {
-		return result.Block(v1alpha1.ReasonVersionHeld, hold)
+	if hold := rs.observed.startHold; hold.Found() {
+		return result.Block(hold.Reason, hold.Message)
+	}
+	if prepared, running := rs.observed.preparingFor(); running && prepared < copyAfter {
+		rs.recheckIn(copyAfter)
 	}
 	if !rs.needsPod() {
 		return result.Continue()
@@ -273,6 +252,7 @@ func (r *Reconciler) runtime(rs *reconcileState) podspec.Runtime {
 	return podspec.Runtime{
 		Server: rs.server, OperatorImage: r.Image, StopToken: r.NewStopToken(), Title: rs.observed.privateWorld.GetTitle(),
 		VersionGuard:  joinable.GuardOf(rs.observed.inEffect, r.Sessions.ProxiesOf(client.ObjectKeyFromObject(rs.observed.group))),
+		Safeguard:     rs.safeguard(),
 		ExistingClaim: podspec.ExistingClaimOf(rs.observed.group, rs.server.Spec.Ordinal),
 	}
 }

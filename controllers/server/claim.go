@@ -68,11 +68,20 @@ func (r *Reconciler) observeNewMount(ctx context.Context, server *v1alpha1.Serve
 	if observed.mount.Existing {
 		observed.claimProblem = cmp.Or(observed.claimProblem, claims.CheckVolume(claim))
 	}
-	if !observed.claimProblem.Found() {
-		observed.claimProblem, err = r.checkImage(ctx, observed.group, observed.mount)
+	if claim != nil && claims.IsFromRestore(claim) {
+		observed.restoredAt = claim.CreationTimestamp.Time
 	}
-	if err == nil && !observed.claimProblem.Found() && wasBlocked {
-		observed.claimProblem, err = live.CheckUsers(ctx, r.Live, observed.mount)
+	checks := []func() (claims.Problem, error){
+		func() (claims.Problem, error) { return r.checkNewerWorld(ctx, server, observed, claim) },
+		func() (claims.Problem, error) { return r.checkImage(ctx, observed.group, observed.mount) },
+	}
+	if wasBlocked {
+		checks = append(checks, func() (claims.Problem, error) { return live.CheckUsers(ctx, r.Live, observed.mount) })
+	}
+	for _, check := range checks {
+		if err == nil && !observed.claimProblem.Found() {
+			observed.claimProblem, err = check()
+		}
 	}
 	if observed.claimProblem.Found() {
 		observed.podState = phase.PodClaimUnavailable
@@ -84,7 +93,8 @@ func (r *Reconciler) observeNewMount(ctx context.Context, server *v1alpha1.Serve
 // and foreign pods.
 func waitForClaim(problem claims.Problem) result.Outcome {
 	switch problem.Reason {
-	case v1alpha1.ReasonClaimInUse, v1alpha1.ReasonClaimBeingBackedUp, v1alpha1.ReasonImageAwaitsBackup, v1alpha1.ReasonVersionHeld:
+	case v1alpha1.ReasonClaimInUse, v1alpha1.ReasonClaimBeingBackedUp, v1alpha1.ReasonImageAwaitsBackup, v1alpha1.ReasonVersionHeld,
+		v1alpha1.ReasonNewerWorldExists:
 		return result.Wait(nameConflictPollInterval, problem.Reason, problem.Message)
 	}
 	return result.Wait(kube.RejectedRetryDelay, problem.Reason, problem.Message)

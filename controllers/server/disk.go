@@ -25,15 +25,19 @@ func nextDiskUsage(disk v1alpha1.DiskUsage, report *agentv1alpha1.DiskUsage, cla
 	if disk.UsedPercent == 0 || max(change, -change) >= diskStep || (change > 0 && used >= v1alpha1.DiskNearlyFullPercent) {
 		disk.UsedPercent = used
 	}
+	disk.LacksRoomForCopy, disk.Unused = trueOrNil(report.GetLacksRoomForCopy()), trueOrNil(report.GetUnused())
 	// rancher/local-path-provisioner v0.0.30 creates a directory on the node, and ignores the claim's size.
-	switch {
-	case claimBytes == 0:
-	case report.GetSizeBytes()/2 > claimBytes:
-		disk.Shared = new(true)
-	default:
-		disk.Shared = nil
+	if claimBytes != 0 {
+		disk.Shared = trueOrNil(report.GetSizeBytes()/2 > claimBytes)
 	}
 	return disk
+}
+
+func trueOrNil(value bool) *bool {
+	if value {
+		return &value
+	}
+	return nil
 }
 
 // nextContent returns status.content. It keeps the last measurement while the agent reports none.

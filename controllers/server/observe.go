@@ -27,12 +27,13 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/starthold"
 )
 
 // observation is the state that one reconcile of a Server reads. Its objects share memory with the
 // cache and must not be modified.
 type observation struct {
-	now time.Time
+	now, leaderSince time.Time
 	// group has the settings that are in effect. It is nil if the ServerGroup does not exist.
 	group    *v1alpha1.ServerGroup
 	inEffect authentication.Group
@@ -63,14 +64,16 @@ type observation struct {
 	// created on that claim.
 	mount        claims.Mount
 	claimProblem claims.Problem
+	// restoredAt is the time at which a Restore created that claim, or zero.
+	restoredAt time.Time
 	// privateWorld is nil unless the world is private. It is empty if the world has no valid assignment.
 	privateWorld *agentv1alpha1.PrivateWorld
 	// duplicate names another Server that has the same ordinal and takes precedence.
 	duplicate string
 	// prospect says whether a world could come back. It is zero while the game is healthy.
 	prospect ordinals.Prospect
-	// versionHold explains why the pod does not start its game on this world, or is empty.
-	versionHold string
+	// startHold explains why the pod does not start its game on this world.
+	startHold starthold.Hold
 	// evicted delays the creation of the pod after repeated evictions.
 	evicted result.Outcome
 	// awaitsNode is true if the Server has AnnotationStandby and its pod is not scheduled yet. Such
@@ -84,7 +87,7 @@ func (o observation) accepted() bool {
 }
 
 func (r *Reconciler) observe(ctx context.Context, server *v1alpha1.Server) (observation, error) {
-	observed := observation{now: r.Clock.Now()}
+	observed := observation{now: r.Clock.Now(), leaderSince: r.LeaderSince()}
 	if err := r.observeParents(ctx, server, &observed); err != nil {
 		return observed, err
 	}
@@ -115,7 +118,7 @@ func (r *Reconciler) observe(ctx context.Context, server *v1alpha1.Server) (obse
 	proxies := observe.UIDsOf(pods)
 	observed.counts = r.Sessions.CompareCounts(types.UID(server.Status.PodUID), proxies)
 	observed.presence = observe.PresenceOf(server, r.Sessions, proxies)
-	assumeRegistered(server, &observed)
+	r.assumeRegistered(server, &observed)
 	r.observeProxySecrets(pods, &observed)
 	return observed, nil
 }
@@ -245,7 +248,7 @@ func (r *Reconciler) buildLifecycle(observed observation) *observe.Lifecycle {
 		PodHash:         observed.podHash,
 		Node:            observed.node,
 		AwaitsNode:      observed.awaitsNode,
-		Held:            observed.versionHold != "" || observed.evicted.Stops(),
+		Held:            observed.startHold.Found() || observed.copiesWorld() || observed.evicted.Stops(),
 		Prospect:        observed.prospect,
 		Pod:             observed.podState,
 		PodDetail:       observed.podDetail,
@@ -253,7 +256,7 @@ func (r *Reconciler) buildLifecycle(observed observation) *observe.Lifecycle {
 		Outage:          observed.outage,
 		Agent:           observed.agent,
 		Presence:        observed.presence,
-		LeaderSince:     r.LeaderSince(),
+		LeaderSince:     observed.leaderSince,
 		StartupDeadline: r.StartupDeadline,
 	}
 	if observed.duplicate != "" {
@@ -262,7 +265,7 @@ func (r *Reconciler) buildLifecycle(observed observation) *observe.Lifecycle {
 		lifecycle.PodHash = ""
 	}
 	if observed.pod != nil && observed.pod.DeletionTimestamp != nil {
-		lifecycle.PodGraceEnds = observed.pod.DeletionTimestamp.Time
+		lifecycle.PodGraceEnds = observed.graceEnds()
 	}
 	return lifecycle
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/status/causes"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
-	"github.com/spawnery/spawnery-operator/internal/objects/versionhold"
+	"github.com/spawnery/spawnery-operator/internal/objects/starthold"
 )
 
 // podState returns the state of the Server's pod, with details for the status. It checks the
@@ -56,10 +56,10 @@ func stateOfContainers(pod *corev1.Pod, round roundInfo) (phase.Pod, string) {
 	return phase.PodWaiting, waitingMessage(pod)
 }
 
-// failedInitContainer returns the exit of the init container that has failed for good. A held version
+// failedInitContainer returns the exit of the init container that has failed for good. A held start
 // is a wait, because a new pod would be held too.
 func failedInitContainer(pod *corev1.Pod) (podstatus.Exit, bool) {
-	if _, held := versionhold.OfPod(pod); held {
+	if starthold.IsHeld(pod) {
 		return podstatus.Exit{}, false
 	}
 	for i := range pod.Status.InitContainerStatuses {

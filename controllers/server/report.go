@@ -179,8 +179,10 @@ func waitDetail(rs *reconcileState) string {
 		// The game runs and its log shows no error, so the failure must name the gate.
 	case rs.decision.Next != v1alpha1.ServerPending && rs.decision.Next != v1alpha1.ServerStarting:
 		return ""
-	case rs.observed.versionHold != "":
+	case rs.observed.startHold.Found():
 		return "see the Accepted condition"
+	case rs.observed.copiesWorld():
+		return "it is preparing the world's files, which includes a copy before new software. The startup deadline is paused"
 	case rs.observed.podState == phase.PodWaiting && rs.observed.podDetail != "":
 		return rs.observed.podDetail
 	}

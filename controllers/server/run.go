@@ -15,7 +15,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
-	"github.com/spawnery/spawnery-operator/internal/objects/versionhold"
+	"github.com/spawnery/spawnery-operator/internal/objects/starthold"
 )
 
 // roundInfo holds the facts that a pod's status lacks to judge an exit of its game.
@@ -37,12 +37,10 @@ func (r *Reconciler) observeGame(ctx context.Context, server *v1alpha1.Server, o
 	pod := observed.pod
 	var err error
 	isDown := server.Status.ReadySince != nil && (!podstatus.Ready(pod) || observed.gameHangs())
-	if isDown || server.Status.Phase == v1alpha1.ServerFailed || podstatus.Finished(pod) {
+	if isDown || server.Status.Phase == v1alpha1.ServerFailed || podstatus.Finished(pod) || observed.agent.Report.GetDisk().GetFull() {
 		observed.prospect, err = r.observeProspect(ctx, server, observed)
 	}
-	if change, held := versionhold.OfPod(pod); held {
-		observed.versionHold = versionhold.Describe(server, change)
-	}
+	observed.startHold = starthold.Of(server, pod)
 	round := roundInfoOf(server, observed)
 	observed.podState, observed.podDetail = podState(pod, round)
 	if kept := observed.prospect.Obstacle(ordinals.ForEviction); observed.podState == phase.PodEvicted && kept != "" {

@@ -61,9 +61,10 @@ func (o observation) podOccupancies() []pdb.Pod {
 }
 
 // occupancyOf also protects a world that players wait for, because a second start can outlast their wait.
+// A world that is being saved or upgraded has no players, but an eviction could leave it half written.
 func (o observation) occupancyOf(server *model.Server) naming.Occupancy {
 	waking := !server.Leaving() && server.Phase != v1alpha1.ServerFailed && slices.Contains(o.awaited, server.Name)
-	if waking || server.Occupied(o.now) {
+	if waking || server.Writing || server.Occupied(o.now) {
 		return naming.Occupied
 	}
 	return naming.Vacant

@@ -17,7 +17,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
-	"github.com/spawnery/spawnery-operator/internal/objects/versionhold"
+	"github.com/spawnery/spawnery-operator/internal/objects/starthold"
 )
 
 // holds is the result of the two guards of a world, for its players' UUIDs and for its version.
@@ -37,26 +37,40 @@ func decideHolds(wanted *v1alpha1.ServerGroup, observed observation) holds {
 	return holds{group, allowed, joinable.DescribeHold(group, allowed, observed.proxies)}
 }
 
-// observeVersions reports the worlds that are held because of their own version, and returns those that
-// must keep running. A pod has a fixed guard, so one whose hold has ended counts as outdated.
-func (o *observation) observeVersions() map[string]string {
-	downgrades := map[string]string{}
+// observeHolds reports the worlds whose start is held, and returns those that must keep running because
+// their next start would be.
+func (o *observation) observeHolds() map[string]string {
+	predicted := map[string]string{}
 	for i := range o.objects {
 		object, server := o.objects[i], &o.servers[i]
 		pod := o.pods[types.UID(object.Status.PodUID)]
-		hold := joinable.PredictDowngrade(o.holds.group.ServerGroup, object, pod)
-		switch change, held := versionhold.OfPod(pod); {
-		case hold != "":
-			downgrades[object.Name] = hold
-		case !held, !server.Current():
-		case joinable.GuardOf(o.holds.group, o.proxies).Holds(change):
-			hold, server.VersionHeld = versionhold.Describe(object, change), true
-		default:
-			server.Spec = model.SpecOld
+		var message string
+		if !server.Current() {
+			message = joinable.PredictHold(o.holds.group.ServerGroup, object, pod)
 		}
-		o.holds.versionHold = cmp.Or(o.holds.versionHold, hold)
+		switch hold := starthold.Of(object, pod); {
+		case message != "":
+			predicted[object.Name] = message
+		case !hold.Found(), !server.Current():
+		case o.needsNewPod(hold, server, pod):
+			server.Spec = model.SpecOld
+		default:
+			if server.StartHeld = true; hold.Reason == v1alpha1.ReasonVersionHeld {
+				message = hold.Message
+			}
+		}
+		o.holds.versionHold = cmp.Or(o.holds.versionHold, message)
 	}
-	return downgrades
+	return predicted
+}
+
+// needsNewPod reports whether a hold would end in a new pod. A pod has the confirmations of its creation.
+func (o *observation) needsNewPod(hold starthold.Hold, server *model.Server, pod *corev1.Pod) bool {
+	if hold.Cause == "" {
+		return !joinable.GuardOf(o.holds.group, o.proxies).Holds(hold.Change)
+	}
+	confirmed := slices.Contains(joinable.Confirmations(o.holds.group.ServerGroup), hold.Confirmation)
+	return server.Resize == model.ResizePending || confirmed && !slices.Contains(podspec.SpecOf(pod).Safeguard.Confirmed, hold.Confirmation)
 }
 
 // exposed returns the group that spec.expose follows. An invalid spec replaces no game, so it closes no Service.

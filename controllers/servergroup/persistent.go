@@ -36,7 +36,7 @@ type persistent struct {
 
 func (p *persistent) observe(ctx context.Context) (plan.Input, error) {
 	r, observed := p.r, p.observed
-	downgrades := observed.observeVersions()
+	downgrades := observed.observeHolds()
 	var err error
 	p.worlds, err = worlds.Observer{Client: r.Client, Live: r.Live, Sessions: r.Sessions, Assignments: r.Assignments}.Observe(ctx, worlds.Members{
 		Now: observed.now, Group: p.group, HasNetwork: observed.Network != nil, Objects: observed.objects, Servers: observed.servers, Pods: observed.pods,
@@ -47,6 +47,7 @@ func (p *persistent) observe(ctx context.Context) (plan.Input, error) {
 	if p.backups, err = worldbackups.Observe(ctx, r.Client, p.worlds); err != nil {
 		return plan.Input{}, err
 	}
+	p.worlds.FollowLosses(p.backups.LastMeasured())
 	r.spacer.SetInterval(client.ObjectKeyFromObject(p.group), runInterval(p.backups.Runs()))
 	in := r.inputOf(p.group, *observed)
 	p.worlds.Fill(&in)
@@ -60,7 +61,6 @@ func (p *persistent) decide(in plan.Input) plan.Plan {
 	decided := decidePossible(in, *p.observed)
 	recordProtocols(decided.Worlds.Status, p.group, *p.observed)
 	p.worlds.RecordClaims(decided.Worlds.Status)
-	p.worlds.DecideLosses(p.backups.LastMeasured())
 	return decided
 }
 

@@ -69,7 +69,7 @@ func describeFullDisks(group string, servers []model.Server, worlds []v1alpha1.W
 	warn := func(names []string, remedy string) {
 		if len(names) > 0 {
 			warnings = append(warnings, "the disk of "+shorten.Join(names, maxListedServers)+" is nearly full (low on space or inodes). "+
-				"The game cannot save to a full disk. "+remedy)
+				"The world is stopped before the disk is full. "+remedy)
 		}
 	}
 	warn(own, "Raise spec.storage.size, or delete files that the world does not need")

@@ -33,6 +33,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/panics"
+	"github.com/spawnery/spawnery-operator/internal/volume"
 	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
@@ -64,6 +65,8 @@ type Config struct {
 	RunDir string
 	// TerminationLog is the file that receives the game's errors when the agent exits. It may be empty.
 	TerminationLog string
+	// MeasureDisk replaces volume.Measure, unless it is nil.
+	MeasureDisk func(directory string) volume.Space
 	// Channel configures the connection to the manager. The whole agent uses its Clock.
 	Channel channel.Config
 }
@@ -119,6 +122,9 @@ func New(cfg Config) (*Agent, error) {
 		return nil, fmt.Errorf("reading the protocol version table: %w", err)
 	}
 	cfg.Channel.Capabilities = capabilities
+	if cfg.MeasureDisk == nil {
+		cfg.MeasureDisk = volume.Measure
+	}
 	a := &Agent{
 		cfg: cfg, clock: cfg.Channel.Clock, verifier: verifier, protocols: protocols.Numbers(),
 		reportTrigger: make(chan struct{}, 1), probeTrigger: make(chan struct{}, 1), updated: make(chan struct{}),
@@ -170,6 +176,7 @@ func (a *Agent) Run(ctx context.Context) error {
 	loops.Go(func() { a.watchConfigMaps(ctx) })
 	loops.Go(func() { a.watchCrashes(ctx) })
 	loops.Go(func() { a.watchDisk(ctx) })
+	loops.Go(func() { a.guardDisk(ctx) })
 	loops.Go(func() { a.measureTicks(ctx) })
 	loops.Go(func() { a.warnPlayers(ctx) })
 	loops.Go(func() { _ = channel.RunServer(ctx, a.cfg.Channel, a.peer()) })
@@ -218,6 +225,7 @@ func (a *Agent) handleObservation(game players.Observation) {
 		a.expireOverrides(s, game)
 		s.wasReady = s.wasReady && game.Run == s.game.Run
 		s.game = game
+		s.saves.running = s.saves.running || game.Saving && s.saves.ended < s.saves.begun
 		if game.Counted {
 			a.occupancy.Observe(game.Sample)
 		} else {

@@ -15,7 +15,7 @@ const growthStep = 32
 
 // measureContent keeps the last measurement if the world cannot be read, or while an upgrade moves its files.
 func (a *Agent) measureContent(ctx context.Context) {
-	// As in measureDisk, a volume that hangs must not delay the agent's exit.
+	// As in watchDisk, a volume that hangs must not delay the agent's exit.
 	measured := make(chan worldmark.Content, 1)
 	go func() { measured <- worldmark.Measure(os.DirFS(a.cfg.Spec.DataDir)) }()
 	select {

@@ -25,6 +25,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/testing/loopback"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 	"github.com/spawnery/spawnery-operator/internal/testing/poll"
+	"github.com/spawnery/spawnery-operator/internal/volume"
 )
 
 const (
@@ -57,6 +58,8 @@ type pod struct {
 	clock clock.WithTicker
 	// channel configures the gRPC connection to the manager. Most tests have no manager.
 	channel channel.Config
+	// measureDisk is nil if the real disk counts.
+	measureDisk func(string) volume.Space
 	// runDir is the directory whose files survive restarts of the agent.
 	runDir string
 	// log holds the messages that the agent has logged.
@@ -153,7 +156,7 @@ func (p *pod) startAgent() {
 	sidecar, err := agent.New(agent.Config{
 		Spec: p.spec, GameHost: p.ip, Listener: listener, LocalListener: localListener, RunDir: p.runDir,
 		ManagementSecret: p.managementSecret, ForwardingSecrets: secrets, ForwardingDir: p.forwardingDir,
-		ConfigMapsDir: p.configMapsDir, Channel: p.channel, TerminationLog: p.runDir + "/termination-log",
+		ConfigMapsDir: p.configMapsDir, Channel: p.channel, TerminationLog: p.runDir + "/termination-log", MeasureDisk: p.measureDisk,
 	})
 	if err != nil {
 		p.t.Fatal(err)

@@ -7,10 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"time"
 
 	"github.com/spawnery/spawnery-operator/internal/agent/autosave"
 	"github.com/spawnery/spawnery-operator/internal/agent/players"
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/management"
 	"github.com/spawnery/spawnery-operator/internal/volume"
 )
@@ -43,11 +45,65 @@ func (a *Agent) gameProcess() (string, error) {
 }
 
 // saveCount counts the saves that the agent has requested. The game runs no ticks while it saves.
-type saveCount struct{ begun, ended int }
+type saveCount struct {
+	begun, ended int
+	// running is true once the game is known to work on a save that has not ended. Its silence is then no hang.
+	running bool
+	// unconfirmed is true if the game has received the last request before a stop, and has not confirmed it.
+	unconfirmed bool
+}
 
 func (a *Agent) countSave() func() {
 	a.updateState(func(s *state) { s.saves.begun++ })
-	return func() { a.updateState(func(s *state) { s.saves.ended++ }) }
+	return func() {
+		a.updateState(func(s *state) {
+			s.saves.ended++
+			s.saves.running = s.saves.running && s.saves.ended < s.saves.begun
+		})
+	}
+}
+
+// save saves the world before a stop. It waits for as long as the game works on the save, and otherwise
+// for the patience.
+func (a *Agent) save(ctx context.Context, patience time.Duration) error {
+	ctx, cancel := context.WithTimeout(ctx, serverspec.MaxSaveTime)
+	defer cancel()
+	defer a.countSave()()
+	go func() {
+		a.waitUntilIdle(ctx, patience, func(s state) bool { return s.saves.running })
+		cancel()
+	}()
+	err := a.watcher.Save(ctx)
+	delivered := !errors.Is(err, players.ErrNoManagement)
+	if needsRCON(err) && a.cfg.Spec.Ordinal != nil {
+		delivered, err = a.saveByRCON(ctx, err)
+	}
+	a.updateState(func(s *state) { s.saves.unconfirmed = delivered && err != nil })
+	return err
+}
+
+// saveByRCON also reports whether the game has received a command. RCON does not announce a save, so a quick
+// command first shows that the game's main thread works. Vanilla runs each command there (DedicatedServer.runCommand).
+func (a *Agent) saveByRCON(ctx context.Context, cause error) (bool, error) {
+	client, err := a.console.dial(ctx)
+	if err != nil {
+		return false, fmt.Errorf("%w, and %w", cause, err)
+	}
+	_, err = client.Run(ctx, "list")
+	client.Close()
+	if err == nil {
+		a.updateState(func(s *state) { s.saves.running = true })
+		_, err = gameSaving{console: a.console}.command(ctx, cause, saveCommand, savedAnswer)
+	}
+	return true, err
+}
+
+// waitUntilIdle returns once the patience has run out and the game is not busy, or when ctx ends.
+func (a *Agent) waitUntilIdle(ctx context.Context, patience time.Duration, busy func(state) bool) {
+	waited, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	<-waited.Done()
+	a.waitForState(ctx, nil, func(s state) bool { return !busy(s) })
 }
 
 // gameSaving implements autosave.Game with the management protocol, or else with RCON. The commands

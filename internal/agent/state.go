@@ -42,6 +42,8 @@ type state struct {
 	content worldmark.Content
 	// stopping is set by the preStop hook and never cleared.
 	stopping bool
+	// stopsByRCON is true from a stop command until the game closes that connection, which it does when it exits.
+	stopsByRCON bool
 	// maxPlayers and playable come from the manager's latest settings. They are 0 if unset.
 	maxPlayers, playable int
 	// playableRule selects whether the limit on playable seats is enforced or advisory.

@@ -206,7 +206,7 @@ func TestStopLeavesTenSecondsOfGracePeriod(t *testing.T) {
 		2 * time.Second:  {GraceSeconds: 12},
 		time.Second:      {GraceSeconds: 5},
 	} {
-		if got := stopTimeout(spec); got != want {
+		if got := stopTimeout(spec.IdleGrace()); got != want {
 			t.Errorf("stopTimeout() with a grace period of %d s = %s, want %s", spec.GraceSeconds, got, want)
 		}
 	}

@@ -5,7 +5,7 @@ package agent
 import (
 	"context"
 	"crypto/subtle"
-	"errors"
+	"fmt"
 	"net/http"
 	"sync"
 	"time"
@@ -19,12 +19,14 @@ import (
 )
 
 const (
-	// saveTimeout limits the time to save the world on the manager's order. The manager waits 30 s for
-	// the result.
+	// saveTimeout is the time in which the game must begin a save on the manager's order. The manager
+	// waits 30 s for that.
 	saveTimeout = 25 * time.Second
 	// stopRequestTimeout limits one stop request, and stopRetryPause is the pause before the next.
 	stopRequestTimeout = 10 * time.Second
 	stopRetryPause     = 2 * time.Second
+	// exitTimeout is the time that a game has to exit after it has written its world.
+	exitTimeout = 10 * time.Second
 )
 
 // gameShutdown tracks the shutdown of the game, which starts at most once.
@@ -35,8 +37,8 @@ type gameShutdown struct {
 }
 
 // serveStop serves the game container's preStop hook. After the response, the kubelet sends the
-// stop signal to the game. The handler responds when the game has exited, when the game has no
-// working management protocol, or when the timeout expires.
+// stop signal to the game. The handler responds when the game has exited, when the game has neither
+// the management protocol nor RCON, or when the timeout expires.
 func (a *Agent) serveStop(ctx context.Context) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		token := []byte(r.Header.Get(serverspec.StopHeader))
@@ -67,47 +69,68 @@ func (a *Agent) releaseHook(cause string) {
 	})
 }
 
-// stopTimeout returns the time that the game has to stop. The rest of the grace period is left for
-// the kubelet's stop signal.
-func stopTimeout(spec serverspec.Spec) time.Duration {
-	return time.Duration(max(1, spec.GraceSeconds-gameconfig.StopMarginSeconds)) * time.Second
+// stopTimeout returns the part of a grace period that the game has to stop. The rest is left for the kubelet's
+// stop signal.
+func stopTimeout(graceSeconds int32) time.Duration {
+	return time.Duration(max(1, graceSeconds-gameconfig.StopMarginSeconds)) * time.Second
 }
+
+// worksOnRequest reports whether the game is known to carry out a save or a stop that the agent has requested.
+// A stopping game closes its port first.
+func (s *state) worksOnRequest() bool {
+	return s.saves.running || s.stopsByRCON && s.game.Presence == players.Absent
+}
+
+// writes reports whether a signal could interrupt a save or an upgrade.
+func (s *state) writes() bool { return s.found.activity.GetSaving() || s.found.upgrades }
 
 // stopGame saves the world, and then requests the stop until the grace period ends. It releases the
 // hook after the game's exit or the timeout, or as soon as the stop signal is the better chance.
 func (a *Agent) stopGame(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, time.Duration(a.cfg.Spec.GraceSeconds)*time.Second)
 	defer cancel()
-	timeout := stopTimeout(a.cfg.Spec)
-	hookCtx, cancelHook := context.WithTimeout(ctx, timeout)
-	defer cancelHook()
+	timeout := stopTimeout(a.cfg.Spec.IdleGrace())
 	a.updateState(func(s *state) { s.stopping = true })
+	go a.releaseWhenOverdue(ctx, timeout)
 	resumeCtx, cancelResume := context.WithTimeout(ctx, timeout/4)
 	a.pauser.Stop(resumeCtx)
 	cancelResume()
-	// The save may use half of the timeout. If it takes longer, the stop is requested anyway: the
+	// If the game does not begin the save within half of the timeout, the stop is requested anyway: the
 	// game handles the two requests in order, and saves again when it stops.
 	if err := a.save(ctx, timeout/2); err == nil {
 		a.log.Info("the world was saved before the stop")
-	} else if a.needsSignal(err) {
-		a.releaseHook(err.Error())
 	} else {
 		a.log.Info("the world was not saved before the stop", "cause", err.Error())
 	}
 	go func() {
-		if a.waitForState(hookCtx, nil, func(s state) bool { return s.game.Presence == players.Absent }) {
+		if a.waitForState(ctx, nil, func(s state) bool { return s.game.Presence == players.Absent && !s.stopsByRCON && !s.found.upgrades }) {
 			a.releaseHook("the game has stopped")
-		} else {
-			a.releaseHook("the game has not stopped within " + timeout.String())
+		}
+	}()
+	go func() {
+		if a.waitForState(ctx, nil, func(s state) bool { return s.found.shutDown }) {
+			a.waitUntilIdle(ctx, exitTimeout, func(s state) bool { return s.writes() })
+			a.releaseHook("the game has saved its world, and has not exited")
 		}
 	}()
 	a.keepRequestingStop(ctx)
 }
 
-// needsSignal reports whether a request has failed because the game has no working management protocol.
-// A connection that is being reopened is worth waiting for.
-func (a *Agent) needsSignal(err error) bool {
-	return errors.Is(err, players.ErrNoManagement) && !a.watcher.Managed()
+// releaseWhenOverdue gives a game the timeout, and more for as long as it writes its world.
+func (a *Agent) releaseWhenOverdue(ctx context.Context, timeout time.Duration) {
+	ctx, cancel := context.WithTimeout(ctx, stopTimeout(a.cfg.Spec.GraceSeconds))
+	defer cancel()
+	for patience := timeout; ctx.Err() == nil; patience = exitTimeout {
+		wrote := false
+		a.waitUntilIdle(ctx, patience, func(s state) bool {
+			wrote = wrote || s.writes()
+			return s.writes()
+		})
+		if !wrote {
+			break
+		}
+	}
+	a.releaseHook("the game has not stopped in time")
 }
 
 // keepRequestingStop asks whenever the game could answer, also after the hook has returned. itzg's image
@@ -117,8 +140,12 @@ func (a *Agent) keepRequestingStop(ctx context.Context) {
 	mayAnswer := func(s state) bool { return s.game.Presence.Loaded() || s.game.Presence == players.Loading }
 	for lastResult := ""; a.waitForState(ctx, nil, mayAnswer); {
 		result := "the game has accepted it"
-		if err := a.requestStop(ctx); err != nil {
+		if needsSignal, err := a.requestStop(ctx); err != nil {
 			result = err.Error()
+			if s, _ := a.snapshot(); needsSignal && s.stopping && !s.found.upgrades {
+				// The game then has as much time as possible to save after the signal.
+				a.releaseHook(result)
+			}
 		}
 		if result != lastResult {
 			a.log.Info("requested the stop of the game", "result", result)
@@ -129,26 +156,27 @@ func (a *Agent) keepRequestingStop(ctx context.Context) {
 	}
 }
 
-// requestStop releases the hook if the game refuses the request, so that the game has as much time as
-// possible to save after the signal.
-func (a *Agent) requestStop(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, stopRequestTimeout)
+// requestStop also reports whether only a signal can stop the game. A management connection that is being
+// reopened is worth waiting for.
+func (a *Agent) requestStop(ctx context.Context) (bool, error) {
+	requestCtx, cancel := context.WithTimeout(ctx, stopRequestTimeout)
 	defer cancel()
-	err := a.watcher.Stop(ctx)
-	if management.IsErrorResponse(err) || a.needsSignal(err) {
-		a.releaseHook(err.Error())
+	err := a.watcher.Stop(requestCtx)
+	if !needsRCON(err) {
+		return false, err
 	}
-	if needsRCON(err) {
-		_, err = a.console.run(ctx, "stop")
+	client, rconErr := a.console.dial(requestCtx)
+	if rconErr != nil {
+		return management.IsErrorResponse(err) || !a.watcher.Managed(), fmt.Errorf("%w, and %w", err, rconErr)
 	}
-	return err
-}
-
-func (a *Agent) save(ctx context.Context, timeout time.Duration) error {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	defer a.countSave()()
-	return a.watcher.Save(ctx)
+	defer client.Close()
+	a.updateState(func(s *state) { s.stopsByRCON = true })
+	defer a.updateState(func(s *state) { s.stopsByRCON = false })
+	// A game may exit without an answer.
+	if _, err := client.Run(ctx, "stop"); err == nil {
+		client.AwaitClose(ctx)
+	}
+	return false, ctx.Err()
 }
 
 // saveTracker remembers the manager's latest order to save the world. A repeated order gets the

@@ -25,6 +25,10 @@ type findings struct {
 	activity *agentv1alpha1.GameActivity
 	lost     time.Duration
 	lagging  bool
+	// shutDown is true once the game has logged the end of its last save.
+	shutDown bool
+	// upgrades is true while a signal would interrupt an upgrade.
+	upgrades bool
 }
 
 // followFiles keeps the findings up to date, until ctx is cancelled.
@@ -46,7 +50,8 @@ func (a *Agent) followFiles(ctx context.Context, files *crashfiles.Reader) {
 		}
 		ready := before.gameStatus().ready()
 		a.waitForState(ctx, ticker.C(), func(s state) bool {
-			return s.gameStatus().ready() != ready || s.game.Run != before.game.Run || s.stopping != before.stopping
+			return s.gameStatus().ready() != ready || s.game.Run != before.game.Run || s.stopping != before.stopping ||
+				s.worksOnRequest() != before.worksOnRequest() || s.saves.unconfirmed != before.saves.unconfirmed
 		})
 	}
 }
@@ -82,9 +87,12 @@ func (f *fileFollower) read(s *state, now time.Time) findings {
 	found.activity = f.activity.Observe(vitals.Sample{
 		Now: now, World: s.spec.Ordinal != nil, Ready: ready, SaveAnnounced: s.game.Saving,
 		Loaded: s.game.Presence.Loaded(), PodStopping: s.stopping,
+		SaveRequested: s.worksOnRequest(), SaveUnconfirmed: s.saves.unconfirmed,
 		// A stopping game closes its port first, and is not pinged.
 		PortClosed: s.game.Presence == players.Absent || s.game.Presence == players.Stopping,
 		CrashedAt:  found.errors.GetCrashReport().GetWrittenAt().AsTime(), FilesChanged: logged || found.errors != s.found.errors,
 	})
+	found.shutDown = f.activity.ShutDown()
+	found.upgrades = f.activity.Upgrade.IsUnderWay(now) && !found.shutDown
 	return found
 }

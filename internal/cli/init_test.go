@@ -43,8 +43,8 @@ func TestInitWritesOneServer(t *testing.T) {
 	for flags, wanted := range map[string][]string{
 		"--type vanilla":                      {"note: the manifest has one server", "flavor: Vanilla", "forwarding: None", "nodePort: 30565"},
 		"--type forge --version 1.12.2":       {"value: FORGE", "flavor: Custom", "-java8"},
-		"--type modrinth --version 1.20.1":    {"-java17", "add MODRINTH_MODPACK to spec.env", "set MODRINTH_VERSION"},
-		"--type gtnh":                         {"-java25", `"1.7.10"`, "memory: 8Gi", "size: 20Gi", "set GTNH_PACK_VERSION"},
+		"--type modrinth --version 1.20.1":    {"-java17", "add MODRINTH_MODPACK to spec.env", "a modpack may turn the whitelist on"},
+		"--type gtnh":                         {"-java25", `"1.7.10"`, "memory: 8Gi", "size: 20Gi"},
 		"--type gtnh --memory 12Gi":           {"memory: 12Gi"},
 		"--version latest --load-balancer":    {"only for the Minecraft releases from 1.20.5", `value: "LATEST"`, "-java25", "type: LoadBalancer"},
 		"--version 26.4":                      {`value: "26.4"`},

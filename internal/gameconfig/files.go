@@ -176,3 +176,11 @@ func mergeEULA(existing []byte) ([]byte, error) {
 	}
 	return setProperties(merged, []setting{{eulaKey, "true"}})
 }
+
+// ConfigDir is the only folder in which the operator writes files of its own.
+const ConfigDir = "config"
+
+// IsOwnFile reports whether the operator may write a file without an overlay.
+func IsOwnFile(name string) bool {
+	return slices.Contains([]string{serverPropertiesPath, eulaPath, paperGlobalPath, spigotPath, bukkitPath, fabricProxyPath}, name)
+}

@@ -38,7 +38,7 @@ func Variables(spec serverspec.Spec, container itzg.Container) []Variable {
 		{"MANAGEMENT_SERVER_HOST", managementHost},
 		{"MANAGEMENT_SERVER_PORT", strconv.Itoa(int(spec.ManagementPort()))},
 		{"MANAGEMENT_SERVER_TLS_ENABLED", "FALSE"},
-		{"STOP_DURATION", strconv.Itoa(max(1, int(spec.GraceSeconds)-StopMarginSeconds))},
+		{"STOP_DURATION", strconv.Itoa(stopDuration(spec))},
 	}
 	if spec.AcceptEULA {
 		variables = append(variables, Variable{"EULA", "TRUE"})
@@ -47,6 +47,16 @@ func Variables(spec serverspec.Spec, container itzg.Container) []Variable {
 		variables = append(variables, Variable(variable))
 	}
 	return slices.Concat(variables, rconVariables(spec, container), envFromGuards(spec))
+}
+
+// stopDuration returns the seconds after the stop signal at which itzg's image kills the game. The agent holds
+// that signal back while the game saves. Without RCON, the signal may be what begins the save.
+func stopDuration(spec serverspec.Spec) int {
+	grace := spec.IdleGrace()
+	if spec.Itzg.WithoutRCON {
+		grace = spec.GraceSeconds
+	}
+	return max(1, int(grace)-StopMarginSeconds)
 }
 
 // rconVariables repeats the user's RCON properties as variables. itzg/minecraft-server 2026.8.1

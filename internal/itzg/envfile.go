@@ -31,10 +31,14 @@ var envFileFunctions string
 
 // Setup tells the container prepare what the manager has found in the game's variables.
 type Setup struct {
-	// EnvFile is true if the game container expects the file.
+	Release
+
+	// EnvFile is true if the game container of any server expects the file. See also WithWorld.
 	EnvFile bool `json:"envFile,omitempty"`
 	Pack    bool `json:"pack,omitempty"`
 	Bukkit  bool `json:"bukkit,omitempty"`
+	// WithoutRCON is true if the owner of a persistent world has turned RCON off.
+	WithoutRCON bool `json:"withoutRcon,omitempty"`
 	// DerivedHeap is the MAX_MEMORY that the operator has chosen, and SizedHeap the same in megabytes.
 	DerivedHeap string `json:"derivedHeap,omitempty"`
 	SizedHeap   string `json:"sizedHeap,omitempty"`
@@ -42,7 +46,7 @@ type Setup struct {
 
 // Setup asks for the file only if there may be a pack, or a flag that competes with a heap in megabytes.
 func (c Container) Setup() Setup {
-	setup := Setup{}.With(c.Env)
+	setup := Setup{Release: c.Env.Release()}.With(c.Env)
 	setup.EnvFile = setup.Pack || c.HasEnvFrom || c.hidesFlags() && c.hasOldJava()
 	for _, variable := range c.HeapVariables() {
 		if setup.EnvFile && variable.Name == "MAX_MEMORY" {
@@ -50,6 +54,12 @@ func (c Container) Setup() Setup {
 		}
 	}
 	return setup
+}
+
+// WithWorld returns the setup of a persistent world, which also needs the file to stay at its release.
+func (s Setup) WithWorld() Setup {
+	s.EnvFile = s.EnvFile || s.Unpinned != ""
+	return s
 }
 
 // With adds what further variables show, such as those of envFrom.
@@ -71,6 +81,12 @@ type EnvFile struct {
 	Properties map[string]string
 	// Persistent is true if the world and its whitelist must survive an update of the pack.
 	Persistent bool
+	// World is the folder of a persistent world. Version is the version that has saved it, or empty if
+	// that is unknown.
+	World, Version string
+	// Move is empty unless this pod may install the newest release once. It must differ from pod to pod,
+	// because the file's time tells whether the game has run since.
+	Move string
 }
 
 var plainKey = regexp.MustCompile(`^[A-Za-z][\w.-]*$`)
@@ -80,6 +96,9 @@ func (f EnvFile) Render() string {
 	lines := []string{envFileFunctions, "spawnery_load_own_file", call("spawnery_heap", f.DerivedHeap, f.SizedHeap, smallHeap)}
 	if f.Pack {
 		lines = append(lines, f.propertyCalls()...)
+	}
+	if f.Persistent && f.Unpinned != "" {
+		lines = append(lines, call("spawnery_keep_release", f.Unpinned, f.World, f.Version, f.Move))
 	}
 	return strings.Join(append(lines, ""), "\n")
 }

@@ -50,8 +50,11 @@ func IsMoving(version string) bool {
 	return strings.EqualFold(version, "LATEST") || strings.EqualFold(version, "SNAPSHOT")
 }
 
-// Unpinned returns the variable to set, if any start may install a newer version of Minecraft or of the
-// pack. It returns "" if the software stays, or if a hidden value decides.
+// keptVariables are the results of Unpinned for which spawnery_keep_release finds the installed release.
+var keptVariables = []string{VersionVariable, "CF_FILE_ID", "MODRINTH_VERSION", "FTB_MODPACK_VERSION_ID", "GTNH_PACK_VERSION"}
+
+// Unpinned returns the variable without which the image installs the newest version of Minecraft or of the
+// pack. It returns "" if the variables select one release, or if a hidden value decides.
 func (e Env) Unpinned() string {
 	t := TypeOf(e.Type())
 	pins := t.pins
@@ -88,3 +91,48 @@ func (c Container) Unpinned() string {
 	}
 	return ""
 }
+
+// CannotKeepRelease is like Unpinned, but returns "" if the EnvFile keeps a persistent world at its release.
+func (c Container) CannotKeepRelease() string {
+	if name := c.Unpinned(); !slices.Contains(keptVariables, name) || IsImage(c.Image) && IsBefore(c.tag(), EnvFileSince) {
+		return name
+	}
+	return ""
+}
+
+// Release says how the variables select a release that they do not pin. It is zero if they pin one.
+type Release struct {
+	// Unpinned is the result of Env.Unpinned.
+	Unpinned string `json:"unpinned,omitempty"`
+	// Latest is true if the owner has asked for the newest release, as with VERSION=LATEST.
+	Latest bool `json:"latest,omitempty"`
+}
+
+// Release returns how the variables select a release.
+func (e Env) Release() Release {
+	name := e.Unpinned()
+	fromProjects := name == VersionVariable && IsTrue(e["VERSION_FROM_MODRINTH_PROJECTS"].Text)
+	return Release{Unpinned: name, Latest: e.hasValue(name) || fromProjects}
+}
+
+// WorldDir returns the folder that arguments of the game name as the parent of its worlds, or ""
+// (docs/misc/world-data.md).
+func WorldDir(arguments []string) string {
+	var dir string
+	for i, argument := range arguments {
+		switch option, value, joined := strings.Cut(argument, "="); {
+		case !slices.Contains([]string{"--world-dir", "--world-container", "--universe", "-W"}, option):
+		case joined:
+			dir = value
+		case i+1 < len(arguments):
+			dir = arguments[i+1]
+		}
+	}
+	return dir
+}
+
+// Arguments returns the words that the image appends to the game's command.
+func (e Env) Arguments() []string { return strings.Fields(e.literal("EXTRA_ARGS")) }
+
+// ResetsWorld reports whether each start replaces the world with a copy of WORLD (scripts/start-setupWorld).
+func (e Env) ResetsWorld() bool { return e.hasValue("WORLD") && IsTrue(e["FORCE_WORLD_COPY"].Text) }

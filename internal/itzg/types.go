@@ -40,6 +40,7 @@ type Type struct {
 
 const (
 	flavorPaper = "Paper"
+	defaultType = "VANILLA"
 	// serverPack is the type that unpacks a zip into a directory of its own, and runs the script in it.
 	serverPack = "CURSEFORGE"
 	// ServerPackDir is that directory by default (scripts/start-deployCF).
@@ -52,7 +53,7 @@ const (
 
 // types follows scripts/start-configuration and scripts/start-deploy*.
 var types = map[string]Type{
-	"VANILLA":    {Flavor: "Vanilla"},
+	defaultType:  {Flavor: "Vanilla"},
 	"PAPER":      {Flavor: flavorPaper, jars: []string{"PAPER_CUSTOM_JAR", "PAPER_DOWNLOAD_URL"}},
 	"FOLIA":      {Flavor: flavorPaper, BreaksManagement: true, jars: []string{"PAPER_CUSTOM_JAR", "PAPER_DOWNLOAD_URL", "FOLIA_DOWNLOAD_URL"}},
 	"PURPUR":     {Flavor: flavorPaper, jars: []string{"PURPUR_DOWNLOAD_URL"}},

@@ -10,3 +10,6 @@ import (
 )
 
 func syncFileSystem(*os.File) error { return syscall.Sync() }
+
+// StartWriteback is a hint that only Linux takes.
+func StartWriteback(*os.File) {}

@@ -5,6 +5,7 @@ package volume
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"syscall"
@@ -33,19 +34,45 @@ func Sync(ctx context.Context, directory string) error {
 	return nil
 }
 
-// FreeBytes returns the space that a user other than root can fill. It returns false if the file
-// system reports no size.
-func FreeBytes(directory string) (int64, bool) {
-	var stat syscall.Statfs_t
-	if syscall.Statfs(directory, &stat) != nil || stat.Blocks == 0 {
-		return 0, false
-	}
-	return int64(min(float64(stat.Bavail)*float64(stat.Bsize), 1<<62)), true
-}
-
 // IsLocked reports whether another process holds a lock on a file, as a game does on session.lock.
 func IsLocked(file *os.File) (bool, error) {
 	lock := syscall.Flock_t{Type: syscall.F_WRLCK}
 	err := syscall.FcntlFlock(file.Fd(), syscall.F_GETLK, &lock)
 	return err == nil && lock.Type != syscall.F_UNLCK, err
+}
+
+// Replace writes a small file, so that a kill or a power cut leaves either the old or the new content.
+func Replace(root *os.Root, name string, content []byte) error {
+	draft := name + ".new"
+	if err := root.RemoveAll(draft); err != nil {
+		return err
+	}
+	file, err := root.OpenFile(draft, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o664)
+	if err != nil {
+		return err
+	}
+	_, err = file.Write(content)
+	if err = errors.Join(err, file.Sync(), file.Close()); err == nil {
+		err = root.Rename(draft, name)
+	}
+	return errors.Join(err, root.RemoveAll(draft))
+}
+
+// ErrBusy means that another process holds the lock of a data directory.
+var ErrBusy = errors.New("an import, an export or a copy of a world is running; wait until it has ended")
+
+// Lock keeps a change of a data directory's worlds apart from other changes and from exports. kind is LOCK_EX or
+// LOCK_SH. All pods of a claim run on one node, and the kernel releases the lock of a killed process. A volume
+// without locks goes unlocked.
+func Lock(root *os.Root, kind int) (func(), error) {
+	handle, err := root.Open(".")
+	if err != nil {
+		return nil, err
+	}
+	unlock := func() { _ = handle.Close() }
+	if errors.Is(syscall.Flock(int(handle.Fd()), kind|syscall.LOCK_NB), syscall.EWOULDBLOCK) {
+		unlock()
+		return nil, ErrBusy
+	}
+	return unlock, nil
 }

@@ -2631,7 +2631,13 @@ type DiskUsage struct {
 	// The used share of size_bytes or of the inodes, whichever is higher, rounded up: 1 to 100.
 	UsedPercent int32 `protobuf:"varint,1,opt,name=used_percent,json=usedPercent,proto3" json:"used_percent,omitempty"`
 	// The used space plus the space that the game can still fill.
-	SizeBytes     int64 `protobuf:"varint,2,opt,name=size_bytes,json=sizeBytes,proto3" json:"size_bytes,omitempty"`
+	SizeBytes int64 `protobuf:"varint,2,opt,name=size_bytes,json=sizeBytes,proto3" json:"size_bytes,omitempty"`
+	// True from the time when less than the reserve is free, until twice the reserve is.
+	Full bool `protobuf:"varint,3,opt,name=full,proto3" json:"full,omitempty"`
+	// True if a copy of the worlds would not fit beside the reserve.
+	LacksRoomForCopy bool `protobuf:"varint,4,opt,name=lacks_room_for_copy,json=lacksRoomForCopy,proto3" json:"lacks_room_for_copy,omitempty"`
+	// True if the game has been ready for a while, and has written nothing to the claim.
+	Unused        bool `protobuf:"varint,5,opt,name=unused,proto3" json:"unused,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2678,6 +2684,27 @@ func (x *DiskUsage) GetSizeBytes() int64 {
 		return x.SizeBytes
 	}
 	return 0
+}
+
+func (x *DiskUsage) GetFull() bool {
+	if x != nil {
+		return x.Full
+	}
+	return false
+}
+
+func (x *DiskUsage) GetLacksRoomForCopy() bool {
+	if x != nil {
+		return x.LacksRoomForCopy
+	}
+	return false
+}
+
+func (x *DiskUsage) GetUnused() bool {
+	if x != nil {
+		return x.Unused
+	}
+	return false
 }
 
 // WorldContent is a measurement of a main world. The type of the same name in the Server's status
@@ -9903,9 +9930,11 @@ type GameActivity struct {
 	Upgrade *WorldUpgrade `protobuf:"bytes,4,opt,name=upgrade,proto3" json:"upgrade,omitempty"`
 	// True if the pod is stopping, and its game has a persistent world open and has not logged the end of
 	// its last save. An agent before 0.7.0 does not send it.
-	Unsaved       bool `protobuf:"varint,5,opt,name=unsaved,proto3" json:"unsaved,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Unsaved bool `protobuf:"varint,5,opt,name=unsaved,proto3" json:"unsaved,omitempty"`
+	// True if the pod is stopping, and its game has received a request to save and has not confirmed it.
+	SaveUnconfirmed bool `protobuf:"varint,6,opt,name=save_unconfirmed,json=saveUnconfirmed,proto3" json:"save_unconfirmed,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *GameActivity) Reset() {
@@ -9969,6 +9998,13 @@ func (x *GameActivity) GetUpgrade() *WorldUpgrade {
 func (x *GameActivity) GetUnsaved() bool {
 	if x != nil {
 		return x.Unsaved
+	}
+	return false
+}
+
+func (x *GameActivity) GetSaveUnconfirmed() bool {
+	if x != nil {
+		return x.SaveUnconfirmed
 	}
 	return false
 }
@@ -10215,11 +10251,14 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\x11\n" +
 	"\x0f_playable_slotsB\n" +
 	"\n" +
-	"\b_relayed\"M\n" +
+	"\b_relayed\"\xa8\x01\n" +
 	"\tDiskUsage\x12!\n" +
 	"\fused_percent\x18\x01 \x01(\x05R\vusedPercent\x12\x1d\n" +
 	"\n" +
-	"size_bytes\x18\x02 \x01(\x03R\tsizeBytes\"\xae\x01\n" +
+	"size_bytes\x18\x02 \x01(\x03R\tsizeBytes\x12\x12\n" +
+	"\x04full\x18\x03 \x01(\bR\x04full\x12-\n" +
+	"\x13lacks_room_for_copy\x18\x04 \x01(\bR\x10lacksRoomForCopy\x12\x16\n" +
+	"\x06unused\x18\x05 \x01(\bR\x06unused\"\xae\x01\n" +
 	"\fWorldContent\x12#\n" +
 	"\rterrain_bytes\x18\x01 \x01(\x03R\fterrainBytes\x12\x16\n" +
 	"\x06folder\x18\x02 \x01(\tR\x06folder\x12\x0e\n" +
@@ -10771,13 +10810,14 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\n" +
 	"written_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\twrittenAt\x12\x12\n" +
 	"\x04line\x18\x02 \x01(\tR\x04line\x12=\n" +
-	"\frestarted_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\vrestartedAt\"\xb3\x01\n" +
+	"\frestarted_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\vrestartedAt\"\xde\x01\n" +
 	"\fGameActivity\x12\x16\n" +
 	"\x06saving\x18\x01 \x01(\bR\x06saving\x12\x1c\n" +
 	"\tupgrading\x18\x02 \x01(\bR\tupgrading\x12\x12\n" +
 	"\x04dead\x18\x03 \x01(\bR\x04dead\x12?\n" +
 	"\aupgrade\x18\x04 \x01(\v2%.spawnery.agent.v1alpha1.WorldUpgradeR\aupgrade\x12\x18\n" +
-	"\aunsaved\x18\x05 \x01(\bR\aunsaved\"K\n" +
+	"\aunsaved\x18\x05 \x01(\bR\aunsaved\x12)\n" +
+	"\x10save_unconfirmed\x18\x06 \x01(\bR\x0fsaveUnconfirmed\"K\n" +
 	"\fWorldUpgrade\x12;\n" +
 	"\vprogress_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"progressAt\"t\n" +

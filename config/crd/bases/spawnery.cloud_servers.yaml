@@ -249,10 +249,19 @@ spec:
                   disk describes the file system that holds a persistent world. It is unset until the agent has
                   reported it. Older agents do not report it.
                 properties:
+                  lacksRoomForCopy:
+                    description: |-
+                      lacksRoomForCopy is true if a copy of the worlds would not fit. A change of the software that needs
+                      one is then held.
+                    type: boolean
                   shared:
                     description: |-
                       shared is true if the file system is more than twice as large as the claim. The volume is then
                       probably a directory on a larger disk, and usedPercent describes that whole disk.
+                    type: boolean
+                  unused:
+                    description: unused is true if the game runs, and has written
+                      nothing to the claim.
                     type: boolean
                   usedPercent:
                     description: |-

@@ -1000,7 +1000,8 @@ spec:
         path: storage
       - description: |-
           terminationGracePeriodSeconds is the number of seconds that a stopping server has to save its
-          world before it is killed. Defaults to 60.
+          world before it is killed. Defaults to 60. With that value, a persistent world gets up to 15 minutes
+          while its game saves or upgrades it.
         displayName: Termination grace period in seconds
         path: terminationGracePeriodSeconds
         x-descriptors:

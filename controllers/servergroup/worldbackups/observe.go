@@ -15,6 +15,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -22,6 +23,7 @@ import (
 	"github.com/spawnery/spawnery-operator/controllers/servergroup/worlds"
 	"github.com/spawnery/spawnery-operator/internal/manager/backuprun"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
+	"github.com/spawnery/spawnery-operator/internal/manager/joinable"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan"
@@ -174,6 +176,10 @@ func (s *State) describe(observed *claims.World, h *history) backups.World {
 	}
 	if observed.Mounted != "" {
 		world.Pod = s.podOf(object, server)
+	}
+	if object != nil && world.Pod != backups.PodCurrent && h.record.Image == "" {
+		pod := s.Pods[types.UID(object.Status.PodUID)]
+		world.SoftwareEdited = pod != nil && joinable.IsEdited(s.Group, object, pod)
 	}
 	if claims.IsFromRestore(claim) {
 		world.RestoredAt = claim.CreationTimestamp.Time

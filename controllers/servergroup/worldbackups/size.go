@@ -36,7 +36,7 @@ func LargestSize(group *v1alpha1.ServerGroup) int {
 		return 0
 	}
 	each := bytesPerWorld + len(group.Name) + len(policy.Repository.Key())
-	if ptr.Deref(policy.BeforeImageChange, false) {
+	if policy.GuardsChanges() {
 		each += len(group.Spec.Image)
 	}
 	// A spec that was decoded can be encoded.

@@ -16,9 +16,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/losses"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/worldmark"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
@@ -62,24 +64,26 @@ func seemsNewlyGone(world *claims.World, record *losses.Record) bool {
 		(world.Moves() || placeOf(world) == record.Place)
 }
 
-// DecideLosses updates the records. backups has the last Backup that has measured each claim, by its name.
-func (s *State) DecideLosses(backups map[string]*v1alpha1.Backup) {
+// FollowLosses updates the records. backups has the last Backup that has measured each claim, by its name.
+func (s *State) FollowLosses(backups map[string]*v1alpha1.Backup) {
 	if s.Group.HasPrivateWorlds() && !s.assignmentsKnown {
 		return
 	}
-	open := map[int32]bool{}
-	for _, loss := range losses.Open(s.Group) {
-		open[*loss.Ordinal] = true
+	acknowledged := map[int]bool{}
+	for _, loss := range s.Group.Status.Integrity.Losses {
+		acknowledged[int(ptr.Deref(loss.Ordinal, -1))] = losses.IsAcknowledged(s.Group.Annotations, loss)
 	}
+	env := podspec.EnvOf(&s.Group.Spec)
+	resets, mods := env.ResetsWorld() || s.Group.Annotations[v1alpha1.AnnotationWorldResets] == "true", serverspec.ModsOf(env).Digest()
 	for i, record := range s.records {
 		switch {
-		case i >= s.replicas() && open[int32(i)]:
-		case i < s.replicas() && s.Worlds[i].Wanted:
-			seen := s.describeForLosses(&s.Worlds[i], backups)
-			seen.Acknowledged = record.Loss != "" && !open[int32(i)]
-			s.records[i] = losses.Next(record, seen, s.Now.Truncate(time.Second))
-		default:
+		case i >= s.replicas() && record.Loss != "" && !acknowledged[i]:
+		case i >= s.replicas() || !s.Worlds[i].Wanted:
 			s.records[i] = losses.Record{}
+		case s.Worlds[i].Problem.Reason != v1alpha1.ReasonNewerWorldExists:
+			seen := s.describeForLosses(&s.Worlds[i], backups)
+			seen.Acknowledged, seen.Resets, seen.Mods = acknowledged[i], resets, mods
+			s.records[i] = losses.Next(record, seen, s.Now.Truncate(time.Second))
 		}
 	}
 }
@@ -111,6 +115,9 @@ func (s *State) describeForLosses(world *claims.World, backups map[string]*v1alp
 		if seen.State == losses.Blank && object.Status.Phase == v1alpha1.ServerReady {
 			seen.State = losses.InUse
 		}
+		if object.Status.ReadySince != nil {
+			seen.ReadyServerAt = object.CreationTimestamp.Time
+		}
 	}
 	if backup := backups[claim.Name]; backup != nil && !backup.Status.StartedAt.Before(&claim.CreationTimestamp) {
 		seen.BackedUp, seen.BackupAt = backup.Status.Content, backup.Status.StartedAt.Time
@@ -138,6 +145,7 @@ func (s *State) reportLosses(conditions *status.Conditions) v1alpha1.WorldIntegr
 	integrity := losses.Status(s.records, string(s.Group.UID))
 	lost := losses.Reported(s.Group, integrity.Losses)
 	if len(lost) == 0 {
+		s.reportUnusedClaims(conditions)
 		return integrity
 	}
 	// The oldest loss gives the reason, so that a further one does not look like its end.
@@ -152,4 +160,20 @@ func (s *State) reportLosses(conditions *status.Conditions) v1alpha1.WorldIntegr
 	}
 	conditions.False(v1alpha1.ConditionWorldsIntact, first.Reason, message)
 	return integrity
+}
+
+// reportUnusedClaims names the worlds whose games keep their data somewhere else.
+func (s *State) reportUnusedClaims(conditions *status.Conditions) {
+	var names []string
+	for _, object := range s.Objects {
+		if ptr.Deref(object.Status.Disk.Unused, false) {
+			names = append(names, object.Name)
+		}
+	}
+	if len(names) > 0 {
+		conditions.False(v1alpha1.ConditionWorldsIntact, v1alpha1.ReasonWorldNotOnClaim, fmt.Sprintf(
+			"the game of %s has written nothing to its claim, so the next restart loses its world, and no backup has it. Set server.dataDir to "+
+				"the folder in which the game runs, usually the image's working directory. That edit replaces the pod, so first copy the world "+
+				"out of it: kubectl cp -n %s -c server %s:FOLDER world", shorten.Join(names, maxListedServers), s.Group.Namespace, names[0]))
+	}
 }

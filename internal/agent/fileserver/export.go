@@ -20,6 +20,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 	"github.com/spawnery/spawnery-operator/internal/remedy"
+	"github.com/spawnery/spawnery-operator/internal/volume"
 )
 
 const (
@@ -42,7 +43,7 @@ type export struct {
 }
 
 func (s *server) exportWorld(ctx context.Context) error {
-	unlock, err := lock(s.dir, unix.LOCK_SH)
+	unlock, err := volume.Lock(s.dir.Root, unix.LOCK_SH)
 	if err != nil {
 		return err
 	}

@@ -15,13 +15,15 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/spawnery/spawnery-operator/internal/agent/worldcopy"
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+	"github.com/spawnery/spawnery-operator/internal/volume"
 )
 
 // importWorld receives a world beside the old one, and swaps them when it is complete.
 func (s *server) importWorld(ctx context.Context) error {
-	unlock, err := lock(s.dir, unix.LOCK_EX)
+	unlock, err := volume.Lock(s.dir.Root, unix.LOCK_EX)
 	if err != nil {
 		return err
 	}
@@ -29,6 +31,9 @@ func (s *server) importWorld(ctx context.Context) error {
 	world, err := s.destination()
 	if err != nil {
 		return err
+	}
+	if copied, found := worldcopy.Read(s.dir.FS(), s.Replaced); found && s.Replaced != "" {
+		return s.goBack(ctx, copied, world)
 	}
 	if s.Replaced != "" {
 		return s.undoImport(ctx, world)
@@ -61,7 +66,7 @@ func (s *server) destination() (string, error) {
 		return world, s.checkReplacement(world)
 	}
 	entries, _ := fs.ReadDir(s.dir.FS(), s.path())
-	if isReserved(s.path()) || datadir.Within(world, s.path()) || len(entries) > 0 && !s.dir.IsWorld(s.path()) && !s.Force {
+	if worldcopy.IsReserved(s.path()) || datadir.Within(world, s.path()) || len(entries) > 0 && !s.dir.IsWorld(s.path()) && !s.Force {
 		return "", fmt.Errorf("%s is not the folder of a world; set --into to an existing world or to a new folder", s.path())
 	}
 	return s.path(), s.checkReplacement(s.path())

@@ -25,11 +25,12 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 	"github.com/spawnery/spawnery-operator/internal/testing/filetree"
+	"github.com/spawnery/spawnery-operator/internal/volume"
 )
 
 const (
 	serveVariable = "SPAWNERY_TEST_SERVE_FILES"
-	replaced      = replacedDir + "/2027-01-01-000000"
+	replaced      = datadir.ReplacedDir + "/2027-01-01-000000"
 )
 
 func newClock() *clocktesting.FakeClock {
@@ -130,7 +131,7 @@ func TestKilledImportLeavesTheWholeOldOrTheWholeNewWorld(t *testing.T) {
 
 func TestSwapIsFinishedAfterEachOfItsSteps(t *testing.T) {
 	const plots = "dimensions/minecraft/plots"
-	for _, from := range []string{receivedDir, replacedDir + "/earlier"} {
+	for _, from := range []string{receivedDir, datadir.ReplacedDir + "/earlier"} {
 		for done, all := 0, 1; done <= all; done++ {
 			before, after := beforeImport(), afterImport()
 			before["world/"+plots+"/a"], after["world/"+plots+"/a"] = "kept", "kept"
@@ -204,8 +205,8 @@ func TestDryRunChangesNothing(t *testing.T) {
 
 func TestImportIsRefusedDuringAnExport(t *testing.T) {
 	dir := openTree(t, beforeImport())
-	unlock, err := lock(dir, unix.LOCK_SH)
+	unlock, err := volume.Lock(dir.Root, unix.LOCK_SH)
 	must(t, err)
 	defer unlock()
-	expectRefusal(t, dir, importInput(t, dir), errBusy.Error())
+	expectRefusal(t, dir, importInput(t, dir), volume.ErrBusy.Error())
 }

@@ -3,6 +3,7 @@
 package fileserver
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 	"path"
 	"slices"
 
+	"github.com/spawnery/spawnery-operator/internal/agent/worldcopy"
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 )
@@ -91,7 +93,7 @@ func (s *server) getFolder() error {
 	if err != nil {
 		return err
 	}
-	worlds := datadir.Find(s.dir.FS(), s.path(), worldDepth)
+	worlds := datadir.Find(s.dir.FS(), s.path(), worldcopy.WorldDepth)
 	for _, world := range worlds[:min(len(worlds), listBatch)] {
 		entry.Worlds = append(entry.Worlds, files.Escape(datadir.Below(world.Folder, s.path())))
 	}
@@ -140,5 +142,5 @@ func (s *server) checkRemoval(name string) error {
 	case info.IsDir() && !s.Folder:
 		return fmt.Errorf("%s is a folder; add -r to remove it with all its files", name)
 	}
-	return s.dir.MayChange(name)
+	return cmp.Or(s.dir.MayChange(name), s.checkMods(name))
 }

@@ -47,7 +47,7 @@ func (s *server) put(ctx context.Context) error {
 		return err
 	}
 	if d.stages {
-		unlock, err := lock(s.dir, unix.LOCK_EX)
+		unlock, err := volume.Lock(s.dir.Root, unix.LOCK_EX)
 		if err != nil {
 			return err
 		}

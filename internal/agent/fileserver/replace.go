@@ -17,8 +17,6 @@ import (
 )
 
 const (
-	// replacedDir has a folder for each world that was replaced.
-	replacedDir = "replaced-worlds"
 	// broughtFile, in such a folder, lists the custom dimensions that came with the new world. An undo
 	// takes them away again, and keeps the others.
 	broughtFile = serverspec.InternalFileMarker + "brought"
@@ -39,7 +37,7 @@ func (s *server) newReplacement(from, world string) *replacement {
 }
 
 func (s *server) nameForReplaced() string {
-	first := path.Join(replacedDir, s.clock.Now().UTC().Format("2006-01-02-150405"))
+	first := path.Join(datadir.ReplacedDir, s.clock.Now().UTC().Format("2006-01-02-150405"))
 	name := first
 	for n := 2; s.dir.Exists(name); n++ {
 		name = first + "-" + strconv.Itoa(n)
@@ -126,10 +124,10 @@ func (s *server) undoImport(ctx context.Context, world string) error {
 
 // findReplaced returns the earlier version of a world. put keeps a world's whole path, and import only its name.
 func (s *server) findReplaced(world string) (string, error) {
-	if path.Dir(s.Replaced) != replacedDir || !s.dir.IsFolder(s.Replaced) {
+	if path.Dir(s.Replaced) != datadir.ReplacedDir || !s.dir.IsFolder(s.Replaced) {
 		return "", fmt.Errorf("%s is not a world that an import replaced, or that import has already been undone; set --undo to a folder that the "+
 			"files ls command shows in %s",
-			s.Replaced, replacedDir)
+			s.Replaced, datadir.ReplacedDir)
 	}
 	for _, from := range []string{path.Join(s.Replaced, world), path.Join(s.Replaced, path.Base(world))} {
 		if slices.ContainsFunc(datadir.WorldFolders(from), s.dir.IsFolder) {

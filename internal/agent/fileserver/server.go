@@ -95,6 +95,7 @@ func (s *server) serve(ctx context.Context) error {
 		}
 	}
 	defer s.markEdit()()
+	defer s.noteMods()()
 	return operation(ctx)
 }
 

@@ -95,7 +95,7 @@ func (h *sftpHandler) Filecmd(request *sftp.Request) error {
 
 func (h *sftpHandler) PosixRename(request *sftp.Request) error {
 	from, to := relative(request.Filepath), relative(request.Target)
-	if err := h.dir.MayChange(from, to); err != nil {
+	if err := cmp.Or(h.dir.MayChange(from, to), h.checkMods(from)); err != nil {
 		return h.report(err)
 	}
 	// sshfs may rename a file before its CLOSE has arrived.
@@ -126,7 +126,7 @@ func (h *sftpHandler) PosixRename(request *sftp.Request) error {
 }
 
 func (h *sftpHandler) remove(name string) error {
-	if err := h.dir.MayChange(name); err != nil {
+	if err := cmp.Or(h.dir.MayChange(name), h.checkMods(name)); err != nil {
 		return h.report(err)
 	}
 	if name == datadir.PropertiesFile && h.isProperties(name) {

@@ -30,8 +30,6 @@ const (
 	draftPlan = datadir.ImportPlan + ".draft"
 )
 
-var errBusy = errors.New("an import, an export or a copy of a world is running; wait until it has ended")
-
 // swap is the content of datadir.ImportPlan. No system call replaces several folders, so put, import and
 // undo store their renames first. Without a stored plan, the worlds are untouched. With one, Settle runs
 // all steps again. An agent of 0.5.0 cannot parse the list, so it starts no game on a half-swapped world.
@@ -161,7 +159,7 @@ func parsePlan(document []byte, dir *files.Dir) (swap, error) {
 	var old struct{ World, Replaced string }
 	err := json.Unmarshal(document, &old)
 	if dir.Exists(receivedDir) {
-		plan = append(setAside(dir, old.World, cmp.Or(old.Replaced, replacedDir)), step{moveOnce, receivedDir, placingDir})
+		plan = append(setAside(dir, old.World, cmp.Or(old.Replaced, datadir.ReplacedDir)), step{moveOnce, receivedDir, placingDir})
 	}
 	return append(append(plan, place(dir, path.Join(placingDir, files.ImportedWorld), old.World)...), forgetSoftware), err
 }
@@ -199,7 +197,7 @@ func Settle(ctx context.Context, directory string) error {
 		return err
 	}
 	defer dir.Close()
-	unlock, err := lock(dir, unix.LOCK_EX)
+	unlock, err := volume.Lock(dir.Root, unix.LOCK_EX)
 	if err != nil {
 		return err
 	}
@@ -221,19 +219,4 @@ func settle(ctx context.Context, dir *files.Dir) error {
 	}
 	// A plan that came back after a power cut could act on later changes.
 	return cmp.Or(dir.Root.RemoveAll(datadir.ImportDir), volume.Sync(ctx, dir.Root.Name()))
-}
-
-// lock keeps a swap apart from other swaps and from exports. All files pods of a claim run on one
-// node, and the kernel releases the lock of a killed process. A volume without locks goes unlocked.
-func lock(dir *files.Dir, kind int) (func(), error) {
-	handle, err := dir.Root.Open(".")
-	if err != nil {
-		return nil, err
-	}
-	unlock := func() { _ = handle.Close() }
-	if errors.Is(unix.Flock(int(handle.Fd()), kind|unix.LOCK_NB), unix.EWOULDBLOCK) {
-		unlock()
-		return nil, errBusy
-	}
-	return unlock, nil
 }

@@ -7,13 +7,10 @@ import (
 	"path"
 	"slices"
 
+	"github.com/spawnery/spawnery-operator/internal/agent/worldcopy"
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 )
-
-// worldDepth is how far below the data directory worlds are looked for. It reaches plugins/NAME/WORLD,
-// and spares the millions of tiles of a web map.
-const worldDepth = 3
 
 // lastWorld returns the folder of the main world according to the game's own files.
 func (s *server) lastWorld() string {
@@ -42,9 +39,9 @@ func (s *server) isMain(world string) bool {
 // findWorlds returns the folders of the worlds that a game could open.
 func (s *server) findWorlds() []string {
 	var folders []string
-	for _, world := range datadir.Find(s.dir.FS(), ".", worldDepth) {
+	for _, world := range datadir.Find(s.dir.FS(), ".", worldcopy.WorldDepth) {
 		// Stray regions at the top do not make the whole directory a world.
-		if !isReserved(world.Folder) && (world.Folder != "." || world.HasLevel) {
+		if !worldcopy.IsReserved(world.Folder) && (world.Folder != "." || world.HasLevel) {
 			folders = append(folders, world.Folder)
 		}
 	}
@@ -57,10 +54,6 @@ func (s *server) listWorlds(context.Context) error {
 		reply.Paths = append(reply.Paths, files.Escape(world))
 	}
 	return s.stream.Send(reply)
-}
-
-func isReserved(name string) bool {
-	return datadir.Within(name, replacedDir) || datadir.Within(name, datadir.ImportDir)
 }
 
 // isInsideWorld reports whether a path lies below the folder of a world, as a dimension does.

@@ -51,7 +51,8 @@ func (c *layerCopier) visit(ctx context.Context, name string, entry fs.DirEntry,
 	case ctx.Err() != nil:
 		return fmt.Errorf("interrupted: %w", context.Cause(ctx))
 	case name == lostAndFound, name == stagingDir, name == serverspec.SoftwareFile, name == serverspec.SettingsFile,
-		name == serverspec.WorldMarkFile, strings.HasPrefix(name, serverspec.UploadMarkPrefix):
+		name == serverspec.WorldMarkFile, name == serverspec.NotesFile, name == serverspec.WorldDirFile, name == serverspec.CopyDir,
+		strings.HasPrefix(name, serverspec.UploadMarkPrefix):
 		return skip(entry)
 	case err != nil:
 		return readError(name, err)

@@ -4,6 +4,7 @@ package prepare
 
 import (
 	"bytes"
+	"crypto/rand"
 	"fmt"
 	"path"
 	"slices"
@@ -12,14 +13,20 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/itzg"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 )
 
-// withEnvFile adds the file with which itzg's image sets the user's properties again after a modpack.
-func (d dataDir) withEnvFile(files []gameconfig.File, overlays gameconfig.Overlays) []gameconfig.File {
+// withEnvFile adds the file with which itzg's image keeps a world at its release, and sets the user's
+// properties again after a modpack.
+func (d dataDir) withEnvFile(files []gameconfig.File, overlays gameconfig.Overlays, s start) []gameconfig.File {
 	if !d.spec.Itzg.EnvFile {
 		return d.withoutEnvFile(files)
 	}
 	file := itzg.EnvFile{Setup: d.spec.Itzg, Properties: gameconfig.ChosenProperties(d.spec, overlays), Persistent: d.spec.Ordinal != nil}
+	file.World, file.Version = s.world, protocol.VersionID(s.past.Version)
+	if d.spec.Moves(s.past) {
+		file.Version, file.Move = "", rand.Text()
+	}
 	wanted := file.Properties["level-name"]
 	if placed := d.worldOfPack(wanted); placed != "" {
 		overlays.Warn(fmt.Sprintf("level-name %q would open an empty world, so the modpack's world %q is used instead: set level-name to the "+

@@ -22,6 +22,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/itzg"
+	"github.com/spawnery/spawnery-operator/internal/volume"
 )
 
 // maxFileSize limits the size of a merged file. The game's files are far smaller.
@@ -44,6 +45,8 @@ type Config struct {
 	// TerminationLog receives a note if a setting that has left the spec cannot be restored, or if a
 	// folder belongs to root.
 	TerminationLog string
+	// Measure replaces volume.Measure, unless it is nil.
+	Measure func(directory string) volume.Space
 }
 
 // Run writes the server's configuration files. It is idempotent.
@@ -51,8 +54,12 @@ func Run(ctx context.Context, cfg Config) error {
 	if err := gameconfig.CheckEnvFrom(cfg.Spec, cfg.Environment); err != nil {
 		return err
 	}
-	envFrom := gameconfig.EnvFrom(cfg.Spec, cfg.Environment)
+	envFrom, specMods := gameconfig.EnvFrom(cfg.Spec, cfg.Environment), cfg.Spec.Safeguard.Mods
 	cfg.Spec.Itzg, cfg.Spec.Level = cfg.Spec.Itzg.With(envFrom), cmp.Or(cfg.Spec.Level, envFrom[itzg.LevelVariable].Text)
+	if cfg.Spec.Ordinal != nil {
+		cfg.Spec.Itzg = cfg.Spec.Itzg.WithWorld()
+		cfg.Spec = withSources(cfg.Spec, envFrom, cfg.Environment)
+	}
 	secrets, err := collectSecrets(cfg)
 	if err != nil {
 		return err
@@ -61,8 +68,7 @@ func Run(ctx context.Context, cfg Config) error {
 	if err != nil {
 		return err
 	}
-	log := logr.FromContextOrDiscard(ctx)
-	overlays.Warn = func(message string) { warn(log, message) }
+	overlays.Warn = func(message string) { warn(logr.FromContextOrDiscard(ctx), message) }
 	files, err := gameconfig.Files(cfg.Spec, secrets, overlays)
 	if err != nil {
 		return err
@@ -73,24 +79,52 @@ func Run(ctx context.Context, cfg Config) error {
 	}
 	// An os.Root buffers no writes, so the error from Close can be ignored.
 	defer func() { _ = root.Close() }()
-	dir := dataDir{root: root, spec: cfg.Spec}
-	if err := dir.checkVersion(overlays); err != nil {
+	dir := dataDir{root: root, spec: cfg.Spec, specMods: specMods, measure: cfg.Measure}
+	if dir.measure == nil {
+		dir.measure = volume.Measure
+	}
+	return dir.prepare(ctx, cfg, files, overlays)
+}
+
+func (d dataDir) prepare(ctx context.Context, cfg Config, files []gameconfig.File, overlays gameconfig.Overlays) error {
+	log := logr.FromContextOrDiscard(ctx)
+	s, err := d.admit(overlays)
+	if err != nil {
 		return err
 	}
-	if err := dir.tryWrite("."); err != nil {
-		return dir.volumeError(err)
+	if err := d.tryWrite("."); err != nil {
+		return d.volumeError(err)
 	}
-	ofRoot := dir.prepareFolders(log)
-	if err := dir.writeFiles(log, dir.withEnvFile(files, overlays), overlays, cfg.TerminationLog); err != nil {
+	ofRoot := d.prepareFolders(log)
+	d.markWorld(log)
+	if d.spec.Ordinal != nil {
+		if err := d.copyBefore(ctx, s); err != nil {
+			return err
+		}
+	}
+	if err := d.writeFiles(log, d.withEnvFile(files, overlays, s), overlays, cfg.TerminationLog); err != nil {
 		return err
 	}
 	reportFolders(log, cfg.TerminationLog, ofRoot)
-	if err := dir.markUpgrade(cfg.RunDir); err != nil {
+	if err := d.markUpgrade(cfg.RunDir); err != nil {
 		return err
 	}
-	dir.recordSoftware(log)
-	dir.markWorld(log)
-	return dir.checkWorld()
+	d.recordStart(log, s)
+	return d.checkWorld()
+}
+
+// admit returns the start, or why the game must not open its world.
+func (d dataDir) admit(overlays gameconfig.Overlays) (start, error) {
+	if d.spec.Ordinal == nil && d.spec.Software.Version == "" {
+		return start{}, nil
+	}
+	// A full disk is reported before the write that it has refused.
+	unrecorded := d.recordWorldDir()
+	s := d.observeStart(d.nextWorld(overlays))
+	if err := cmp.Or(d.checkVersion(s.version), d.checkStart(s)); err != nil || unrecorded == nil {
+		return s, err
+	}
+	return s, d.volumeError(unrecorded)
 }
 
 func warn(log logr.Logger, message string) {
@@ -118,6 +152,9 @@ func collectSecrets(cfg Config) (gameconfig.Secrets, error) {
 type dataDir struct {
 	root *os.Root
 	spec serverspec.Spec
+	// specMods is the part of spec.Safeguard.Mods that the manager can see.
+	specMods serverspec.Mods
+	measure  func(directory string) volume.Space
 }
 
 // tryWrite checks that a directory is writable by creating and removing a file. Checking

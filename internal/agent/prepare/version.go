@@ -22,15 +22,11 @@ func (e VersionHeldError) Error() string {
 		"explains how to fix this", e.Change.To, e.Change.From)
 }
 
-// checkVersion runs before anything is written, so that the record of the last run stays as it is.
-func (d dataDir) checkVersion(overlays gameconfig.Overlays) error {
-	if d.spec.Software.Version == "" {
+func (d dataDir) checkVersion(change serverspec.VersionChange) error {
+	if change.To == "" || !d.spec.VersionGuard.Holds(change) {
 		return nil
 	}
-	if change := lastrun.ChangeTo(d.root.FS(), d.nextWorld(overlays), d.spec.Software); d.spec.VersionGuard.Holds(change) {
-		return VersionHeldError{change}
-	}
-	return nil
+	return VersionHeldError{change}
 }
 
 // nextWorld returns the folder that the game opens once its files are written.

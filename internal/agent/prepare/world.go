@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path"
+	"reflect"
 	"syscall"
 
 	"github.com/go-logr/logr"
@@ -25,7 +26,7 @@ func (d dataDir) checkWorld() error {
 	world := path.Clean(datadir.MainWorld(d.root.FS()))
 	// An empty directory may be the mount point of a volume that only the game has.
 	_, err := d.root.Stat(path.Join(world, datadir.SessionLock))
-	if !errors.Is(err, fs.ErrPermission) && !d.hasWorld(world) || d.spec.Flavor == serverspec.FlavorCustom {
+	if !errors.Is(err, fs.ErrPermission) && !datadir.Inspect(d.root.FS(), world).Exists() || d.spec.Flavor == serverspec.FlavorCustom {
 		return nil
 	}
 	culprit, err := world, d.tryWrite(world)
@@ -47,9 +48,13 @@ func (d dataDir) tryOpen(name string) error {
 	return file.Close()
 }
 
-// recordSoftware notes for later backups what runs the world. A failure does not keep the game from starting.
-func (d dataDir) recordSoftware(log logr.Logger) {
-	if err := lastrun.Start(d.root, d.spec.Software); err != nil {
+// recordStart notes for later starts and backups what runs the world. A failure does not keep the game from starting.
+func (d dataDir) recordStart(log logr.Logger, s start) {
+	err := lastrun.Start(d.root, d.spec.Software)
+	if notes := d.notes(s); d.spec.Ordinal != nil && !reflect.DeepEqual(notes, lastrun.ReadNotes(d.root.FS())) {
+		err = errors.Join(err, notes.Store(d.root))
+	}
+	if err != nil {
 		log.Error(err, "could not record the software of the world")
 	}
 }

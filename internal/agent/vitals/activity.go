@@ -7,12 +7,13 @@ import (
 	"time"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/gamelog"
 )
 
 const (
 	// maxSaveTime limits the pause of the startup deadline. The manager's messages name it.
-	maxSaveTime = 15 * time.Minute
+	maxSaveTime = serverspec.MaxSaveTime
 	// deadAfter is how long a crashed game must show no progress.
 	deadAfter = 30 * time.Second
 	// stopDelay is how long a game that has logged its shutdown may still seem ready.
@@ -31,6 +32,9 @@ type Sample struct {
 	PodStopping bool
 	// SaveAnnounced is true while the management protocol reports a save or a shutdown.
 	SaveAnnounced bool
+	// SaveRequested is true while the game works on a save or a stop that the agent has requested. The game
+	// may still answer pings. SaveUnconfirmed is true if the last such request has not been confirmed.
+	SaveRequested, SaveUnconfirmed bool
 	// CrashedAt is the time of the latest crash report, in any run.
 	CrashedAt time.Time
 	// FilesChanged is true if the log or the crash report has changed since the last Sample.
@@ -77,20 +81,24 @@ func (a *Activity) Observe(s Sample) *agentv1alpha1.GameActivity {
 		Dead:      within(s.CrashedAt, gamelog.MaxShutdown, a.quietSince) && !within(a.quietSince, deadAfter, s.Now),
 		Unsaved:   s.World && a.worldOpen && !a.shutDown,
 	}
+	activity.SaveUnconfirmed = activity.GetUnsaved() && s.SaveUnconfirmed
 	if activity.GetSaving() || activity.GetUpgrade() != nil || activity.GetDead() || activity.GetUnsaved() {
 		return activity
 	}
 	return nil
 }
 
+// ShutDown reports whether the log shows the end of the game's last save.
+func (a *Activity) ShutDown() bool { return a.shutDown }
+
 func (a *Activity) advance(s Sample) {
 	switch {
+	case a.goesOnSaving(s):
+		a.savingSince = cmp.Or(a.savingSince, s.Now)
 	case s.Ready && within(a.saveLoggedAt, stopDelay, s.Now):
 		*a = Activity{saveLoggedAt: a.saveLoggedAt}
 	case s.Ready:
 		*a = Activity{}
-	case a.saves(s):
-		a.savingSince = cmp.Or(a.savingSince, s.Now)
 	}
 	if s.Loaded {
 		a.Upgrade = Upgrade{}
@@ -101,13 +109,16 @@ func (a *Activity) advance(s Sample) {
 	}
 }
 
+// goesOnSaving is false for a game that is ready, unless it works on a save that was requested.
+func (a *Activity) goesOnSaving(s Sample) bool { return a.saves(s) && (s.SaveRequested || !s.Ready) }
+
 // usesWorld is false while the image installs the game.
 func (a *Activity) usesWorld(s Sample) bool {
 	return !s.PortClosed || a.saves(s) || !a.Upgrade.progressAt.IsZero()
 }
 
 func (a *Activity) saves(s Sample) bool {
-	return s.World && !a.shutDown && (s.SaveAnnounced || !a.saveLoggedAt.IsZero())
+	return s.World && !a.shutDown && (s.SaveAnnounced || s.SaveRequested || !a.saveLoggedAt.IsZero())
 }
 
 func within(start time.Time, limit time.Duration, now time.Time) bool {

@@ -14,6 +14,8 @@ import (
 const (
 	// progressInterval limits the reports of progress, because each one causes a status write.
 	progressInterval = 15 * time.Second
+	// maxSilence is how long an upgrade without progress delays the stop signal.
+	maxSilence = 5 * time.Minute
 	// upgradeStall and maxUpgradeTime apply only to a manager before 0.7.0, which has no limits of its own.
 	upgradeStall   = time.Minute
 	maxUpgradeTime = 24 * time.Hour
@@ -59,6 +61,9 @@ func (u *Upgrade) countChunks(chunks int, now time.Time) {
 		u.Advance(now)
 	}
 }
+
+// IsUnderWay reports whether the upgrade has begun to change the world, and has not stalled.
+func (u *Upgrade) IsUnderWay(now time.Time) bool { return within(u.progressAt, maxSilence, now) }
 
 func (u *Upgrade) isRecent(now time.Time) bool {
 	return within(u.progressAt, upgradeStall, now) && within(u.firstAt, maxUpgradeTime, now)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/backup/restic"
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 )
 
 // maxPasses limits how often the world is copied because files changed during the copy. Paper writes
@@ -131,6 +132,9 @@ func (b *backup) scan() (files, error) {
 			"so try again.")
 	case world.count == 0 && isEmpty(b.WorldDir):
 		return files{}, fail(job.WorldEmpty, "The claim has no files to back up. Start the server or restore its world.")
+	case datadir.IsUnused(b.layout):
+		return files{}, fail(job.WorldEmpty, "The claim has no world, but only the files that Spawnery writes before a start. If the game has run, "+
+			"set server.dataDir to the folder in which it keeps its world.")
 	case world.count == 0:
 		return files{}, fail(job.WorldUnreadable, "The claim is not empty, but has no files to copy. Check backup.exclude. The backup does not "+
 			"follow symbolic links.")

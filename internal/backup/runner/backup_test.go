@@ -320,6 +320,7 @@ func TestBackupExplainsFailures(t *testing.T) {
 		"wrong credentials":           {onServer(http.StatusUnauthorized), job.RepositoryAccessDenied, "credentials"},
 		"an unavailable server":       {onServer(http.StatusServiceUnavailable), job.RepositoryUnreachable, "NetworkPolicies"},
 		"an empty world":              {withOnly(tree{"lost+found/a": "a"}), job.WorldEmpty, "no files"},
+		"a world that is elsewhere":   {withOnly(tree{"server.properties": "a", "config/paper-global.yml": "a"}), job.WorldEmpty, "server.dataDir"},
 		"only a link":                 {withOnly(tree{"maps": "-> /elsewhere"}), job.WorldUnreadable, "no files"},
 		"everything excluded":         {func(f *fixture) { f.Spec.Exclude = []string{"*"} }, job.WorldUnreadable, "no files"},
 		"a released agent":            {withAgent(http.StatusNotFound), job.AutosaveNotPaused, "Restart the server to update its agent"},

@@ -18,6 +18,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/backup/restic"
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 	"github.com/spawnery/spawnery-operator/internal/volume"
 )
 
@@ -92,18 +93,23 @@ func patternBetween(previous, name, next string) string {
 func (r *run) readFiles(ctx context.Context, chosen snapshot) (job.Result, error) {
 	r.progress.step(fmt.Sprintf("Reading the directories of snapshot %s", chosen))
 	listed := job.Result{SnapshotID: chosen.ID, SnapshotTime: chosen.Time.UTC(), Software: chosen.software()}
-	plan := batcher{limit: r.Limits.BatchBytes}
+	plan, used := batcher{limit: r.Limits.BatchBytes}, false
 	if free, known := volume.FreeBytes(r.ScratchDir); known {
 		plan.limit = min(plan.limit, free/2)
 	}
 	if err := r.listNodes(ctx, []string{chosen.ID, "--no-lock"}, func(found node) {
 		if found.isFile() {
 			plan.add(found.Path, found.Size)
+			used = used || !datadir.IsPrepared(strings.TrimPrefix(found.Path, "/"))
 			listed.Files++
 			listed.SizeBytes += found.Size
 		}
 	}); err != nil {
 		return job.Result{}, fmt.Errorf("reading the directories of snapshot %s: %w", chosen, err)
+	}
+	if !used {
+		return job.Result{}, fail(job.VerificationFailed, "Snapshot %s has no world, but only the files that Spawnery writes before a start. "+
+			"Set server.dataDir to the folder in which the game keeps its world, and back it up again.", chosen)
 	}
 	plan.closeBefore("")
 	r.progress.step(fmt.Sprintf("Reading the files of snapshot %s", chosen))

@@ -148,9 +148,13 @@ func TestDrillNamesEachFault(t *testing.T) {
 		"a lost snapshot":                  {func(f *fixture) { must(f.t, os.Remove(snapshotFile(f))) }, job.VerificationFailed, "no longer in the repository"},
 		"an older state of the repository": {func(f *fixture) { f.Spec.LastBackup = made.SnapshotTime.Add(time.Hour) }, job.VerificationFailed, "no longer in the repository"},
 		"less than the receipt says":       {func(f *fixture) { f.addEarlierBackup("bytes=25") }, job.VerificationFailed, "has 18 bytes, but had 25 when it was made"},
-		"a small storage.size":             {func(f *fixture) { f.Spec.CapacityBytes = 17 }, job.ClaimTooSmall, "is intact"},
-		"no snapshot yet":                  {func(f *fixture) { f.Spec.World.Ordinal = new(int32(1)) }, job.SnapshotNotFound, "no snapshot of games/smp/1 yet. Back up"},
-		"no repository yet":                {func(f *fixture) { f.RepositoryDir = f.t.TempDir() }, job.RepositoryNotFound, "make a backup"},
+		"a snapshot without a world": {func(f *fixture) {
+			withOnly(tree{"server.properties": "a"})(f)
+			f.addEarlierBackup("bytes=1")
+		}, job.VerificationFailed, "server.dataDir"},
+		"a small storage.size": {func(f *fixture) { f.Spec.CapacityBytes = 17 }, job.ClaimTooSmall, "is intact"},
+		"no snapshot yet":      {func(f *fixture) { f.Spec.World.Ordinal = new(int32(1)) }, job.SnapshotNotFound, "no snapshot of games/smp/1 yet. Back up"},
+		"no repository yet":    {func(f *fixture) { f.RepositoryDir = f.t.TempDir() }, job.RepositoryNotFound, "make a backup"},
 		"an unreachable repository": {func(f *fixture) {
 			closed := httptest.NewServer(nil)
 			closed.Close()

@@ -42,7 +42,7 @@ func findWayBack(group *v1alpha1.ServerGroup, last v1alpha1.WorldSoftware) *wayB
 		way.pinVersion()
 	}
 	for _, name := range way.changed() {
-		if podspec.IsHidden(way.then.Variables[name]) {
+		if serverspec.IsHidden(way.then.Variables[name]) {
 			way.unknown = append(way.unknown, name)
 		}
 	}
@@ -59,7 +59,7 @@ func isVersion(text string) bool { return text != "" && protocol.FindVersion(tex
 func (w *wayBack) pinVersion() {
 	env := itzg.Env{}
 	for name, value := range w.then.Variables {
-		env[name] = itzg.Value{Text: value, FromSource: podspec.IsHidden(value)}
+		env[name] = itzg.Value{Text: value, FromSource: serverspec.IsHidden(value)}
 	}
 	same, moved := w.then.SameSettings(w.now), w.now.Version != "" && w.now.Version != w.then.Version
 	switch {

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 )
 
 // edit returns the change as a part of the manifest, and as a command if all values are known. entries
@@ -41,7 +41,7 @@ func (w *wayBack) manifest(entries []v1alpha1.ExistingClaim) string {
 		text.WriteString("  env:  # keep the other entries\n")
 	}
 	for _, name := range w.changed() {
-		if value := w.then.Variables[name]; podspec.IsHidden(value) {
+		if value := w.then.Variables[name]; serverspec.IsHidden(value) {
 			fmt.Fprintf(&text, "  # give %s its earlier value\n", name)
 		} else {
 			fmt.Fprintf(&text, "  - {name: %s, value: %q}\n", name, value)

@@ -17,7 +17,8 @@ import (
 
 func TestGamesAndPlatforms(t *testing.T) {
 	const (
-		itzg      = "servergroups: [{spec: {image: itzg/minecraft-server, env: [%]}}]"
+		itzg      = "servergroups: [{spec: {type: Ephemeral, image: itzg/minecraft-server, env: [%]}}]"
+		world     = "servergroups: [{spec: {type: Persistent, image: 'itzg/minecraft-server:%'}}]"
 		backedUp  = "servergroups: [{spec: {backup: {repository: {secretRef: {name: s3}}}}}]\n"
 		level     = "networks: [{spec: {defaults: {seLinuxLevel: 's0:c1,c2'}}}]\n"
 		openShift = "pods: {items: [{metadata: {annotations: {openshift.io/scc: restricted-v2}}}]}\n"
@@ -47,7 +48,8 @@ func TestGamesAndPlatforms(t *testing.T) {
 		"a version from a ConfigMap":     {fill(itzg, "{name: VERSION, valueFrom: {configMapKeyRef: {name: a, key: b}}}"), nil},
 		"an unreachable server":          {"externals: [{status: {conditions: [{type: Joinable, status: 'False', message: blocked}]}}]", []string{"blocked"}},
 		"a held version":                 {"servergroups: [{status: {conditions: [{reason: VersionHeld, message: held}]}}]", []string{"held"}},
-		"latest in the mode Game":        {"servergroups: [{spec: {image: itzg/minecraft-server, server: {authentication: Game}}}]", []string{"newest Minecraft"}},
+		"a world that keeps its version": {fill(world, "java25"), nil},
+		"a world in an old image":        {fill(world, "2025.1.0"), []string{"newest Minecraft"}},
 		"a held mode":                    {"servergroups: [{spec: {server: {authentication: Game, forwarding: None}}, status: {firstRegisteredAt: '2026-01-01T00:00:00Z'}}]", []string{"new UUID"}},
 		"a world without forwarding":     {"networks: [{}]\nservergroups: [{spec: {server: {forwarding: None}, storage: {existingClaims: [{}]}}}]", []string{"different UUIDs"}},
 		"a mesh":                         {"pods: {items: [{spec: {initContainers: [{name: istio-proxy}]}}]}", []string{"istio-proxy"}},

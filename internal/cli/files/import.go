@@ -22,7 +22,9 @@ func importCommand(in *invocation) (*cobra.Command, action) {
 		Long: "Finds the world in a zip, a .tar.gz, a .tar or a folder, at any depth. If Bukkit's dimension\n" +
 			"folders are next to it, they are imported too. The world is replaced completely or not at all.\n" +
 			"Worlds that plugins have created are not changed. The old world is moved to\n" +
-			"replaced-worlds/, so the claim needs room for the old and the new world.",
+			"replaced-worlds/, so the claim needs room for the old and the new world.\n" +
+			"To go back to the worlds from before an update, undo the update in the group, and use\n" +
+			"--undo replaced-worlds/before-update.",
 		Example: "  kubectl spawnery files import survival castle.zip --restart\n" +
 			"  kubectl spawnery files import survival arena.tar.gz --into arena --restart\n" +
 			"  kubectl spawnery files import survival --undo replaced-worlds/2026-12-31-202041 --restart",

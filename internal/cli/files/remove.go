@@ -14,9 +14,10 @@ import (
 
 func removeCommand(in *invocation) (*cobra.Command, action) {
 	cmd := &cobra.Command{
-		Use:     "rm TARGET PATH...",
-		Short:   "Remove files or folders",
-		Long:    "Permanently removes the paths. If one of them is missing or in use, nothing is removed.\nThe command works even if the disk is full.",
+		Use:   "rm TARGET PATH...",
+		Short: "Remove files or folders",
+		Long: "Permanently removes the paths. If one of them is missing or in use, nothing is removed.\nThe command works even if the disk is full.\n" +
+			"A mod is removed only while the game is stopped. The world is then copied before its next start.",
 		Example: "  kubectl spawnery files rm survival mods/broken.jar --restart",
 		Args:    arguments(math.MaxInt, "TARGET", "PATH"),
 	}

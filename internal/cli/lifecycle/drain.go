@@ -35,10 +35,12 @@ func NewDrainCommand(connection *cluster.Connection) *cobra.Command {
 
 func (o *operation) drain(ctx context.Context, object client.Object) error {
 	server, _ := object.(*v1alpha1.Server)
-	if err := o.startDrain(ctx, server, ordinals.ForDrainCommand); err != nil {
-		return err
-	}
-	return o.follow(ctx, "the drain of "+server.Name, func(ctx context.Context) (progress, error) { return o.checkDrain(ctx, server) })
+	return o.expectSaved(ctx, stopOf(server), func() error {
+		if err := o.startDrain(ctx, server, ordinals.ForDrainCommand); err != nil {
+			return err
+		}
+		return o.follow(ctx, "the drain of "+server.Name, func(ctx context.Context) (progress, error) { return o.checkDrain(ctx, server) })
+	})
 }
 
 func (o *operation) startDrain(ctx context.Context, server *v1alpha1.Server, why ordinals.Cause) error {

@@ -65,26 +65,30 @@ type groupState struct {
 func (o *operation) restart(ctx context.Context, object client.Object) error {
 	switch typed := object.(type) {
 	case *v1alpha1.Server:
-		return o.restartServer(ctx, typed)
+		return o.expectSaved(ctx, stopOf(typed), func() error { return o.restartServer(ctx, typed) })
 	case *v1alpha1.ProxyGroup:
 		if err := o.confirmProxyRestart(ctx, typed); err != nil {
 			return err
 		}
 		return o.restartGroup(ctx, typed, o.readProxies)
 	case *v1alpha1.ServerGroup:
-		if err := o.confirmWorlds(ctx, typed); err != nil {
-			return err
+		if !typed.IsEphemeral() {
+			return o.expectSaved(ctx, stops{group: typed.Name}, func() error { return o.restartWorlds(ctx, typed) })
 		}
 	}
 	return o.restartGroup(ctx, object, o.readServers)
 }
 
-// confirmWorlds checks the drains of a Persistent group's rollout. An Ephemeral group starts its
-// new servers first. A deferred update without a latest time moves no player.
-func (o *operation) confirmWorlds(ctx context.Context, group *v1alpha1.ServerGroup) error {
-	if group.IsEphemeral() {
-		return nil
+func (o *operation) restartWorlds(ctx context.Context, group *v1alpha1.ServerGroup) error {
+	if err := o.confirmWorlds(ctx, group); err != nil {
+		return err
 	}
+	return o.restartGroup(ctx, group, o.readServers)
+}
+
+// confirmWorlds checks the drains of a Persistent group's rollout. A deferred update without a latest
+// time moves no player.
+func (o *operation) confirmWorlds(ctx context.Context, group *v1alpha1.ServerGroup) error {
 	servers, err := o.listServers(ctx, group.Name)
 	if err != nil {
 		return err

@@ -56,6 +56,10 @@ func (o *operation) stop(ctx context.Context, argument string) error {
 	if err != nil {
 		return err
 	}
+	return o.expectSaved(ctx, stops{world.Group.Name, world.Name()}, func() error { return o.stopWorld(ctx, world) })
+}
+
+func (o *operation) stopWorld(ctx context.Context, world cluster.World) error {
 	server, err := o.serverOf(ctx, world)
 	if err != nil {
 		return err

@@ -50,9 +50,11 @@ func (r *Restart) Around(ctx context.Context, c *cluster.Client, world cluster.W
 	}
 	var stopped bool
 	err = work.Run(func() error {
-		var err error
-		stopped, err = o.interrupt(ctx, world, work.Cause)
-		return err
+		return o.expectSaved(ctx, stops{world.Group.Name, world.Name()}, func() error {
+			var err error
+			stopped, err = o.interrupt(ctx, world, work.Cause)
+			return err
+		})
 	})
 	if err != nil {
 		if stopped && !world.IsStopped() {

@@ -22,6 +22,7 @@ type eventType string
 
 const (
 	began   eventType = "Error"
+	warned  eventType = "Warning"
 	ended   eventType = "Resolved"
 	crashed eventType = "Crash"
 	tested  eventType = "Test"

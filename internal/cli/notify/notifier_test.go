@@ -168,6 +168,19 @@ func TestAnErrorIsPostedWhenItBeginsAndEnds(t *testing.T) {
 	s.expect(interval, "open errors: 1\nResolved: ServerGroup hub: QuotaExceeded (9 Jan 14:10 UTC).")
 }
 
+func TestANearlyFullDiskIsTheOnlyWarningThatIsPosted(t *testing.T) {
+	s := newScene(t, "NTFY")
+	warn := func(reason string) {
+		s.hub().Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionStorageResize, Status: metav1.ConditionFalse, Reason: reason}}
+	}
+	warn(v1alpha1.ReasonStorageResizeRefused)
+	s.expect(time.Hour, "Test: the notifier has started")
+	warn(v1alpha1.ReasonDiskNearlyFull)
+	s.expect(time.Hour, "\nWarning: ServerGroup hub: DiskNearlyFull")
+	s.fail()
+	s.expect(time.Hour, "Resolved: ServerGroup hub: DiskNearlyFull")
+}
+
 func TestAnOutageIsOneMessageEvenIfItsReasonChanges(t *testing.T) {
 	s := newScene(t, "NTFY")
 	lockOut := func(reason string, others ...string) {

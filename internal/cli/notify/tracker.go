@@ -110,6 +110,8 @@ type incident struct {
 	command, headline string
 	// backups is true for an Error that an outage must not hide, because it can cost a world.
 	backups bool
+	// warning is true for a Warning that is posted like an Error.
+	warning bool
 	// since is zero between occurrences, and goneSince while the Error is listed.
 	since, goneSince time.Time
 	posted           bool
@@ -141,18 +143,21 @@ func (t *tracker) advance(seen observation) []event {
 	return events
 }
 
-// record gives each Error an incident, and returns their keys.
+// record gives each Error and each posted Warning an incident, and returns their keys.
 func (t *tracker) record(seen observation) map[subject]bool {
 	listed := map[subject]bool{}
 	for _, problem := range seen.problems {
 		about := subjectOf(&problem)
-		if problem.Severity != overview.Error || listed[about.key()] {
+		if problem.Severity != overview.Error && !problem.Posted || listed[about.key()] {
 			continue
 		}
 		listed[about.key()] = true
 		switch at := slices.IndexFunc(t.incidents, func(i *incident) bool { return i.key() == about.key() }); {
 		case at < 0:
-			t.incidents = append(t.incidents, &incident{subject: about, command: problem.Command, headline: problem.Headline, backups: problem.ConcernsBackups()})
+			t.incidents = append(t.incidents, &incident{
+				subject: about, command: problem.Command, headline: problem.Headline,
+				backups: problem.ConcernsBackups(), warning: problem.Severity != overview.Error,
+			})
 		case !t.incidents[at].posted:
 			t.incidents[at].subject, t.incidents[at].command, t.incidents[at].headline = about, problem.Command, problem.Headline
 		}
@@ -164,7 +169,7 @@ func (t *tracker) record(seen observation) map[subject]bool {
 func (t *tracker) open() int {
 	count := 0
 	for _, i := range t.incidents {
-		if i.posted {
+		if i.posted && !i.warning {
 			count++
 		}
 	}
@@ -184,7 +189,11 @@ func (i *incident) present(now time.Time) []event {
 		return nil
 	}
 	i.posted = true
-	return []event{{Type: began, Time: i.since, subject: i.subject, Headline: i.headline, Command: i.command}}
+	first := event{Type: began, Time: i.since, subject: i.subject, Headline: i.headline, Command: i.command}
+	if i.warning {
+		first.Type = warned
+	}
+	return []event{first}
 }
 
 // followLosses posts the Error again if another world is lost, because all share one condition.

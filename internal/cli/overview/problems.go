@@ -42,6 +42,8 @@ type Problem struct {
 	Outage bool `json:"outage,omitempty"`
 	// Headline says what has happened, and is safe to post in a chat.
 	Headline string `json:"-"`
+	// Posted marks a Warning that the notifier posts.
+	Posted bool `json:"-"`
 
 	repeated bool
 	// condition is the type of the condition that reports the problem, if there is one.
@@ -131,6 +133,8 @@ func (b *builder) assessed(object metav1.Object) []Problem {
 		problems[i] = Problem{Severity: Warning, Reason: found.Reason, Message: found.Message, Outage: found.IsOutage(), repeated: found.Repeated, condition: found.Condition}
 		if found.IsError() {
 			problems[i].Severity, problems[i].Headline = Error, found.Headline
+		} else if found.Posted {
+			problems[i].Posted, problems[i].Headline = true, found.Headline
 		}
 	}
 	return problems

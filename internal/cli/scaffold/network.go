@@ -67,7 +67,7 @@ func (n network) warnings() []string {
 	case n.OneServer && n.Offline:
 		warnings = append(warnings, "everyone who reaches the server can join under any name, including a server operator's name")
 	}
-	warnings = append(warnings, n.Software.warnings(n.Version)...)
+	warnings = append(warnings, n.Software.warnings()...)
 	if n.NodePort < 30000 || n.NodePort > 32767 {
 		warnings = append(warnings, "most clusters allow only node ports from 30000 to 32767; to let players connect on port 25565, use --load-balancer")
 	}

@@ -56,14 +56,10 @@ func softwareOf(serverType string) (software, error) {
 func (s software) Unbound() string { return s.image.Unbound }
 
 // warnings names the variables that only the user can set.
-func (s software) warnings(version string) []string {
+func (s software) warnings() []string {
 	var warnings []string
 	if len(s.image.Needs) > 0 {
 		warnings = append(warnings, "the server starts only after you add "+strings.Join(s.image.Needs, " and ")+" to spec.env")
-	}
-	env := itzg.Env{"TYPE": {Text: s.Type}, itzg.VersionVariable: {Text: version}}
-	if pin := env.Unpinned(); pin != "" && !slices.Contains(s.image.Needs, pin) {
-		warnings = append(warnings, "any restart may upgrade the world without a backup, until you set "+pin+" in spec.env to a fixed release")
 	}
 	if s.image.Modpack {
 		warnings = append(warnings, "a modpack may turn the whitelist on; if it does, type whitelist add NAME in kubectl spawnery console")

@@ -78,6 +78,7 @@ func ask(ctx context.Context, client *cluster.Client, argument string, hints clu
 	if answer == nil {
 		return nil, fmt.Errorf("%s %s has just been deleted", kind, object.GetName())
 	}
+	answer.Reasons = append(answer.Reasons, readCopies(ctx, client, objects.Servers.Items, object.GetName())...)
 	if len(answer.Crashes) > 0 {
 		answer.AddCrashLines(ReadCrashLines(ctx, client, client.Namespace))
 	}

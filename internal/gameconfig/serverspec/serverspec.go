@@ -65,6 +65,10 @@ const (
 	SettingsFile = InternalFileMarker + "settings"
 	// WorldMarkFile in the data directory of a world identifies it, and records deliberate changes of its terrain.
 	WorldMarkFile = InternalFileMarker + "world"
+	// NotesFile in the data directory of a world records what the next start compares with, besides SoftwareFile.
+	NotesFile = InternalFileMarker + "notes"
+	// WorldDirFile in the data directory names the folder that holds the worlds, unless that is the directory itself.
+	WorldDirFile = InternalFileMarker + "world-dir"
 	// UploadMarkPrefix begins the name of a file that records an unfinished SFTP upload.
 	UploadMarkPrefix = InternalFileMarker + "upload-"
 	// ImageEnvFile is the itzg.EnvFile in the data directory.
@@ -184,6 +188,8 @@ type Spec struct {
 	DataVolume string `json:"dataVolume,omitempty"`
 	// MountPoints are the paths in the data directory at which, or from which, a container has a mount.
 	MountPoints []string `json:"mountPoints,omitempty"`
+	// SidecarPoints are those of MountPoints that the game's own container does not have.
+	SidecarPoints []string `json:"sidecarPoints,omitempty"`
 	// Port is the port on which the game listens.
 	Port int32 `json:"port"`
 	// MaxPlayers is the player limit that the game enforces.
@@ -210,6 +216,8 @@ type Spec struct {
 	ConfigMaps []ConfigMap `json:"configMaps,omitempty"`
 	// GraceSeconds is the pod's terminationGracePeriodSeconds.
 	GraceSeconds int32 `json:"graceSeconds"`
+	// IdleGraceSeconds is the part of GraceSeconds that a game gets unless it writes its world. Zero means all of it.
+	IdleGraceSeconds int32 `json:"idleGraceSeconds,omitempty"`
 	// StopToken is the value of StopHeader in this pod's preStop hook. It is random for each pod.
 	StopToken string `json:"stopToken"`
 	// Layers are copied into the data directory in this order, before any other file is written.
@@ -220,6 +228,10 @@ type Spec struct {
 	Software Software `json:"software,omitzero"`
 	// VersionGuard says which worlds Software must not open.
 	VersionGuard VersionGuard `json:"versionGuard,omitzero"`
+	// Safeguard is zero in an Ephemeral group.
+	Safeguard Safeguard `json:"safeguard,omitzero"`
+	// WorldDir is the folder that the game's arguments name as the parent of its worlds, or empty.
+	WorldDir string `json:"worldDir,omitempty"`
 	// Level is the game's variable LEVEL, with which itzg's image overrides level-name.
 	Level string `json:"level,omitempty"`
 	// EnvFrom describes the game's envFrom, which the prepare container checks.
@@ -230,6 +242,9 @@ type Spec struct {
 
 // GameIsOnline reports whether the game itself must verify its players with the session server.
 func (s Spec) GameIsOnline() bool { return s.Forwarding == ForwardingGame && s.OnlineMode }
+
+// IdleGrace returns the seconds that a game gets to stop unless it writes its world.
+func (s Spec) IdleGrace() int32 { return cmp.Or(s.IdleGraceSeconds, s.GraceSeconds) }
 
 // DefaultMemoryBytes is the default memory limit of the prepare and agent containers.
 const DefaultMemoryBytes = 128 << 20

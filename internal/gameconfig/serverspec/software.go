@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"maps"
 	"regexp"
+	"strings"
 )
 
 // MaxSoftwareBytes limits a Software as JSON, so that it fits into the result of a backup.
@@ -29,6 +30,12 @@ type Software struct {
 	Version   string            `json:"version,omitempty"`
 	Variables map[string]string `json:"variables,omitempty"`
 }
+
+// HiddenPrefix and a hash replace a value of Variables that may hold a secret.
+const HiddenPrefix = "hidden:"
+
+// IsHidden reports whether a value of Variables stands for one that may hold a secret.
+func IsHidden(value string) bool { return strings.HasPrefix(value, HiddenPrefix) }
 
 // SameSettings reports whether both have the same image and variables.
 func (s Software) SameSettings(other Software) bool {

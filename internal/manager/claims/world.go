@@ -18,8 +18,8 @@ import (
 // MaxOrdinal is the highest ordinal that the API accepts.
 const MaxOrdinal = 999
 
-// World is what one ordinal of a Persistent group holds, whether it runs or rests. It depends on no
-// status of the group, and shares memory with its Survey.
+// World is what one ordinal of a Persistent group holds, whether it runs or rests. Only Problem depends on
+// the status of the group. It shares memory with its Survey.
 type World struct {
 	Ordinal int32
 	// Name is the name that its Server has.
@@ -63,6 +63,8 @@ type Survey struct {
 	mounted     map[int32]string
 	// titled has the group's newest complete claim of each title.
 	titled map[string]*corev1.PersistentVolumeClaim
+	// leftOver has the claims that an earlier group with this name may have used, and that no ordinal uses.
+	leftOver []*corev1.PersistentVolumeClaim
 }
 
 // NewSurvey takes the assignments of a group, and claims that may include those of other groups. Add the
@@ -84,6 +86,9 @@ func NewSurvey(group *v1alpha1.ServerGroup, assignments []v1alpha1.WorldAssignme
 // AddClaim adds a claim of the group's namespace.
 func (s *Survey) AddClaim(claim *corev1.PersistentVolumeClaim) {
 	s.claims[claim.Name] = claim
+	if s.isLeftOver(claim) {
+		s.leftOver = append(s.leftOver, claim)
+	}
 	title := TitleOf(claim)
 	if title == "" || naming.GroupOfClaim(claim) != s.group.Name || IsRestoring(claim) || claim.DeletionTimestamp != nil {
 		return
@@ -119,6 +124,9 @@ func (s *Survey) World(ordinal int32) World {
 	w.Problem = cmp.Or(w.Next.Check(w.NextClaim), s.checkIdentity(&w))
 	if w.Next.Existing || w.Moves() {
 		w.Problem = cmp.Or(w.Problem, CheckVolume(w.NextClaim))
+	}
+	if w.Wanted && w.Mounted != w.Next.Claim && !w.Problem.Found() {
+		w.Problem = s.CheckNewer(&w, cmp.Or(w.Assignment, &v1alpha1.WorldAssignment{}).Spec.Title)
 	}
 	return w
 }

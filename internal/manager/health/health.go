@@ -37,6 +37,8 @@ type Problem struct {
 	Reason, Message string
 	// Headline says what has happened in one sentence, which quotes nothing. Every Error has one.
 	Headline string
+	// Posted marks a Warning that the notifier posts.
+	Posted bool
 	// Repeated marks a Server's problem that its group also reports.
 	Repeated bool
 
@@ -137,7 +139,7 @@ func ofCondition(condition metav1.Condition) Problem {
 	entry := catalogue.Lookup(condition)
 	return Problem{
 		Severity: entry.Severity, Condition: condition.Type, Reason: condition.Reason, Message: condition.Message,
-		Headline: entry.Headline, explains: entry.Explains,
+		Headline: entry.Headline, Posted: entry.Posted, explains: entry.Explains,
 	}
 }
 

@@ -215,8 +215,8 @@ type Server struct {
 	Writing bool
 	// Upgrading is true if the game upgrades its world. An interruption can leave the world half converted.
 	Upgrading bool
-	// VersionHeld is true if its pod does not start the game, because of the version of its world.
-	VersionHeld bool
+	// StartHeld is true if its pod does not start the game, because that could damage its world.
+	StartHeld bool
 }
 
 // Alive reports whether the server counts towards its group's size. A server does not count if it

@@ -33,7 +33,7 @@ type Lifecycle struct {
 	// AwaitsNode is true for a standby server (see naming.AnnotationStandby) whose pod is not
 	// scheduled yet. Its startup deadline does not run.
 	AwaitsNode bool
-	// Held is true if the operator delays the start, for the world's version or after evictions. That stops the deadline too.
+	// Held is true if the operator delays the start, to protect the world or after evictions. That stops the deadline too.
 	Held     bool
 	Prospect ordinals.Prospect
 
@@ -154,10 +154,20 @@ func (l *Lifecycle) limits(status *v1alpha1.ServerStatus) phase.Limits {
 	if l.Group.Spec.StartupDeadlineSeconds > 0 {
 		limits.Startup = seconds(l.Group.Spec.StartupDeadlineSeconds)
 	}
-	limits.Drain = seconds(l.Group.Spec.Drain.TimeoutSeconds)
+	limits.Drain = seconds(l.drainTimeoutSeconds())
 	limits.Retention = seconds(ptr.Deref(l.Group.Spec.FailedRetentionSeconds, 0))
 	limits.MaxStale = seconds(ptr.Deref(l.Group.Spec.Update.MaxStaleSeconds, 0))
 	return limits
+}
+
+// fullDiskDrainSeconds is enough to move players. Each further second of play fills the disk.
+const fullDiskDrainSeconds = 10
+
+func (l *Lifecycle) drainTimeoutSeconds() int32 {
+	if l.Agent.Report.GetDisk().GetFull() {
+		return min(l.Group.Spec.Drain.TimeoutSeconds, fullDiskDrainSeconds)
+	}
+	return l.Group.Spec.Drain.TimeoutSeconds
 }
 
 func seconds(n int32) time.Duration { return time.Duration(n) * time.Second }
@@ -186,7 +196,7 @@ func (l *Lifecycle) BuildStatus(previous *v1alpha1.ServerStatus, d phase.Decisio
 		FailedRetentionSeconds: previous.FailedRetentionSeconds,
 	}
 	if l.Group != nil {
-		status.DrainTimeoutSeconds = l.Group.Spec.Drain.TimeoutSeconds
+		status.DrainTimeoutSeconds = l.drainTimeoutSeconds()
 		status.FailedRetentionSeconds = l.Group.Spec.FailedRetentionSeconds
 	}
 	l.recordCounts(&status, previous)

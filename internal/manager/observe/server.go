@@ -192,12 +192,14 @@ func PodNameTaken(server *v1alpha1.Server) bool {
 func ClaimUnavailable(server *v1alpha1.Server) bool {
 	return hasAcceptedReason(server, v1alpha1.ReasonClaimNotOurs, v1alpha1.ReasonClaimTerminating,
 		v1alpha1.ReasonClaimNotFound, v1alpha1.ReasonClaimNotRetained, v1alpha1.ReasonClaimNotUsable, v1alpha1.ReasonClaimInUse,
-		v1alpha1.ReasonClaimBeingBackedUp, v1alpha1.ReasonClaimNotRestored, v1alpha1.ReasonVersionHeld, v1alpha1.ReasonAuthenticationUnsupported)
+		v1alpha1.ReasonClaimBeingBackedUp, v1alpha1.ReasonClaimNotRestored, v1alpha1.ReasonVersionHeld, v1alpha1.ReasonAuthenticationUnsupported,
+		v1alpha1.ReasonNewerWorldExists)
 }
 
-// StartIsHeld reports whether the Server's pod does not start its game, because of the version of its world.
+// StartIsHeld reports whether the Server's pod does not start its game, because that could damage its world.
 func StartIsHeld(server *v1alpha1.Server) bool {
-	return server.Status.PodUID != "" && server.DeletionTimestamp == nil && hasAcceptedReason(server, v1alpha1.ReasonVersionHeld)
+	return server.Status.PodUID != "" && server.DeletionTimestamp == nil &&
+		hasAcceptedReason(server, v1alpha1.ReasonVersionHeld, v1alpha1.ReasonDiskFull, v1alpha1.ReasonAuthenticationHeld)
 }
 
 // AwaitsBackup reports whether the last reconcile of the Server found that its pod must wait for a

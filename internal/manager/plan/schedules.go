@@ -52,8 +52,8 @@ func (p *Plan) planBackups(in Input) ordinals.Backups {
 	if in.Schedules.Backup != nil {
 		backupInput.PlannedDue, backupInput.NextDue = previous.Next, in.Schedules.Backup.Next
 	}
-	if ptr.Deref(policy.BeforeImageChange, false) {
-		backupInput.Software = backups.SoftwareOf(&in.Group.Spec)
+	if policy.GuardsChanges() {
+		backupInput.Software, backupInput.TrustsUnknown = backups.SoftwareOf(&in.Group.Spec), policy.BeforeImageChange == nil
 	}
 	p.Backups = backups.Decide(backupInput)
 	return ordinals.Backups{Holds: p.Backups.Holds, Running: p.Backups.Running, Existing: in.Schedules.Running, Queued: in.Schedules.Queued}

@@ -13,15 +13,18 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
-// mountPoints returns the paths on the data volume that the mounts of any container need.
-func (p serverPod) mountPoints() []string {
+// mountPoints returns the paths on the data volume that the mounts of any container need, and those of
+// them that only other containers than the game's need.
+func (p serverPod) mountPoints() ([]string, []string) {
 	_, configs := userVolumes(p.mounts)
-	points := mountPointsOf(slices.Concat([]corev1.VolumeMount{writable(volumeData, p.dataDir)}, configs, p.extension.VolumeMounts))
+	ofGame := mountPointsOf(slices.Concat([]corev1.VolumeMount{writable(volumeData, p.dataDir)}, configs, p.extension.VolumeMounts))
+	points := slices.Clone(ofGame)
 	for _, container := range slices.Concat(p.extension.InitContainers, p.extension.Sidecars) {
 		points = append(points, mountPointsOf(container.VolumeMounts)...)
 	}
 	slices.Sort(points)
-	return slices.Compact(points)
+	points = slices.Compact(points)
+	return points, slices.DeleteFunc(slices.Clone(points), func(point string) bool { return slices.Contains(ofGame, point) })
 }
 
 // mountPointsOf returns the paths on the data volume that root creates for one container if they are

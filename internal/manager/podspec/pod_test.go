@@ -15,6 +15,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/itzg"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
@@ -158,7 +159,9 @@ func TestPodPassesSpecToAgent(t *testing.T) {
 			Port: 25570, MaxPlayers: 20, Forwarding: "Velocity", OnlineMode: true, AcceptEULA: true,
 			Properties:   map[string]string{"motd": `Win $$$ with $(SPAWNERY_SERVER)!`},
 			GraceSeconds: 180, StopToken: "a-stop-token",
-			Software: serverspec.Software{Image: "images.test/purpur:26.1"},
+			Software:  serverspec.Software{Image: "images.test/purpur:26.1"},
+			Itzg:      itzg.Setup{Release: itzg.Release{Unpinned: "VERSION"}, EnvFile: true},
+			Safeguard: serverspec.Safeguard{Restart: serverspec.Digest("")},
 		}, spec)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/itzg"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
@@ -33,6 +34,8 @@ type Runtime struct {
 	Title string
 	// VersionGuard is not in the digest, because it only matters before the game starts.
 	VersionGuard serverspec.VersionGuard
+	// Safeguard is completed from the user's settings.
+	Safeguard serverspec.Safeguard
 	// OperatorImage is the image that contains the agent.
 	OperatorImage string
 	// StopToken authorizes requests to the agent to stop the game. It is random and unique to the
@@ -58,14 +61,7 @@ func BuildServerPod(in Inputs, runtime Runtime) (*corev1.Pod, error) {
 	if err := validateServiceAccount(in.serviceAccount); err != nil {
 		return nil, err
 	}
-	pod := serverPod{Inputs: in, Runtime: runtime, spec: agentSpec(in, runtime)}
-	pod.spec.EnvFrom = in.envFromCheck(pod.spec)
-	pod.spec.Itzg = in.gameConfigInput().Setup()
-	if runtime.Server.Spec.Ordinal != nil {
-		pod.spec.Software, pod.spec.VersionGuard = softwareOf(in.image, in.env), runtime.VersionGuard
-		pod.spec.Level = in.levelVariable()
-	}
-	pod.spec.MountPoints = pod.mountPoints()
+	pod := newServerPod(in, runtime)
 	pod.configMaps = pod.followedConfigMaps()
 	pod.spec.ConfigMaps = agentConfigMaps(pod.configMaps)
 	document, err := pod.spec.Encode()
@@ -74,6 +70,19 @@ func BuildServerPod(in Inputs, runtime Runtime) (*corev1.Pod, error) {
 	}
 	pod.document = escapeEnvValue(document)
 	return pod.render(), nil
+}
+
+func newServerPod(in Inputs, runtime Runtime) serverPod {
+	pod := serverPod{Inputs: in, Runtime: runtime, spec: agentSpec(in, runtime)}
+	pod.spec.EnvFrom = in.envFromCheck(pod.spec)
+	pod.spec.Itzg = in.gameConfigInput().Setup()
+	pod.spec.MountPoints, pod.spec.SidecarPoints = pod.mountPoints()
+	if runtime.Server.Spec.Ordinal != nil {
+		pod.describeWorld()
+	} else {
+		pod.spec.Itzg.Release, pod.spec.SidecarPoints = itzg.Release{}, nil
+	}
+	return pod
 }
 
 // agentSpec returns the configuration that the pod passes to the agent.
@@ -133,7 +142,7 @@ func (p serverPod) render() *corev1.Pod {
 		AutomountServiceAccountToken:  new(false),
 		EnableServiceLinks:            new(false),
 		RestartPolicy:                 p.restartPolicy(),
-		TerminationGracePeriodSeconds: new(int64(p.graceSeconds)),
+		TerminationGracePeriodSeconds: new(int64(p.spec.GraceSeconds)),
 		SecurityContext:               p.securityContext(),
 		ImagePullSecrets:              p.imagePullSecrets,
 		InitContainers:                p.initContainers(),
@@ -181,6 +190,7 @@ func (p serverPod) volumes() []corev1.Volume {
 func (p serverPod) prepareContainer() corev1.Container {
 	container := agentCommand(naming.ContainerPrepare, p.OperatorImage, "prepare", p.agentResources())
 	container.Env = append([]corev1.EnvVar{{Name: serverspec.Variable, Value: p.document}}, p.overlayEnvironment()...)
+	container.Env = append(container.Env, p.softwareSources()...)
 	container.EnvFrom = p.envFromToCheck()
 	container.VolumeMounts = append([]corev1.VolumeMount{
 		writable(volumeData, p.dataDir),

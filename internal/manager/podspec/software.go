@@ -6,7 +6,6 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"regexp"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -17,9 +16,6 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
-// hiddenPrefix and a hash replace a value that may hold a secret.
-const hiddenPrefix = "hidden:"
-
 var (
 	// secretName matches variables that hold a credential, and only look like a choice of software.
 	secretName = regexp.MustCompile(`KEY|TOKEN|SECRET|PASS|AUTH|CREDENTIAL|CONVERSION`)
@@ -28,9 +24,6 @@ var (
 	// userInfo matches the password in a URL. It is left out of the hash, which would help to guess it.
 	userInfo = regexp.MustCompile(`//[^/]*@`)
 )
-
-// IsHidden reports whether a recorded value of a variable stands for one that may hold a secret.
-func IsHidden(value string) bool { return strings.HasPrefix(value, hiddenPrefix) }
 
 // SoftwareOfGroup returns the software that a group's spec asks for.
 func SoftwareOfGroup(group *v1alpha1.ServerGroup) serverspec.Software {
@@ -75,5 +68,5 @@ func recordedValue(variable corev1.EnvVar) string {
 	case from.ConfigMapKeyRef != nil:
 		text = "ConfigMap " + from.ConfigMapKeyRef.Name + " " + from.ConfigMapKeyRef.Key
 	}
-	return fmt.Sprintf("%s%.4x", hiddenPrefix, sha256.Sum256([]byte(text)))
+	return fmt.Sprintf("%s%.4x", serverspec.HiddenPrefix, sha256.Sum256([]byte(text)))
 }

@@ -5,12 +5,10 @@ package sessions
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/google/uuid"
 	"google.golang.org/protobuf/proto"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -41,6 +39,8 @@ type ServerState struct {
 	// UpgradeProgressAt is the time of a world upgrade's latest progress, on the manager's clock. It is zero
 	// if the report has none.
 	UpgradeProgressAt time.Time
+	// SavedQuickly is true if the game has confirmed the save order within quickSave.
+	SavedQuickly bool
 	// Report is the latest report without its lists of players, or nil. Callers must not modify it.
 	Report *agentv1alpha1.ServerReport
 }
@@ -66,15 +66,6 @@ type server struct {
 	comparison    comparison
 	requests      pluginRequests
 	moves         recentMoves
-}
-
-// saveOrder is an order to save the world, together with its result.
-type saveOrder struct {
-	id          string
-	requestedAt time.Time
-	sentOn      *connection
-	done        bool
-	err         error
 }
 
 // ServerSession is one session of a server's agent.
@@ -195,7 +186,7 @@ func (s *ServerSession) Receive(message *agentv1alpha1.ServerMessage) error {
 	case *agentv1alpha1.ServerMessage_Report:
 		s.store.handleServerReport(s.server, body.Report, now)
 	case *agentv1alpha1.ServerMessage_SaveResult:
-		if s.server.save.finish(body.SaveResult) {
+		if s.server.save.finish(body.SaveResult, now) {
 			s.store.triggers.add(Server, s.server.pod.Server.Namespace, s.server.pod.Server.Name)
 		}
 	case *agentv1alpha1.ServerMessage_Ask:
@@ -284,10 +275,21 @@ func (s *Store) triggerForChanges(srv *server, before *agentv1alpha1.ServerRepor
 
 // changesOnlyTheServer reports whether a field has changed that only the Server's controller reads.
 func changesOnlyTheServer(before, after *agentv1alpha1.ServerReport) bool {
-	return before.GetDisk().GetUsedPercent() != after.GetDisk().GetUsedPercent() || before.GetSilentSeconds() != after.GetSilentSeconds() ||
+	return diskFieldsOf(before) != diskFieldsOf(after) || before.GetSilentSeconds() != after.GetSilentSeconds() ||
 		!proto.Equal(before.GetGameErrors(), after.GetGameErrors()) || !proto.Equal(before.GetActivity(), after.GetActivity()) ||
 		before.GetLagging() != after.GetLagging() || !proto.Equal(before.GetTickRate(), after.GetTickRate()) ||
 		!proto.Equal(before.GetContent(), after.GetContent())
+}
+
+// diskFields leaves out the size, which changes all the time on some file systems.
+type diskFields struct {
+	usedPercent             int32
+	full, lacksRoom, unused bool
+}
+
+func diskFieldsOf(report *agentv1alpha1.ServerReport) diskFields {
+	disk := report.GetDisk()
+	return diskFields{disk.GetUsedPercent(), disk.GetFull(), disk.GetLacksRoomForCopy(), disk.GetUnused()}
 }
 
 func changesDecisions(before, after *agentv1alpha1.ServerReport) bool {
@@ -364,6 +366,7 @@ func (s *Store) Server(uid types.UID) ServerState {
 		Version: srv.version, Capabilities: srv.capabilities,
 		Freshness: freshness(srv.sampledAt, s.clock.Now()), SampledAt: srv.sampledAt,
 		GameStateSince: srv.stateSince, AwakeUntil: srv.awakeUntil, UpgradeProgressAt: srv.upgradedAt, Report: srv.report,
+		SavedQuickly: srv.save != nil && srv.save.quick,
 	}
 }
 
@@ -377,53 +380,4 @@ func (s *Store) SetServerSettings(uid types.UID, settings *agentv1alpha1.ServerS
 		srv.settings = settings
 		srv.notify()
 	}
-}
-
-// SaveState is the progress of an order to save the world.
-type SaveState int
-
-const (
-	// SavePending means that the agent has not responded yet. The response triggers a reconcile of
-	// the Server.
-	SavePending SaveState = iota
-	// SaveDone means that the world is on disk, or that there is no world to save.
-	SaveDone
-	// SaveFailed means that the save failed, timed out or could not be requested.
-	SaveFailed
-)
-
-// RequestSave orders a pod's agent to save the world and returns the progress. Repeated calls do
-// not send another order. If the state is SaveFailed, the error is ErrNotConnected, the agent's
-// error, or a timeout error after SaveTimeout.
-func (s *Store) RequestSave(uid types.UID) (SaveState, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	srv, ok := s.servers[uid]
-	switch {
-	case !ok, srv.save == nil && !srv.connected():
-		return SaveFailed, ErrNotConnected
-	case srv.save == nil:
-		srv.save = &saveOrder{id: uuid.NewString(), requestedAt: s.clock.Now()}
-		srv.notify()
-		return SavePending, nil
-	case srv.save.done && srv.save.err != nil:
-		return SaveFailed, srv.save.err
-	case srv.save.done:
-		return SaveDone, nil
-	case s.clock.Since(srv.save.requestedAt) >= SaveTimeout:
-		return SaveFailed, fmt.Errorf("the world was not saved within %s", SaveTimeout)
-	}
-	return SavePending, nil
-}
-
-// finish records a result, and reports whether the order was waiting for it. o may be nil.
-func (o *saveOrder) finish(result *agentv1alpha1.SaveResult) bool {
-	if o == nil || o.done || o.id != result.GetId() {
-		return false
-	}
-	o.done = true
-	if result.GetError() != "" {
-		o.err = fmt.Errorf("the agent did not save the world: %s", result.GetError())
-	}
-	return true
 }

@@ -51,7 +51,7 @@ func (w *world) prospect() ordinals.Prospect {
 	}
 	group, _ := joinable.Recorded(w.group)
 	prospect.InvalidSpec = cmp.Or(w.state.Problem, w.refusal)
-	prospect.Downgrade = joinable.PredictDowngrade(group.ServerGroup, w.server, w.pod)
+	prospect.Downgrade = joinable.PredictHold(group.ServerGroup, w.server, w.pod)
 	prospect.PartlyPublic = !w.group.HasPrivateWorlds() &&
 		slices.ContainsFunc(w.group.Status.Worlds, func(world v1alpha1.WorldStatus) bool { return world.Title != "" })
 	if w.hasNoAttemptLeft() {

@@ -6,6 +6,7 @@ package datadir
 import (
 	"io/fs"
 	"path"
+	"regexp"
 	"slices"
 	"time"
 
@@ -45,15 +46,17 @@ func NextWorld(data fs.FS, level Level) string {
 		return path.Clean(MainWorld(data))
 	}
 	if level.Name != "" {
-		return path.Clean(level.Name)
+		return folderOf(data, ".", level.Name)
 	}
 	// A damaged record restores nothing.
 	record, _ := gameconfig.ParseRecord(readSettings(data, serverspec.SettingsFile))
-	return path.Clean(gameconfig.UndoneLevel(record, readSettings(data, PropertiesFile), func(name string) bool { return HasWorld(data, name) }))
+	return folderOf(data, ".", gameconfig.UndoneLevel(record, readSettings(data, PropertiesFile), func(name string) bool { return HasWorld(data, name) }))
 }
 
 // HasWorld reports whether the folder that a level-name specifies contains a world.
-func HasWorld(data fs.FS, level string) bool { return Inspect(data, path.Clean(level)).Exists() }
+func HasWorld(data fs.FS, level string) bool {
+	return Inspect(data, folderOf(data, ".", level)).Exists()
+}
 
 // GameDir returns the folder with the game's server.properties. That is ".", unless a server pack has
 // its own. An earlier type leaves its files behind, so the world that was saved last decides.
@@ -84,11 +87,28 @@ func GameDir(data fs.FS) string {
 
 // worldOf returns the game's default if the folder has no readable server.properties.
 func worldOf(data fs.FS, dir string) string {
-	level := gameconfig.LevelName(readSettings(data, path.Join(dir, PropertiesFile)))
+	return folderOf(data, dir, gameconfig.LevelName(readSettings(data, path.Join(dir, PropertiesFile))))
+}
+
+// worldContainer finds a setting of bukkit.yml (docs.papermc.io, "bukkit.yml", as of 1.21.11).
+var worldContainer = regexp.MustCompile(`(?m)^\s+world-container:\s*['"]?([^'"#\r\n]*[^'"#\s])`)
+
+// folderOf returns the folder that a level-name stands for, if the game runs in dir.
+func folderOf(data fs.FS, dir, level string) string {
 	if path.IsAbs(level) {
-		return level
+		return path.Clean(level)
 	}
-	return path.Join(dir, level)
+	parent := string(readSettings(data, serverspec.WorldDirFile))
+	if match := worldContainer.FindSubmatch(readSettings(data, path.Join(dir, "bukkit.yml"))); parent == "" && match != nil {
+		// An earlier game may have left that file behind.
+		if _, err := fs.Stat(data, path.Join(dir, string(match[1]), level)); err == nil {
+			parent = string(match[1])
+		}
+	}
+	if path.IsAbs(parent) {
+		return path.Join(parent, level)
+	}
+	return path.Join(dir, parent, level)
 }
 
 // readSettings returns nil unless name is a readable, regular file of at most MaxPropertiesBytes.

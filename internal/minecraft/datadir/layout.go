@@ -71,6 +71,9 @@ type Dimension struct {
 	inside string
 }
 
+// RegionFolder returns the folder of the dimension's terrain.
+func (d Dimension) RegionFolder() string { return path.Join(d.Folder, regionDir) }
+
 func dimensionID(inside string) string {
 	if inside == "." {
 		return overworld

@@ -18,6 +18,12 @@ const (
 	// undone, and the world's folders may be half swapped.
 	ImportDir  = ".spawnery-import"
 	ImportPlan = ImportDir + "/plan.json"
+	// ReplacedDir has a folder for each world that was replaced, and serverspec.CopyDir.
+	ReplacedDir = "replaced-worlds"
+	// LostAndFound belongs to the file system.
+	LostAndFound = "lost+found"
+	// ModsDir holds the jars of a mod loader, below the GameDir.
+	ModsDir = "mods"
 )
 
 // BukkitDimensions lists the dimensions that Bukkit keeps beside the main world. Each is in Folder, below the

@@ -19,6 +19,7 @@ const (
 	DownloadFailed  Cause = "DownloadFailed"
 	EULANotAccepted Cause = "EULANotAccepted"
 	BrokenDataPack  Cause = "BrokenDataPack"
+	UpgradeAborted  Cause = "UpgradeAborted"
 	PortUnavailable Cause = "PortUnavailable"
 	Watchdog        Cause = "Watchdog"
 	TickingEntity   Cause = "TickingEntity"
@@ -60,6 +61,10 @@ var forms = []form{
 	// AllTheMods/ATM-9, issue 1538, and Brettflan/WorldBorder, issue 120. Go writes the first in lower case.
 	{DiskFull, "*o space left on device*"},
 	{DiskFull, "*isk quota exceeded*"},
+
+	// FileFixerUpper of Minecraft 26.1, and PaperMC/Paper, issue 14078.
+	{UpgradeAborted, "*net.minecraft.util.filefix.AbortedFileFixException*"},
+	{UpgradeAborted, "*ERROR]*: Encountered error trying to move world folder*"},
 
 	// MultiMC/Launcher, issue 1446, and itzg/docker-minecraft-server, issue 327.
 	{OutOfMemory, fullHeap},

@@ -82,6 +82,8 @@ Suspected Mods: NONE
 «java.lang.IllegalStateException: Failed to parse arena:pit from pack file/arena.zip»
 «[20:00:00 WARN]: Failed to load datapacks, can't proceed with server load.»
 «java.lang.IllegalStateException: Failed to load registries»`},
+	"a mount in the world": {UpgradeAborted, `
+«net.minecraft.util.filefix.AbortedFileFixException: java.nio.file.FileSystemException: Invalid cross-device link»`},
 	"a port": {PortUnavailable, `
 «[20:00:00 WARN]: **** FAILED TO BIND TO PORT!»
 [20:00:00 ERROR]: Encountered an unexpected exception`},

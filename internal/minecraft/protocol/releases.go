@@ -77,6 +77,21 @@ var versionName = regexp.MustCompile(`\b((1|\d\d)\.\d{1,2}(\.\d{1,2})?(-(snapsho
 // FindVersion returns the first Minecraft version in a text such as "Paper 26.1.2", or "".
 func FindVersion(text string) string { return versionName.FindString(text) }
 
+// previewNames turns the names of previews into their IDs: "1.21.5 Pre-Release 1" is 1.21.5-pre1, and
+// "26.1 Snapshot 3" is 26.1-snapshot-3. The game's version.json has both.
+var (
+	previewNames    = strings.NewReplacer(" pre-release ", "-pre-", " release candidate ", "-rc-", " snapshot ", "-snapshot-")
+	oldPreviewNames = strings.NewReplacer(" pre-release ", "-pre", " release candidate ", "-rc")
+)
+
+// VersionID returns the version that a level.dat names in the form by which it is downloaded, or "".
+func VersionID(name string) string {
+	if strings.HasPrefix(name, "1.") {
+		return FindVersion(oldPreviewNames.Replace(strings.ToLower(name)))
+	}
+	return FindVersion(previewNames.Replace(strings.ToLower(name)))
+}
+
 // Releases lists Minecraft releases, oldest first.
 type Releases []string
 

@@ -100,6 +100,13 @@ func (c *Client) Run(ctx context.Context, command string) (string, error) {
 	return answer, nil
 }
 
+// AwaitClose returns when the server has closed the connection, or when ctx ends. The game closes its RCON
+// connections after its last save (DedicatedServer.onServerExit).
+func (c *Client) AwaitClose(ctx context.Context) {
+	defer context.AfterFunc(ctx, c.Close)()
+	_, _ = io.Copy(io.Discard, c.conn)
+}
+
 // readPieces reads the rest of an answer. The last piece has no mark, so it sends a packet of a type
 // that the game rejects, and reads up to that rejection. It must not send this packet before the
 // first piece has arrived, or the game could read it together with the command.

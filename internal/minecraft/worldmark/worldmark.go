@@ -9,13 +9,13 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
-	"errors"
 	"io/fs"
 	"os"
 	"path"
 
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+	"github.com/spawnery/spawnery-operator/internal/volume"
 )
 
 const maxMarkBytes = 8 << 10
@@ -95,13 +95,9 @@ func Store(data *os.Root, mark Mark) error {
 	if mark == (Mark{}) {
 		return data.RemoveAll(serverspec.WorldMarkFile)
 	}
-	const draft = serverspec.WorldMarkFile + ".new"
 	content, err := json.Marshal(mark)
-	if err := errors.Join(err, data.RemoveAll(draft)); err != nil {
+	if err != nil {
 		return err
 	}
-	if err = data.WriteFile(draft, content, 0o664); err == nil {
-		err = data.Rename(draft, serverspec.WorldMarkFile)
-	}
-	return errors.Join(err, data.RemoveAll(draft))
+	return volume.Replace(data, serverspec.WorldMarkFile, content)
 }

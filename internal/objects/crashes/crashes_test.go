@@ -126,6 +126,7 @@ func TestEveryCauseHasARemedy(t *testing.T) {
 	for _, cause := range []gamelog.Cause{
 		gamelog.DiskFull, gamelog.OutOfMemory, gamelog.WrongJava, gamelog.BrokenMod, gamelog.DownloadFailed, gamelog.EULANotAccepted,
 		gamelog.BrokenDataPack, gamelog.PortUnavailable, gamelog.Watchdog, gamelog.TickingEntity, gamelog.SuspectedMod,
+		gamelog.UpgradeAborted, gamelog.Cause(v1alpha1.CrashStopFailed),
 	} {
 		if Remedy(v1alpha1.CrashCause(cause), &v1alpha1.ServerGroup{}) == "" {
 			t.Errorf("%s has no remedy", cause)

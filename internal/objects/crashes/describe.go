@@ -13,6 +13,9 @@ func Describe(crash v1alpha1.Crash) string {
 	if crash.Cause == v1alpha1.CrashStopTimeout {
 		return crash.Server + " was killed before it had finished saving, because its stop took longer than terminationGracePeriodSeconds (StopTimeout)"
 	}
+	if crash.Cause == v1alpha1.CrashStopFailed {
+		return crash.Server + " exited with an error during its stop, before it had finished saving (StopFailed)"
+	}
 	verb := "crashed"
 	switch crash.Outcome {
 	case v1alpha1.RunFailedStart:
@@ -44,6 +47,8 @@ var remedies = map[v1alpha1.CrashCause]string{
 	v1alpha1.CrashEULANotAccepted: "The EULA was not accepted. Read https://aka.ms/MinecraftEULA, and set spec.server.acceptEula.",
 	v1alpha1.CrashBrokenDataPack: "The game cannot load the world's data packs or settings. Update or remove the pack that the error names. " +
 		"If you removed a mod or changed the version, undo that, or restore a backup.",
+	v1alpha1.CrashUpgradeAborted: "The game could not move the world's files into the layout of its new version. A mount inside the world " +
+		"causes that. Remove the mount, and copy its files with server.template instead.",
 	v1alpha1.CrashPortUnavailable: "The game cannot open its port. Check that server-ip is empty, and that no sidecar uses the port.",
 	v1alpha1.CrashWatchdog: "One tick took so long that the game's watchdog stopped the game. A mod or plugin named in the error may be the cause. " +
 		"Otherwise, check the CPU and memory limits, and pregenerate the world.",
@@ -51,7 +56,9 @@ var remedies = map[v1alpha1.CrashCause]string{
 		"update that mod or plugin. If the crash repeats, remove the entity or block at the reported position, or restore a backup.",
 	v1alpha1.CrashSuspectedMod: "The error names a mod or plugin whose code was running when the game crashed. That code may be the cause. " +
 		"Update the mod or plugin, or try a copy of the world without it.",
-	v1alpha1.CrashStopTimeout: "The game had too little time to stop, so its latest changes may be lost. Raise spec.terminationGracePeriodSeconds. " +
+	v1alpha1.CrashStopFailed: "The game failed while it stopped, so its latest changes may be lost. Its log on the claim has the error.",
+	v1alpha1.CrashStopTimeout: "The game had too little time to stop, so its latest changes may be lost. Remove spec.terminationGracePeriodSeconds, " +
+		"so that a save gets up to 15 minutes, or raise it above that. " +
 		"If the game was upgrading its world and does not start again, restore a backup.",
 }
 

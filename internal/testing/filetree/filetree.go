@@ -49,7 +49,7 @@ func Read(t T, files fs.FS) Tree {
 	t.Helper()
 	tree := Tree{}
 	err := fs.WalkDir(files, ".", func(name string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() || entry.Name() == serverspec.WorldMarkFile {
+		if err != nil || entry.IsDir() || strings.HasPrefix(entry.Name(), serverspec.WorldMarkFile) && entry.Name() != serverspec.WorldDirFile {
 			return err
 		}
 		if entry.Type() == fs.ModeSymlink {

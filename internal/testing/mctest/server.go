@@ -196,7 +196,7 @@ func (s *Server) run(ctx context.Context) {
 	s.sessions.Wait()
 	err := s.save()
 	s.world.close()
-	s.closeRCONListener()
+	s.closeRCON()
 	if s.managementServer != nil {
 		s.managementServer.close()
 	}

@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -353,10 +354,13 @@ func (s *simulation) snapshot() snapshot {
 	}
 	renamed := snapshot{}
 	for path, value := range taken {
-		renamed[names.Replace(path)] = names.Replace(value)
+		renamed[names.Replace(path)] = startTimes.ReplaceAllString(names.Replace(value), "")
 	}
 	return renamed
 }
+
+// startTimes matches the times in a pod's spec that order the starts of a world.
+var startTimes = regexp.MustCompile(`"(serial|lastReady|watchedSince|backedUpAt)":[^,}]+,?`)
 
 // generatedNames replaces the random names of ephemeral servers and proxies with names such as hub-#1.
 func generatedNames() *strings.Replacer {

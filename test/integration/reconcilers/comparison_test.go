@@ -268,7 +268,6 @@ func createTargets(targets ...*target) {
 		&corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Name: "spawnery-game-own"}},
 	)
 	f.foreign.createClaim("own", "")
-	f.foreign.createClaim("restored", "survival")
 	if targets[0] != theNetwork {
 		targets = append(targets, theNetwork)
 	}
@@ -277,6 +276,8 @@ func createTargets(targets ...*target) {
 		object.Object["spec"] = mustParse(t.spec)
 		Expect(f.Client.Create(f.ctx, object, client.FieldValidation("Strict"))).To(Succeed())
 	}
+	// A claim that is older than its group would count as the world of an earlier one.
+	f.foreign.createClaim("restored", "survival")
 }
 
 func (t *target) empty() *unstructured.Unstructured {

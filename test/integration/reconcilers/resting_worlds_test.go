@@ -74,7 +74,7 @@ var _ = Describe("A world without a Server", Label("backup", "sleep"), func() {
 		Expect(second.job().Level).To(Equal(wantLevel))
 		copyRestingWorld(second)
 		f.reconcileAfter(24*time.Hour, serverGroupKind, "survival")
-		Expect(backupNames()).To(ConsistOf(second.object.GetName()))
+		Expect(backupNames()).To(ConsistOf(first, second.object.GetName()))
 	},
 		Entry("after a change of exclude", func(string) {
 			f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.Backup.Exclude = []string{"/logs"} })

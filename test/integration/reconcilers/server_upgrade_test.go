@@ -112,7 +112,9 @@ var _ = Describe("A world upgrade", Label("server"), func() {
 	)
 })
 
-var _ = DescribeTable("The end of a world's stop", Label("server"), func(unsaved bool, exit corev1.ContainerStateTerminated, want v1alpha1.CrashCause) {
+var unsaved = &agentv1alpha1.GameActivity{Unsaved: true}
+
+var _ = DescribeTable("The end of a world's stop", Label("server"), func(activity *agentv1alpha1.GameActivity, exit corev1.ContainerStateTerminated, want v1alpha1.CrashCause) {
 	const world = "survival-0"
 	f.createPersistentGroup()
 	f.runServerPod(world)
@@ -121,7 +123,7 @@ var _ = DescribeTable("The end of a world's stop", Label("server"), func(unsaved
 	f.agents.confirmSave(world)
 	f.reconcileUntilStable(serverKind, world)
 	f.agents.send(world, &agentv1alpha1.ServerReport{
-		GameState: agentv1alpha1.GameState_GAME_STATE_STOPPING, Activity: &agentv1alpha1.GameActivity{Unsaved: unsaved},
+		GameState: agentv1alpha1.GameState_GAME_STATE_STOPPING, Activity: activity,
 	})
 	f.clock.Step(time.Second)
 	f.kubelet.setExited(world, naming.ContainerServer, exit)
@@ -135,10 +137,13 @@ var _ = DescribeTable("The end of a world's stop", Label("server"), func(unsaved
 		Expect(f.takeEvents()).To(MatchRegexp("Warning ServerCrashed .*terminationGracePeriodSeconds"))
 	}
 },
-	Entry("is listed if the kubelet kills the save", true, corev1.ContainerStateTerminated{ExitCode: 137}, v1alpha1.CrashStopTimeout),
-	Entry("is listed if the image's runner kills the save", true, corev1.ContainerStateTerminated{ExitCode: 255}, v1alpha1.CrashStopTimeout),
-	Entry("is listed if the save runs out of memory", true, corev1.ContainerStateTerminated{ExitCode: 137, Reason: "OOMKilled"}, v1alpha1.CrashOutOfMemory),
-	Entry("is not listed after a clean exit without a log", true, corev1.ContainerStateTerminated{}, v1alpha1.CrashCause("")),
-	Entry("is not listed if Java exits on the signal", true, corev1.ContainerStateTerminated{ExitCode: 143}, v1alpha1.CrashCause("")),
-	Entry("is not listed if the game is killed after its save", false, corev1.ContainerStateTerminated{ExitCode: 137}, v1alpha1.CrashCause("")),
+	Entry("is listed if the kubelet kills the save", unsaved, corev1.ContainerStateTerminated{ExitCode: 137}, v1alpha1.CrashStopTimeout),
+	Entry("is listed if the image's runner kills the save", unsaved, corev1.ContainerStateTerminated{ExitCode: 255}, v1alpha1.CrashStopTimeout),
+	Entry("is listed if the save runs out of memory", unsaved, corev1.ContainerStateTerminated{ExitCode: 137, Reason: "OOMKilled"}, v1alpha1.CrashOutOfMemory),
+	Entry("is listed if the game fails", unsaved, corev1.ContainerStateTerminated{ExitCode: 1}, v1alpha1.CrashStopFailed),
+	Entry("is listed if the signal interrupts a save by RCON", &agentv1alpha1.GameActivity{Unsaved: true, SaveUnconfirmed: true},
+		corev1.ContainerStateTerminated{ExitCode: 143}, v1alpha1.CrashStopTimeout),
+	Entry("is not listed after a clean exit without a log", unsaved, corev1.ContainerStateTerminated{}, v1alpha1.CrashCause("")),
+	Entry("is not listed if Java exits on the signal", unsaved, corev1.ContainerStateTerminated{ExitCode: 143}, v1alpha1.CrashCause("")),
+	Entry("is not listed if the game is killed after its save", &agentv1alpha1.GameActivity{}, corev1.ContainerStateTerminated{ExitCode: 137}, v1alpha1.CrashCause("")),
 )

@@ -425,7 +425,13 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.spawnery.spawnery-operator.api.v1alpha1.DiskUsage
   map:
     fields:
+    - name: lacksRoomForCopy
+      type:
+        scalar: boolean
     - name: shared
+      type:
+        scalar: boolean
+    - name: unused
       type:
         scalar: boolean
     - name: usedPercent

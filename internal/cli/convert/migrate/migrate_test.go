@@ -88,7 +88,7 @@ func TestAKillAfterAnyEffectLeavesBothWaysOpen(t *testing.T) {
 func TestAMoveShowsItsPlanItsCallsTheAddressAndTheDowntime(t *testing.T) {
 	h := start(t, inFolder)
 	before := filetree.Read(t, os.DirFS("."))
-	h.succeeds("--dry-run", "Stop mc. The downtime starts here", "This cannot be undone:", "may upgrade the world")
+	h.succeeds("--dry-run", "Stop mc. The downtime starts here", "This cannot be undone:", "The players are disconnected")
 	h.fails("", "add --yes")
 	h.answer = strings.NewReader("n\n")
 	h.fails("", "canceled")

@@ -136,10 +136,10 @@ func TestWhatSurroundsTheGameMovesWithIt(t *testing.T) {
 func TestWhatCannotBeUndoneComesFirst(t *testing.T) {
 	const first = "\nWARNINGS:\n  - mc: "
 	expectConverted(t, map[string]testCase{
-		"no version":       {input: service("tty: true"), want: []string{first + "the input does not set a fixed VERSION", "\nRoutine: mc: left out: tty. mc: maxPlayers"}},
-		"another version":  {input: service("environment: {VERSION: 1.20.1}"), options: translate.Options{Version: "1.21.4"}, want: []string{first + "--version changes"}},
-		"the same version": {input: service("environment: {VERSION: 1.20.1}"), want: []string{"!WARNINGS"}},
-		"no claim":         {input: deployment("", ""), want: []string{first + "the world is not on a claim"}},
+		"no version in an old image": {input: "services: {mc: {image: 'itzg/minecraft-server:2025.1.0', tty: true}}", want: []string{first + "the input does not set a fixed VERSION", "\nRoutine: mc: left out: tty. mc: maxPlayers"}},
+		"another version":            {input: service("environment: {VERSION: 1.20.1}"), options: translate.Options{Version: "1.21.4"}, want: []string{first + "--version changes"}},
+		"the same version":           {input: service("environment: {VERSION: 1.20.1}"), want: []string{"!WARNINGS"}},
+		"no claim":                   {input: deployment("", ""), want: []string{first + "the world is not on a claim"}},
 	})
 }
 

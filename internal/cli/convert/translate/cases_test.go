@@ -146,7 +146,7 @@ func expectRefused(t *testing.T, cases map[string]testCase) {
 func TestConversions(t *testing.T) {
 	expectConverted(t, map[string]testCase{
 		"no type is vanilla, and no EULA is not accepted": {
-			input: service(""), want: []string{"flavor: Vanilla", "forwarding: None", "authentication: Game", "!acceptEula: ", "does not accept the EULA", "--version"},
+			input: service(""), want: []string{"flavor: Vanilla", "forwarding: None", "authentication: Game", "!acceptEula: ", "does not accept the EULA", "!fixed VERSION"},
 		},
 		"a refused EULA is not accepted": {input: service(`environment: {EULA: "FALSE"}`), want: []string{"!acceptEula: "}},
 		"an unknown online mode is checked before the move": {

@@ -97,7 +97,7 @@ var installedPins = map[string]string{
 }
 
 func (g *group) warnOfUpgrade() {
-	if pin := g.env().Unpinned(); pin == itzg.VersionVariable {
+	if pin := (itzg.Container{Image: g.spec.Image, Env: g.env()}).CannotKeepRelease(); pin == itzg.VersionVariable {
 		g.warnf("the input does not set a fixed VERSION, so a start may upgrade the world, and that cannot be undone. Specify the world's current Minecraft version with --version.")
 	} else if pin != "" {
 		g.warnf("the input does not set a fixed %s, so a start may upgrade the world, and that cannot be undone. A step below sets that variable.", pin)
@@ -105,7 +105,7 @@ func (g *group) warnOfUpgrade() {
 			g.old.Name, pin, cmp.Or(installedPins[pin], "the release that runs now"))
 	}
 	if old := g.settings.text(itzg.VersionVariable); releaseNumber.MatchString(old) && old != g.version() {
-		g.warnf("--version changes Minecraft from %s to %s. The first start converts the world, and that cannot be undone.", old, g.version())
+		g.warnf("--version changes Minecraft from %s to %s. The first start copies the world on its claim, and then converts it.", old, g.version())
 	}
 }
 

@@ -31,7 +31,7 @@ const HowToSkip = "To continue without a backup, set spec.backup.beforeImageChan
 // guardImage sets the software that may start on a world. The Server controller creates no pod with
 // other software, so the record is always written before that software runs.
 func (p *planner) guardImage(in *Input, world *World, record *Record) {
-	if in.Image == "" || world.Pod == PodCurrent || (world.Content == ContentEmpty && world.Pod == PodNone) {
+	if needsNoBackup(in, world, record) {
 		record.Software = in.Software
 	}
 	if record.Software == in.Software || world.Ordinal >= in.Replicas {
@@ -48,6 +48,11 @@ func (p *planner) guardImage(in *Input, world *World, record *Record) {
 		// While the old server may keep running, the backup can still become too old.
 		record.Software = in.Software
 	}
+}
+
+func needsNoBackup(in *Input, world *World, record *Record) bool {
+	return in.Image == "" || world.Pod == PodCurrent || (world.Content == ContentEmpty && world.Pod == PodNone) ||
+		in.Continues(record.Software) || in.TrustsUnknown && record.Image == "" && !world.SoftwareEdited
 }
 
 func allowsImage(in *Input, world *World, backup Backup) bool {

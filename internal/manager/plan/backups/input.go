@@ -29,8 +29,11 @@ type Input struct {
 	NextDue func(time.Time) time.Time
 	// DrillDue and PreviousDrillDue are Due and PreviousDue for the schedule of drills.
 	DrillDue, PreviousDrillDue time.Time
-	// Software is the group's. It is zero unless beforeImageChange is set.
+	// Software is the group's. It is zero if beforeImageChange is false.
 	Software
+	// TrustsUnknown is true if a world whose last software is unknown needs no backup. Its prepare container
+	// copies it if the software has changed.
+	TrustsUnknown bool
 	// Revision identifies the group's current spec in the names of Backups.
 	Revision string
 	// Worlds is sorted by ordinal.
@@ -62,6 +65,8 @@ type World struct {
 	RestoredAt time.Time
 	Content    Content
 	Pod        Pod
+	// SoftwareEdited is true if the Record has no software, and the pod is known to have other software than the group.
+	SoftwareEdited bool
 	// Resting is true if the ordinal has no Server, and may sleep or is stopped. StoppedAt is from
 	// status.worlds, and may be zero.
 	Resting   bool

@@ -3,6 +3,7 @@
 package backups
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -10,9 +11,16 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/channel/calendar"
 )
 
+// defaultKeep is the API's default for backup.keep.
+const defaultKeep = 7
+
 // CalendarOf returns the daily, weekly and monthly retention of a policy. It is zero if there is none.
 func CalendarOf(policy *v1alpha1.BackupPolicy) calendar.Retention {
 	retention := calendar.Retention{Daily: policy.KeepDaily, Weekly: policy.KeepWeekly, Monthly: policy.KeepMonthly}
+	if retention == (calendar.Retention{}) && policy.Schedule != "" {
+		// Backups on request count towards keep, and must not push out the scheduled ones.
+		retention.Daily = cmp.Or(policy.Keep, defaultKeep)
+	}
 	if retention != (calendar.Retention{}) {
 		retention.TimeZone = policy.TimeZone
 	}

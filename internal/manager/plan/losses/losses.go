@@ -62,6 +62,12 @@ type World struct {
 	Outdated bool
 	// Acknowledged is true if the owner has accepted the loss in the record.
 	Acknowledged bool
+	// Resets is true if the group asks for a world that shrinks.
+	Resets bool
+	// ReadyServerAt is the creation time of the world's Server, if that has been Ready.
+	ReadyServerAt time.Time
+	// Mods is the digest of the group's lists of mods, or empty.
+	Mods string
 }
 
 // Next returns the new record of a world. now must be in whole seconds.
@@ -73,12 +79,28 @@ func Next(r Record, w World, now time.Time) Record {
 		return r
 	}
 	r.followClaim(w, now)
+	r.followStarts(w, now)
 	content, at := r.takeMeasurement(w, now)
 	if content.Folder != "" && w.State >= InUse && (r.Folder != "" || !w.Outdated) {
 		r.followContent(content, w.Claim, at)
 	}
 	r.followRepository(w)
+	if w.Resets && r.Loss == v1alpha1.ReasonWorldShrunk {
+		r.endLoss(w.Claim)
+		r.Terrain = content.TerrainBytes
+	}
 	return r
+}
+
+// followStarts remembers what the next start needs to decide about a copy of the world.
+func (r *Record) followStarts(w World, now time.Time) {
+	r.Mods = cmp.Or(r.Mods, w.Mods)
+	switch {
+	case !w.ReadyServerAt.IsZero():
+		r.LastReady, r.WatchedSince = max(r.LastReady, w.ReadyServerAt.Unix()), 0
+	case r.LastReady == 0:
+		r.WatchedSince = cmp.Or(r.WatchedSince, now.Unix())
+	}
 }
 
 // isReplacedBy reports whether the owner has given the ordinal another world.
@@ -123,6 +145,7 @@ func (r *Record) followPlace(w World) bool {
 		if r.Place, r.Left = w.Place, ""; r.Loss != v1alpha1.ReasonClaimLost {
 			r.Claim = w.Claim
 		}
+		r.LastReady, r.WatchedSince = 0, 0
 	}
 	r.Title = w.Title
 	return true

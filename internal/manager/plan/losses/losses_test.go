@@ -187,7 +187,7 @@ func play(t *testing.T, steps []step) {
 
 func TestStatusKeepsTheRecordsOfItsOwnGroup(t *testing.T) {
 	at := time.Unix(1_800_000_000, 0)
-	records := []Record{{}, {"t", "p", "c", "i", "f", "e", 1 << 40, at, small, at, true, true, "l"}, {}}
+	records := []Record{{}, {"t", "p", "c", "i", "f", "e", 1 << 40, at, small, at, true, true, "l", at.Unix(), at.Unix() + 1, "m"}, {}}
 	status := Status(records, "uid")
 	if diff := cmp.Diff(records, Load(status, "uid", 3)); diff != "" {
 		t.Errorf("the records differ (-want +got):\n%s", diff)

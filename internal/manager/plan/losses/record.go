@@ -35,15 +35,20 @@ type Record struct {
 	Unchecked bool
 	// Left is the Claim with an intact world that the ordinal has left for a chosen one, or empty.
 	Left string
+
+	// LastReady and WatchedSince are those of serverspec.Safeguard. Mods is the first World.Mods that was not empty.
+	LastReady, WatchedSince int64
+	Mods                    string
 }
 
 // The fields of a packed record are in the order of Record. A later release may only append fields.
 const (
-	separator     = "."
-	packedFields  = 9
-	numberBase    = 36
-	regrownFlag   = "r"
-	uncheckedFlag = "u"
+	separator      = "."
+	packedFields   = 9
+	appendedFields = 4
+	numberBase     = 36
+	regrownFlag    = "r"
+	uncheckedFlag  = "u"
 )
 
 func (r *Record) pack() string {
@@ -61,10 +66,18 @@ func (r *Record) pack() string {
 		flags += uncheckedFlag
 	}
 	fields := []string{r.Title, r.Place, r.Claim, r.ID, r.Folder, r.Edit, strconv.FormatInt(r.Terrain, numberBase), measuredAt, flags}
-	if r.Left != "" {
-		fields = append(fields, r.Left)
+	fields = append(fields, r.Left, packTime(r.LastReady), packTime(r.WatchedSince), r.Mods)
+	for len(fields) > packedFields && fields[len(fields)-1] == "" {
+		fields = fields[:len(fields)-1]
 	}
 	return strings.Join(fields, separator)
+}
+
+func packTime(seconds int64) string {
+	if seconds == 0 {
+		return ""
+	}
+	return strconv.FormatInt(seconds, numberBase)
 }
 
 // unpack returns zero for a record that it cannot read.
@@ -79,10 +92,22 @@ func unpack(packed string) Record {
 	if seconds, err := strconv.ParseInt(f[7], numberBase, 64); err == nil {
 		r.MeasuredAt = time.Unix(seconds, 0)
 	}
-	if len(f) > packedFields {
-		r.Left = f[packedFields]
-	}
+	appended := append(f[packedFields:], make([]string, appendedFields)...)
+	r.Left, r.Mods = appended[0], appended[3]
+	r.LastReady, _ = strconv.ParseInt(appended[1], numberBase, 64)
+	r.WatchedSince, _ = strconv.ParseInt(appended[2], numberBase, 64)
 	return r
+}
+
+// RecordOf returns the record of one ordinal from a group's status, without its loss.
+func RecordOf(group *v1alpha1.ServerGroup, ordinal int32) Record {
+	switch status := &group.Status.Integrity; {
+	case status.GroupUID != string(group.UID):
+		return Record{Unchecked: true}
+	case int(ordinal) < len(status.Records):
+		return unpack(status.Records[ordinal])
+	}
+	return Record{}
 }
 
 // Load returns a record for each of a number of ordinals. Of the higher ordinals, only lost worlds keep

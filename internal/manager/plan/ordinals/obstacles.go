@@ -199,5 +199,5 @@ func blockReason(s *model.Server) string {
 
 // claimUnavailable reports whether a server cannot mount its claim, or must not open the world on it.
 func claimUnavailable(s *model.Server) bool {
-	return s.Phase == v1alpha1.ServerPending && (s.Pod == model.PodClaimUnavailable || s.VersionHeld)
+	return s.Phase == v1alpha1.ServerPending && (s.Pod == model.PodClaimUnavailable || s.StartHeld)
 }

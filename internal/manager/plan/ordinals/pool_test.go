@@ -28,7 +28,7 @@ func TestWorldThatWaitsWithoutDeadlineLeavesItsPlaceToAnother(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			in, first := sleepingGroup(3), server(0, test.phase)
-			first.Pod, first.Outage, first.VersionHeld = test.pod, test.outage, test.held
+			first.Pod, first.Outage, first.StartHeld = test.pod, test.outage, test.held
 			in.Servers, in.Worlds.Awaited = []model.Server{first}, map[int]bool{1: true, 2: true}
 			in.Worlds.Pool = ordinals.Pool{MaxAwake: 1, Titles: map[int]string{0: "ada", 1: "ben", 2: "cat"}}
 			if test.pod == model.PodObserved {

@@ -140,7 +140,7 @@ func (w *world) delay(in *Input) v1alpha1.WakeDelay {
 	switch {
 	case s != nil && s.Pod == model.PodAwaitsBackup:
 		return v1alpha1.WakeAfterBackup
-	case s != nil && s.VersionHeld:
+	case s != nil && s.StartHeld:
 		return v1alpha1.WakeFailed
 	case s != nil && s.Phase == v1alpha1.ServerFailed:
 		return cmp.Or(gateDelay(in.backoffOf(s.Ordinal).Gate), v1alpha1.WakeAfterBackOff)

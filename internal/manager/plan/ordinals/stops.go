@@ -35,6 +35,8 @@ const (
 	ForFreeze
 	// ForEviction replaces a pod that the kubelet has ended.
 	ForEviction
+	// ForFullDisk stops a world while its last save still fits.
+	ForFullDisk
 	// ForRetention removes a failed server after spec.failedRetentionSeconds.
 	ForRetention
 
@@ -114,6 +116,8 @@ var waitsFor = map[Cause]obstacles{
 	ForExit:     noReturn,
 	ForFreeze:   noReturn,
 	ForEviction: claimDeleted,
+	// A world that cannot come back is still better off than one that is damaged.
+	ForFullDisk: claimDeleted | gameUpgrades,
 	// The failure clock runs on after the group has given up.
 	ForRetention: claimDeleted,
 

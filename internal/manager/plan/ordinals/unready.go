@@ -69,8 +69,8 @@ func describeServer(in *Input, s *model.Server) string {
 	case s.Pod == model.PodClaimUnavailable:
 		return fmt.Sprintf("%s, created at %s, is waiting for its claim; see the Server's Accepted condition for details",
 			s.Name, model.FormatTime(s.CreatedAt))
-	case s.VersionHeld:
-		return s.Name + " cannot start because of a problem with the game version for its world; see the Server's Accepted condition for details"
+	case s.StartHeld:
+		return s.Name + " is held, because its start could damage its world; see the Server's Accepted condition for details"
 	case s.Pod == model.PodAwaitsBackup:
 		return s.Name + " is waiting for a backup of its world; see the Server's Accepted condition for details"
 	case s.Outage == model.OutageWaiting:

@@ -28,7 +28,9 @@ func serverStartBlocked(kind string) []Entry {
 		isTrue(v1alpha1.ReasonNodeNotReady, Error, "A persistent server's pod or volume is on a node that is not ready. The message repeats the Server's Ready condition.").temporary(),
 		isTrue(v1alpha1.ReasonPrepareFailed, Error, "The game's files could not be prepared. The message names the layer, the file and key, the envFrom variable, or the init container."),
 		isTrue(v1alpha1.ReasonVersionHeld, Error, "The game would downgrade its world, or convert the world to a version that no proxy supports. "+
-			"The message gives the remedies."),
+			"Or new software needs a copy of the world that does not fit, or a mount would make the upgrade fail. The message gives the remedies."),
+		isTrue(v1alpha1.ReasonDiskFull, Error, "A world is stopped, because its disk has no room for a save. It starts by itself when there is room."),
+		isTrue(v1alpha1.ReasonAuthenticationHeld, Error, "The group or its Network was recreated with a mode that gives the players of a world other UUIDs."),
 		isTrue(v1alpha1.ReasonGameExited, Error, "The game crashed, or exited before it was ready. The message gives the exit code."),
 		isTrue(v1alpha1.ReasonNotForwarding, Error, "A server does not use player info forwarding. The message names the setting to change."),
 		isTrue(v1alpha1.ReasonServerNotAccepted, Error, "A Server's pod cannot be created for another reason. The message repeats the Server's Accepted condition.").temporary(),

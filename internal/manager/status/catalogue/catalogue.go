@@ -27,6 +27,8 @@ type Entry struct {
 	Temporary bool
 	// Waits marks an Error that is only a Warning at first, because it often ends by itself.
 	Waits bool
+	// Posted marks a Warning that the notifier posts, because the Error that follows it disconnects players.
+	Posted bool
 	// Explains ranks the Errors that can explain an outage. The greatest is the most specific, and 0 explains none.
 	Explains int
 	// Blocks says when the condition fails the health check of a GitOps tool.
@@ -270,7 +272,7 @@ func serverGroupConditions() []Entry {
 	return append(rows, entries(kind, v1alpha1.ConditionStorageResize,
 		isTrue(v1alpha1.ReasonStorageResized, None, "The claim of every Server requests at least the desired size. A sleeping or stopped world gets that size when it starts."),
 		isFalse(v1alpha1.ReasonStorageResizeRefused, Warning, "A claim could not be expanded. The message gives the claim, the error from the API server or the storage driver, and a remedy."),
-		isFalse(v1alpha1.ReasonDiskNearlyFull, Warning, "The disk of a running or sleeping world has reached 90% of its capacity. The message names the worlds and the remedy."),
+		isFalse(v1alpha1.ReasonDiskNearlyFull, Warning, "The disk of a running or sleeping world has reached 90% of its capacity. The message names the worlds and the remedy.").posted(),
 	)...)
 }
 
@@ -295,8 +297,12 @@ func serverConditions() []Entry {
 		isFalse(v1alpha1.ReasonClaimInUse, Error, "Another server uses the claim, or another pod can write to a claim in `storage.existingClaims`. The message names the pod.").waits(),
 		isFalse(v1alpha1.ReasonClaimBeingBackedUp, Warning, "A Backup is copying the world. The server starts when the copy has ended or the Backup is deleted."),
 		isFalse(v1alpha1.ReasonClaimNotRestored, Warning, "The claim was created by a Restore that has not succeeded yet. The server starts when the Restore succeeds."),
-		isFalse(v1alpha1.ReasonVersionHeld, Error, "The group's new `VERSION` is not yet approved for existing worlds, or the pod's version check has blocked the start."),
+		isFalse(v1alpha1.ReasonVersionHeld, Error, "The group's new `VERSION` is not yet approved for existing worlds, or the pod holds a change of the software that could damage the world."),
 		isFalse(v1alpha1.ReasonAuthenticationUnsupported, Error, "The group's `server.authentication` conflicts with another field, so the server does not start."),
+		isFalse(v1alpha1.ReasonDiskFull, Error, "The world's disk has no room for a save. The game starts by itself when there is room."),
+		isFalse(v1alpha1.ReasonAuthenticationHeld, Error, "The group or its Network was recreated with a mode that gives the world's players other UUIDs."),
+		isFalse(v1alpha1.ReasonNewerWorldExists, Error, "The group was recreated, and one of its claims that no ordinal uses may hold a newer world. "+
+			"The message gives both choices."),
 		isFalse(v1alpha1.ReasonImageAwaitsBackup, Warning, "The group has a new image or game version, and `backup.beforeImageChange` requires a "+
 			"backup of the world before the server starts."),
 		isFalse(v1alpha1.ReasonDuplicateOrdinal, Error, "Another Server has the same ordinal."),
@@ -377,4 +383,9 @@ func serverReadiness(kind string) []Entry {
 		isFalse(v1alpha1.ReasonDraining, None, "The server is being drained. The message says what happens to its players."),
 		isFalse(v1alpha1.ReasonSurplusOrdinal, None, "The group was scaled down and no longer needs this ordinal."),
 	)
+}
+
+func (e Entry) posted() Entry {
+	e.Posted = true
+	return e
 }

@@ -36,7 +36,11 @@ var headlines = map[string]string{
 	v1alpha1.ReasonNameTaken:                 "A group or a server already has this name.",
 	v1alpha1.ReasonPodNameConflict:           "Another pod has the server's name.",
 	v1alpha1.ReasonDuplicateOrdinal:          "Two servers are assigned to the same world.",
-	v1alpha1.ReasonVersionHeld:               "A change of the Minecraft version waits for your confirmation.",
+	v1alpha1.ReasonVersionHeld:               "A change of the game's version or software is held, because it could damage a world.",
+	v1alpha1.ReasonDiskFull:                  "A world is stopped, because its disk is full.",
+	v1alpha1.ReasonDiskNearlyFull:            "The disk of a world is nearly full, and the world stops before it is full.",
+	v1alpha1.ReasonNewerWorldExists:          "A world does not start, because another claim may hold a newer state of it.",
+	v1alpha1.ReasonWorldNotOnClaim:           "A game does not keep its world on its volume, so a restart loses that world.",
 	v1alpha1.ReasonAuthenticationHeld:        "A change of the authentication waits for your confirmation.",
 	v1alpha1.ReasonAuthenticationUnsupported: "The authentication setting conflicts with another setting.",
 

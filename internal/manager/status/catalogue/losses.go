@@ -10,5 +10,7 @@ func worldsIntact(kind string) []Entry {
 	return entries(kind, v1alpha1.ConditionWorldsIntact,
 		isFalse(v1alpha1.ReasonClaimLost, Error, "The claim of a world was deleted or replaced, or has lost its volume."+end),
 		isFalse(v1alpha1.ReasonWorldShrunk, Error, "A main world has lost more than half of its terrain, and no command of the kubectl plugin has caused that."+end),
+		isFalse(v1alpha1.ReasonWorldNotOnClaim, Error, "A game runs and has written nothing to its claim, so its world is lost with its pod. "+
+			"The message names `server.dataDir`. It does not set `Stalled`."),
 	)
 }

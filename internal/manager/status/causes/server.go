@@ -13,7 +13,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
-	"github.com/spawnery/spawnery-operator/internal/objects/versionhold"
+	"github.com/spawnery/spawnery-operator/internal/objects/starthold"
 )
 
 // OfServer returns why a Server is Pending, Starting or Failed. pod is nil if the Server has none.
@@ -27,8 +27,8 @@ func OfServer(server *v1alpha1.Server, pod *corev1.Pod, now time.Time) Cause {
 	if pod == nil {
 		return ofServerConditions(server)
 	}
-	if change, held := versionhold.OfPod(pod); held {
-		return Cause{Reason: v1alpha1.ReasonVersionHeld, problem: versionhold.Describe(server, change)}
+	if hold := starthold.Of(server, pod); hold.Found() {
+		return Cause{Reason: hold.Reason, problem: hold.Message}
 	}
 	waiting := ofWaitingPod(pod, now)
 	if waiting.Found() {

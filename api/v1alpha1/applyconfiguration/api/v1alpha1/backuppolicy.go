@@ -31,18 +31,20 @@ type BackupPolicyApplyConfiguration struct {
 	// operator keeps this many successful and three failed Backups. Defaults to 7.
 	Keep *int32 `json:"keep,omitempty"`
 	// keepDaily is the number of days for which the day's last snapshot and its Backup object are also
-	// kept. As with restic's --keep-daily, only days with a snapshot count. If unset, no daily snapshots
-	// are kept.
+	// kept. As with restic's --keep-daily, only days with a snapshot count. If schedule is set, and
+	// keepDaily, keepWeekly and keepMonthly are not, it defaults to keep, so that backups on request do not
+	// push out the scheduled ones. Otherwise no daily snapshots are kept if it is unset.
 	KeepDaily *int32 `json:"keepDaily,omitempty"`
 	// keepWeekly is like keepDaily, for weeks from Monday to Sunday.
 	KeepWeekly *int32 `json:"keepWeekly,omitempty"`
 	// keepMonthly is like keepDaily, for calendar months.
 	KeepMonthly *int32 `json:"keepMonthly,omitempty"`
 	// beforeImageChange backs up each world before a server starts on it with a different value of
-	// spec.image, or of a variable in spec.env that selects the game's version, such as VERSION or TYPE.
-	// A running server is replaced only after its backup has succeeded. If the world cannot be backed up
-	// while it runs, the server stops first. A world whose last image is unknown is backed up too.
-	// Changing only the claim does not trigger a backup. Defaults to false.
+	// spec.image, or of a variable in spec.env that selects the game's version, such as VERSION or TYPE,
+	// or that lists mods. A running server is replaced only after its backup has succeeded. If the world
+	// cannot be backed up while it runs, the server stops first. Changing only the claim does not trigger
+	// a backup. Defaults to true. If the field is set to true, a world whose last image is unknown is
+	// backed up too. A world that gets no backup is copied on its claim instead.
 	BeforeImageChange *bool `json:"beforeImageChange,omitempty"`
 	// exclude lists restic's patterns for files that are not backed up, such as logs or *.jar. A
 	// pattern that starts with a slash is relative to server.dataDir.

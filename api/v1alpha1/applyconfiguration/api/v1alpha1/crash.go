@@ -23,7 +23,8 @@ type CrashApplyConfiguration struct {
 	// exitCode is the exit code of the game's container. It is unset if the game had not exited.
 	ExitCode *int32 `json:"exitCode,omitempty"`
 	// cause is OutOfMemory, WrongJava, BrokenMod, DownloadFailed, DiskFull, EULANotAccepted,
-	// BrokenDataPack, PortUnavailable, Watchdog, TickingEntity, SuspectedMod or StopTimeout. It is
+	// BrokenDataPack, UpgradeAborted, PortUnavailable, Watchdog, TickingEntity, SuspectedMod,
+	// StopTimeout or StopFailed. It is
 	// unset if the cause is not known.
 	Cause *apiv1alpha1.CrashCause `json:"cause,omitempty"`
 }

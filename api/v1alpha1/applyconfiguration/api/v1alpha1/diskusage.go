@@ -16,6 +16,11 @@ type DiskUsageApplyConfiguration struct {
 	// shared is true if the file system is more than twice as large as the claim. The volume is then
 	// probably a directory on a larger disk, and usedPercent describes that whole disk.
 	Shared *bool `json:"shared,omitempty"`
+	// lacksRoomForCopy is true if a copy of the worlds would not fit. A change of the software that needs
+	// one is then held.
+	LacksRoomForCopy *bool `json:"lacksRoomForCopy,omitempty"`
+	// unused is true if the game runs, and has written nothing to the claim.
+	Unused *bool `json:"unused,omitempty"`
 }
 
 // DiskUsageApplyConfiguration constructs a declarative configuration of the DiskUsage type for use with
@@ -37,5 +42,21 @@ func (b *DiskUsageApplyConfiguration) WithUsedPercent(value int32) *DiskUsageApp
 // If called multiple times, the Shared field is set to the value of the last call.
 func (b *DiskUsageApplyConfiguration) WithShared(value bool) *DiskUsageApplyConfiguration {
 	b.Shared = &value
+	return b
+}
+
+// WithLacksRoomForCopy sets the LacksRoomForCopy field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the LacksRoomForCopy field is set to the value of the last call.
+func (b *DiskUsageApplyConfiguration) WithLacksRoomForCopy(value bool) *DiskUsageApplyConfiguration {
+	b.LacksRoomForCopy = &value
+	return b
+}
+
+// WithUnused sets the Unused field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Unused field is set to the value of the last call.
+func (b *DiskUsageApplyConfiguration) WithUnused(value bool) *DiskUsageApplyConfiguration {
+	b.Unused = &value
 	return b
 }

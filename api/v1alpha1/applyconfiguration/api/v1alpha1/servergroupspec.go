@@ -83,7 +83,8 @@ type ServerGroupSpecApplyConfiguration struct {
 	// frozen for this time is restarted.
 	StartupDeadlineSeconds *int32 `json:"startupDeadlineSeconds,omitempty"`
 	// terminationGracePeriodSeconds is the number of seconds that a stopping server has to save its
-	// world before it is killed. Defaults to 60.
+	// world before it is killed. Defaults to 60. With that value, a persistent world gets up to 15 minutes
+	// while its game saves or upgrades it.
 	TerminationGracePeriodSeconds *int32 `json:"terminationGracePeriodSeconds,omitempty"`
 	// failedRetentionSeconds is the number of seconds for which a failed server is kept for diagnosis.
 	// In a Persistent group, the server is not replaced during this time, unless you correct the spec,

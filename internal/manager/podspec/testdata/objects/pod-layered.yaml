@@ -46,6 +46,8 @@ spec:
       value: "FALSE"
     - name: STOP_DURATION
       value: "50"
+    - name: LOAD_ENV_FROM_FILE
+      value: /data/.spawnery-image.env
     image: images.test/purpur:26.1
     lifecycle:
       preStop:
@@ -105,11 +107,11 @@ spec:
     env:
     - name: SPAWNERY_SERVER_SPEC
       value: '{"server":"layered-1","group":"layered","ordinal":1,"flavor":"Paper","dataDir":"/data","dataVolume":"the
-        claim layered-1-data","port":25565,"maxPlayers":20,"forwarding":"Velocity","onlineMode":true,"graceSeconds":60,"stopToken":"a-stop-token","layers":[{"origin":"the
+        claim layered-1-data","port":25565,"maxPlayers":20,"forwarding":"Velocity","onlineMode":true,"graceSeconds":900,"idleGraceSeconds":60,"stopToken":"a-stop-token","layers":[{"origin":"the
         game''s image","root":"/","path":"/data","mode":"IfMissing"},{"origin":"image
         images.test/plugins@sha256:4355a46b19d348dc2f57c046f8ef63d4538ebb936000f3c9ee954a27460dd865","root":"/spawnery/layers/2","path":"/survival","mode":"Always"},{"origin":"claim
         maps","root":"/spawnery/layers/3","path":"/base","mode":"IfMissing"},{"origin":"claim
-        maps","root":"/spawnery/layers/3","path":"/season-4","mode":"IfMissing"}],"software":{"image":"images.test/purpur:26.1"}}'
+        maps","root":"/spawnery/layers/3","path":"/season-4","mode":"IfMissing"}],"itzg":{"unpinned":"VERSION","envFile":true},"software":{"image":"images.test/purpur:26.1"},"safeguard":{"restart":"055539df"}}'
     image: images.test/purpur:26.1
     name: template
     resources:
@@ -146,11 +148,11 @@ spec:
     env:
     - name: SPAWNERY_SERVER_SPEC
       value: '{"server":"layered-1","group":"layered","ordinal":1,"flavor":"Paper","dataDir":"/data","dataVolume":"the
-        claim layered-1-data","port":25565,"maxPlayers":20,"forwarding":"Velocity","onlineMode":true,"graceSeconds":60,"stopToken":"a-stop-token","layers":[{"origin":"the
+        claim layered-1-data","port":25565,"maxPlayers":20,"forwarding":"Velocity","onlineMode":true,"graceSeconds":900,"idleGraceSeconds":60,"stopToken":"a-stop-token","layers":[{"origin":"the
         game''s image","root":"/","path":"/data","mode":"IfMissing"},{"origin":"image
         images.test/plugins@sha256:4355a46b19d348dc2f57c046f8ef63d4538ebb936000f3c9ee954a27460dd865","root":"/spawnery/layers/2","path":"/survival","mode":"Always"},{"origin":"claim
         maps","root":"/spawnery/layers/3","path":"/base","mode":"IfMissing"},{"origin":"claim
-        maps","root":"/spawnery/layers/3","path":"/season-4","mode":"IfMissing"}],"software":{"image":"images.test/purpur:26.1"}}'
+        maps","root":"/spawnery/layers/3","path":"/season-4","mode":"IfMissing"}],"itzg":{"unpinned":"VERSION","envFile":true},"software":{"image":"images.test/purpur:26.1"},"safeguard":{"restart":"055539df"}}'
     image: images.test/spawnery-operator:v1.2.3
     name: prepare
     resources:
@@ -182,11 +184,11 @@ spec:
     env:
     - name: SPAWNERY_SERVER_SPEC
       value: '{"server":"layered-1","group":"layered","ordinal":1,"flavor":"Paper","dataDir":"/data","dataVolume":"the
-        claim layered-1-data","port":25565,"maxPlayers":20,"forwarding":"Velocity","onlineMode":true,"graceSeconds":60,"stopToken":"a-stop-token","layers":[{"origin":"the
+        claim layered-1-data","port":25565,"maxPlayers":20,"forwarding":"Velocity","onlineMode":true,"graceSeconds":900,"idleGraceSeconds":60,"stopToken":"a-stop-token","layers":[{"origin":"the
         game''s image","root":"/","path":"/data","mode":"IfMissing"},{"origin":"image
         images.test/plugins@sha256:4355a46b19d348dc2f57c046f8ef63d4538ebb936000f3c9ee954a27460dd865","root":"/spawnery/layers/2","path":"/survival","mode":"Always"},{"origin":"claim
         maps","root":"/spawnery/layers/3","path":"/base","mode":"IfMissing"},{"origin":"claim
-        maps","root":"/spawnery/layers/3","path":"/season-4","mode":"IfMissing"}],"software":{"image":"images.test/purpur:26.1"}}'
+        maps","root":"/spawnery/layers/3","path":"/season-4","mode":"IfMissing"}],"itzg":{"unpinned":"VERSION","envFile":true},"software":{"image":"images.test/purpur:26.1"},"safeguard":{"restart":"055539df"}}'
     image: images.test/spawnery-operator:v1.2.3
     name: agent
     ports:
@@ -239,7 +241,7 @@ spec:
     seccompProfile:
       type: RuntimeDefault
   serviceAccountName: spawnery-server
-  terminationGracePeriodSeconds: 60
+  terminationGracePeriodSeconds: 900
   volumes:
   - name: data
     persistentVolumeClaim:

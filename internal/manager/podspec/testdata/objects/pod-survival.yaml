@@ -73,6 +73,8 @@ spec:
         configMapKeyRef:
           key: region
           name: settings
+    - name: LOAD_ENV_FROM_FILE
+      value: /srv/world/.spawnery-image.env
     image: images.test/purpur:26.1
     lifecycle:
       preStop:
@@ -121,7 +123,7 @@ spec:
     env:
     - name: SPAWNERY_SERVER_SPEC
       value: '{"server":"survival-1","group":"survival","ordinal":1,"flavor":"Paper","dataDir":"/srv/world","dataVolume":"the
-        claim survival-1-data","mountPoints":["plugins/Greeter"],"port":25570,"maxPlayers":20,"forwarding":"Velocity","onlineMode":true,"acceptEula":true,"properties":{"difficulty":"hard","view-distance":"12"},"graceSeconds":180,"stopToken":"a-stop-token","software":{"image":"images.test/purpur:26.1"}}'
+        claim survival-1-data","mountPoints":["plugins/Greeter"],"port":25570,"maxPlayers":20,"forwarding":"Velocity","onlineMode":true,"acceptEula":true,"properties":{"difficulty":"hard","view-distance":"12"},"graceSeconds":180,"stopToken":"a-stop-token","itzg":{"unpinned":"VERSION","envFile":true},"software":{"image":"images.test/purpur:26.1"},"safeguard":{"restart":"055539df"}}'
     image: images.test/spawnery-operator:v1.2.3
     name: prepare
     resources:
@@ -153,7 +155,7 @@ spec:
     env:
     - name: SPAWNERY_SERVER_SPEC
       value: '{"server":"survival-1","group":"survival","ordinal":1,"flavor":"Paper","dataDir":"/srv/world","dataVolume":"the
-        claim survival-1-data","mountPoints":["plugins/Greeter"],"port":25570,"maxPlayers":20,"forwarding":"Velocity","onlineMode":true,"acceptEula":true,"properties":{"difficulty":"hard","view-distance":"12"},"graceSeconds":180,"stopToken":"a-stop-token","software":{"image":"images.test/purpur:26.1"}}'
+        claim survival-1-data","mountPoints":["plugins/Greeter"],"port":25570,"maxPlayers":20,"forwarding":"Velocity","onlineMode":true,"acceptEula":true,"properties":{"difficulty":"hard","view-distance":"12"},"graceSeconds":180,"stopToken":"a-stop-token","itzg":{"unpinned":"VERSION","envFile":true},"software":{"image":"images.test/purpur:26.1"},"safeguard":{"restart":"055539df"}}'
     image: images.test/spawnery-operator:v1.2.3
     name: agent
     ports:

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package server
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/claims"
+	"github.com/spawnery/spawnery-operator/internal/manager/joinable"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/losses"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
+)
+
+// The manager cannot ask the prepare container what it does. Only a copy takes longer than copyAfter.
+const (
+	copyAfter   = 5 * time.Second
+	maxCopyTime = 24 * time.Hour
+)
+
+// safeguard returns what the manager knows about the world of a Server that gets its pod.
+func (rs *reconcileState) safeguard() serverspec.Safeguard {
+	group, ordinal := rs.observed.group, rs.server.Spec.Ordinal
+	if ordinal == nil {
+		return serverspec.Safeguard{}
+	}
+	record := losses.RecordOf(group, *ordinal)
+	guard := serverspec.Safeguard{
+		Serial: rs.server.CreationTimestamp.Unix(), LastReady: record.LastReady, WatchedSince: record.WatchedSince,
+		ModsEdited: record.Mods != "" && record.Mods != serverspec.ModsOf(podspec.EnvOf(&group.Spec)).Digest(),
+		Guardians:  serverspec.Digest(string(group.UID), string(rs.observed.Network.UID)), Confirmed: joinable.Confirmations(group),
+	}
+	if size := group.Spec.Storage.DeepCopy().Size; size != nil {
+		guard.ClaimBytes = size.Value()
+	}
+	// Until a game runs on a restored claim, its snapshot is its backup.
+	guard.BackedUpAt = rs.observed.restoredAt
+	for i := range group.Status.Backup.Worlds {
+		if world := &group.Status.Backup.Worlds[i]; world.ClaimName == rs.observed.mount.Claim {
+			guard.BackedUpAt = model.Later(guard.BackedUpAt, model.FromAPITime(world.LastSuccessfulTime))
+		}
+	}
+	if !group.Spec.Backup.GuardsChanges() {
+		guard.BackedUpAt = time.Time{}
+	}
+	return guard
+}
+
+// checkNewerWorld keeps a recreated group from opening an older world. claim is nil if it does not exist.
+func (r *Reconciler) checkNewerWorld(ctx context.Context, server *v1alpha1.Server, observed *observation, claim *corev1.PersistentVolumeClaim) (claims.Problem, error) {
+	group, ordinal := observed.group, *server.Spec.Ordinal
+	if losses.RecordOf(group, ordinal).Claim != "" {
+		return claims.Problem{}, nil
+	}
+	var list corev1.PersistentVolumeClaimList
+	err := r.Client.List(ctx, &list, client.InNamespace(group.Namespace), client.MatchingLabels{v1alpha1.LabelWorldOf: group.Name}, client.UnsafeDisableDeepCopy)
+	if err != nil {
+		return claims.Problem{}, fmt.Errorf("list the claims of group %s: %w", group.Name, err)
+	}
+	world := claims.World{Ordinal: ordinal, Next: observed.mount, NextClaim: claim}
+	return claims.NewSurvey(group, nil, list.Items).CheckNewer(&world, observed.privateWorld.GetTitle()), nil
+}
+
+// preparingFor returns how long the prepare container of a world has been running, and whether it is.
+func (o observation) preparingFor() (time.Duration, bool) {
+	if o.pod == nil || !restartsInPlace(o.pod) {
+		return 0, false
+	}
+	status := podstatus.Container(o.pod.Status.InitContainerStatuses, naming.ContainerPrepare)
+	if status == nil || status.State.Running == nil {
+		return 0, false
+	}
+	return o.now.Sub(status.State.Running.StartedAt.Time), true
+}
+
+// copiesWorld reports whether the startup deadline waits for the copy of a world.
+func (o observation) copiesWorld() bool {
+	prepared, _ := o.preparingFor()
+	return prepared >= copyAfter && prepared < maxCopyTime
+}

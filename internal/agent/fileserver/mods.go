@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package fileserver
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/lastrun"
+)
+
+// checkMods refuses to take a mod from a running game. Its container could restart without a new pod, and
+// so without the copy of the world that a start without that mod needs.
+func (s *server) checkMods(name string) error {
+	if s.InUse == "" || s.DryRun {
+		return nil
+	}
+	for _, jar := range datadir.Jars(s.dir.FS()) {
+		if datadir.Within(jar, name) {
+			return fmt.Errorf("%s was not removed, because a restart without the mod %s could erase its blocks and items. %s", name, jar, s.InUse)
+		}
+	}
+	return nil
+}
+
+// noteMods tells the next start which mods an operation has removed. Call the result afterwards. All mods are
+// noted in advance, because the operation may be killed. Errors are ignored, because files rm must work on a full disk.
+func (s *server) noteMods() func() {
+	if !s.mayChangeTerrain() {
+		return func() {}
+	}
+	jars := datadir.Jars(s.dir.FS())
+	if len(jars) == 0 {
+		return func() {}
+	}
+	expected := lastrun.ReadNotes(s.dir.FS()).Jars
+	expect := func(more []string) {
+		notes := lastrun.ReadNotes(s.dir.FS())
+		notes.Jars = slices.Compact(slices.Sorted(slices.Values(slices.Concat(expected, more))))
+		_ = notes.Store(s.dir.Root)
+	}
+	expect(jars)
+	return func() {
+		// Another command may have noted a mod meanwhile.
+		noted := lastrun.Notes{Jars: slices.Concat(jars, lastrun.ReadNotes(s.dir.FS()).Jars)}
+		expected = slices.DeleteFunc(expected, func(jar string) bool { return !slices.Contains(noted.Jars, jar) })
+		expect(noted.MissingJars(s.dir.FS()))
+	}
+}

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package fileserver
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"path"
+	"slices"
+
+	"github.com/spawnery/spawnery-operator/internal/agent/worldcopy"
+	"github.com/spawnery/spawnery-operator/internal/files"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+)
+
+// goBack swaps all worlds with those of a copy from before an update. The records of their software go with
+// them. It only renames, and the folder of the replaced worlds can be swapped back in the same way.
+func (s *server) goBack(ctx context.Context, copied worldcopy.Record, main string) error {
+	if path.Dir(copied.Folder) != datadir.ReplacedDir || len(s.Paths) > 0 {
+		return fmt.Errorf("%s holds all worlds from before an update; omit --into, and keep the folder in %s", copied.Folder, datadir.ReplacedDir)
+	}
+	var earlier, current []string
+	for _, name := range copied.Paths {
+		if name = s.dir.Unescape(name); s.dir.Exists(path.Join(copied.Folder, name)) {
+			earlier, current = append(earlier, name), append(current, foldersOf(s.dir, name)...)
+		}
+	}
+	if len(earlier) == 0 {
+		return fmt.Errorf("the worlds in %s have been removed; restore a backup instead", copied.Folder)
+	}
+	slices.Sort(current)
+	current = slices.DeleteFunc(slices.Compact(current), func(name string) bool { return !s.dir.Exists(name) })
+	if err := s.checkWayBack(copied, slices.Concat(earlier, current)); err != nil {
+		return err
+	}
+	if s.DryRun {
+		return s.stream.Send(files.Reply{})
+	}
+	aside := s.nameForReplaced()
+	err := s.transact(ctx, func() (swap, error) {
+		plan, err := s.setAllAside(current, aside)
+		for _, name := range append(earlier, serverspec.SoftwareFile, serverspec.NotesFile) {
+			plan = append(plan, step{merge, path.Join(copied.Folder, name), name})
+		}
+		return append(plan, discardEmptied(copied.Folder, earlier)...), err
+	})
+	if err != nil {
+		return err
+	}
+	return s.stream.Send(files.Reply{Paths: []string{files.Escape(main), aside}})
+}
+
+func (s *server) checkWayBack(copied worldcopy.Record, folders []string) error {
+	for _, folder := range folders {
+		if err := cmp.Or(s.dir.MayChange(folder), s.checkWritable(path.Dir(folder))); err != nil {
+			return err
+		}
+	}
+	if s.Force || s.Version == "" || copied.Version == "" {
+		return nil
+	}
+	if protocol.IsNewer(s.Version, copied.Version) {
+		return fmt.Errorf("the copy is from Minecraft %s, and the group's VERSION %s would convert it again; "+
+			"set VERSION to %[1]s first, or add --force", copied.Version, s.Version)
+	}
+	return s.CheckVersion(copied.Version, s.note)
+}
+
+// setAllAside moves worlds and the records of their software to a new folder, which gets a record of its own.
+func (s *server) setAllAside(worlds []string, aside string) (swap, error) {
+	var plan swap
+	record := worldcopy.Record{Version: s.dir.Inspect(s.lastWorld()).Version()}
+	for _, name := range worlds {
+		record.Paths = append(record.Paths, files.Escape(name))
+	}
+	for _, name := range slices.Concat(worlds, []string{serverspec.SoftwareFile, serverspec.NotesFile}) {
+		if s.dir.Exists(name) {
+			plan = append(plan, step{moveOnce, name, path.Join(aside, name)})
+		}
+	}
+	draft := path.Join(datadir.ImportDir, worldcopy.RecordFile)
+	return append(plan, step{moveOnce, draft, path.Join(aside, worldcopy.RecordFile)}), record.Write(s.dir.Root, draft)
+}
+
+// discardEmptied removes what is left of a copy whose worlds have moved out.
+func discardEmptied(folder string, worlds []string) swap {
+	plan := swap{{Action: discard, From: path.Join(folder, worldcopy.RecordFile)}}
+	for _, name := range worlds {
+		for ; name != "."; name = path.Dir(name) {
+			plan = append(plan, step{Action: discard, From: path.Join(folder, path.Dir(name))})
+		}
+	}
+	return plan
+}

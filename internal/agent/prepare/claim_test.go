@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package prepare_test
+
+import (
+	"errors"
+	"io/fs"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/spawnery/spawnery-operator/internal/agent/prepare"
+	"github.com/spawnery/spawnery-operator/internal/agent/worldcopy"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/itzg"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/testing/filetree"
+	"github.com/spawnery/spawnery-operator/internal/volume"
+)
+
+const (
+	itzgImage = "docker.io/itzg/minecraft-server:2026.8.1-java25"
+	region    = "world/region/r.0.0.mca"
+	mebibyte  = 1 << 20
+)
+
+// variables is the spec.env of a group.
+type variables = map[string]string
+
+// claim is a persistent world on which pods start one after the other.
+type claim struct {
+	t *testing.T
+	prepare.Config
+
+	env variables
+}
+
+// newClaim returns a claim whose world 1.21.4 has played with some variables.
+func newClaim(t *testing.T, env variables) *claim {
+	t.Helper()
+	c := &claim{t: t, Config: newConfig(t)}
+	c.Spec.Ordinal, c.Spec.Software.Image = new(int32(0)), itzgImage
+	c.Spec.Safeguard = serverspec.Safeguard{Restart: "never", Guardians: "first", WatchedSince: 1}
+	c.edit(env).mustStart()
+	return c.play("1.21.4", "first terrain")
+}
+
+// edit changes variables as the manager passes them on. An empty value removes one.
+func (c *claim) edit(changes variables) *claim {
+	c.env = maps.Clone(c.env)
+	if c.env == nil {
+		c.env = variables{}
+	}
+	maps.Copy(c.env, changes)
+	maps.DeleteFunc(c.env, func(_, value string) bool { return value == "" })
+	env, software := itzg.Env{}, variables{}
+	for name, value := range c.env {
+		if env[name] = (itzg.Value{Text: value}); itzg.ChoosesSoftware(name) {
+			software[name] = value
+		}
+	}
+	c.Spec.Software.Variables, c.Spec.Software.Version = software, protocol.FindVersion(software["VERSION"])
+	c.Spec.Itzg, c.Spec.Safeguard.Mods = itzg.Container{Image: c.Spec.Software.Image, Env: env}.Setup(), serverspec.ModsOf(env)
+	return c
+}
+
+// start runs the prepare container of a new pod.
+func (c *claim) start() error {
+	c.Spec.Safeguard.Serial++
+	return prepare.Run(c.t.Context(), c.Config)
+}
+
+func (c *claim) mustStart() *claim {
+	c.t.Helper()
+	if err := c.start(); err != nil {
+		c.t.Fatal(err)
+	}
+	return c
+}
+
+func (c *claim) expectHold(want serverspec.HoldCause) serverspec.Hold {
+	c.t.Helper()
+	err := c.start()
+	hold, _ := errors.AsType[serverspec.Hold](err)
+	if hold.Cause != want {
+		c.t.Fatalf("the start ends with %v, want the hold %s", err, want)
+	}
+	return hold
+}
+
+func (c *claim) path(name string) string { return filepath.Join(c.Spec.DataDir, name) }
+
+// convert changes the world in place, as a game does.
+func (c *claim) convert(version, terrain string) *claim {
+	c.t.Helper()
+	filetree.Tree{"world/level.dat": filetree.Level(version), region: terrain}.Write(c.t, c.Spec.DataDir)
+	// The clock of a file system is coarse, so the files of the start get an earlier time.
+	earlier := time.Now().Add(-time.Second)
+	for _, name := range []string{serverspec.SoftwareFile, serverspec.ImageEnvFile} {
+		if err := os.Chtimes(c.path(name), earlier, earlier); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			c.t.Fatal(err)
+		}
+	}
+	return c
+}
+
+// play is convert for a game that becomes Ready.
+func (c *claim) play(version, terrain string) *claim {
+	c.t.Helper()
+	c.Spec.Safeguard.LastReady = c.Spec.Safeguard.Serial
+	return c.convert(version, terrain)
+}
+
+// copies returns the terrain of each copy, oldest first.
+func (c *claim) copies() string {
+	c.t.Helper()
+	var terrain []string
+	for _, copied := range worldcopy.List(os.DirFS(c.Spec.DataDir)) {
+		terrain = append(terrain, read(c.t, c.path(copied.Folder+"/"+region)))
+	}
+	return strings.Join(terrain, ", ")
+}
+
+func (c *claim) expectCopies(want string) *claim {
+	c.t.Helper()
+	if got := c.copies(); got != want {
+		c.t.Errorf("the copies hold %.60q, want %.60q", got, want)
+	}
+	return c
+}
+
+// limitDisk lets the claim have a disk of its own.
+func (c *claim) limitDisk(bytes int64) {
+	c.Measure = func(directory string) volume.Space {
+		root, err := os.OpenRoot(directory)
+		if err != nil {
+			c.t.Fatal(err)
+		}
+		defer func() { _ = root.Close() }()
+		used, _ := worldcopy.Size(root, ".")
+		return volume.Space{Size: volume.Amount{Bytes: bytes}, Free: volume.Amount{Bytes: bytes - used.Bytes}}
+	}
+}
+
+// installs returns the value that a variable has after itzg's image has loaded its file, as it does at each
+// start of the container (scripts/start-configuration).
+func (c *claim) installs(variable string) string {
+	c.t.Helper()
+	cmd := exec.CommandContext(c.t.Context(), "bash", "-euo", "pipefail", "-c", `isTrue() { [[ $1 == true ]]; }
+		loadEnvFromFile() { set -a; . "$1"; set +a; }
+		if [[ -f $0 ]]; then loadEnvFromFile "./$0"; fi
+		printenv "$1" || true`, serverspec.ImageEnvFile, variable)
+	cmd.Dir, cmd.Env = c.Spec.DataDir, []string{"PATH=" + os.Getenv("PATH"), "VERSION=LATEST", "TYPE=VANILLA", "MAX_MEMORY=1G"}
+	for name, value := range c.env {
+		cmd.Env = append(cmd.Env, name+"="+value)
+	}
+	printed, err := cmd.CombinedOutput()
+	if err != nil {
+		c.t.Fatalf("%v: %s", err, printed)
+	}
+	return strings.TrimSpace(string(printed))
+}
+
+func (c *claim) expectInstalled(variable, want string) *claim {
+	c.t.Helper()
+	if got := c.installs(variable); got != want {
+		c.t.Errorf("the image starts with %s=%q, want %q", variable, got, want)
+	}
+	return c
+}

@@ -1,0 +1,195 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package prepare
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"github.com/dustin/go-humanize"
+	"github.com/go-logr/logr"
+	"k8s.io/utils/clock"
+
+	"github.com/spawnery/spawnery-operator/internal/agent/worldcopy"
+	"github.com/spawnery/spawnery-operator/internal/files"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/lastrun"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/worldmark"
+	"github.com/spawnery/spawnery-operator/internal/volume"
+	"github.com/spawnery/spawnery-operator/internal/waiting"
+)
+
+const progressInterval = 2 * time.Second
+
+// copyPlan says what a change needs, given the copies that exist.
+type copyPlan struct {
+	needed bool
+	// replaceable has the copies after which a game has been Ready.
+	replaceable []worldcopy.Record
+}
+
+// planCopy decides whether next must be made. If no game has been Ready since the last copy, no player has
+// changed the world, and it may be half converted. In doubt, there is a new copy, and the old one stays.
+func planCopy(existing []worldcopy.Record, next worldcopy.Record, guard serverspec.Safeguard) copyPlan {
+	plan := copyPlan{needed: true}
+	knownSince := max(guard.LastReady, guard.WatchedSince)
+	for _, old := range existing {
+		wasReady := guard.LastReady != 0 && old.Serial <= guard.LastReady
+		unplayed := !wasReady && knownSince != 0 && old.Serial >= knownSince
+		untouched := old.Fingerprint == next.Fingerprint && len(old.Paths) == len(next.Paths)
+		plan.needed = old.Mark != next.Mark || !unplayed && !untouched
+		if wasReady {
+			plan.replaceable = append(plan.replaceable, old)
+		}
+	}
+	return plan
+}
+
+// copyBefore copies the worlds if the start may alter them for good. It returns a serverspec.Hold if there is no room.
+func (d dataDir) copyBefore(ctx context.Context, s start) error {
+	change := d.change(s)
+	if change == "" {
+		return nil
+	}
+	dir, err := files.Open(d.spec.DataDir)
+	if err != nil {
+		return err
+	}
+	defer dir.Close()
+	unlock, err := volume.Lock(dir.Root, syscall.LOCK_EX)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	mark := worldmark.Load(dir.FS())
+	next := worldcopy.Record{
+		Paths: worldcopy.Paths(dir, s.world), Serial: d.spec.Safeguard.Serial, Version: s.past.Version,
+		Mark: serverspec.Digest(s.world, mark.ID, mark.Edit), Fingerprint: datadir.Fingerprint(dir.FS()),
+	}
+	plan := planCopy(worldcopy.List(dir.FS()), next, d.spec.Safeguard)
+	if len(next.Paths) == 0 || !plan.needed {
+		return nil
+	}
+	job := copyJob{dataDir: d, dir: dir, start: s, change: change, record: next, replaceable: plan.replaceable}
+	err = job.run(ctx)
+	if _, held := errors.AsType[serverspec.Hold](err); err != nil && !held {
+		return fmt.Errorf("copying the world to %s before %s: %w", serverspec.CopyDir, change, d.permissionError(failedPath(err), err))
+	}
+	return err
+}
+
+func failedPath(err error) string {
+	if failure, ok := errors.AsType[*os.PathError](err); ok {
+		return failure.Path
+	}
+	return "."
+}
+
+// copyJob makes one copy.
+type copyJob struct {
+	dataDir
+
+	dir         *files.Dir
+	start       start
+	change      string
+	record      worldcopy.Record
+	replaceable []worldcopy.Record
+}
+
+// run keeps the old copies until the new one is complete, unless it needs their room.
+func (j copyJob) run(ctx context.Context) error {
+	size, err := worldcopy.Size(j.dir.Root, j.record.Paths...)
+	if err != nil {
+		return err
+	}
+	if j.missing(size) != "" {
+		if missing := j.missing(size.Minus(j.replaceableSize())); missing != "" {
+			return j.withoutRoom(ctx, missing)
+		}
+		if err := j.removeReplaceable(); err != nil {
+			return err
+		}
+	}
+	progress, stop := logProgress(ctx, j.change, size.Bytes)
+	err = worldcopy.Make(ctx, j.dir, worldcopy.Job{Record: j.record, Amend: j.recordPast, Progress: progress})
+	stop()
+	switch {
+	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
+		// A quota does not always show in the measurement.
+		return j.withoutRoom(ctx, "")
+	case err != nil:
+		return err
+	}
+	logr.FromContextOrDiscard(ctx).Info("copied the world", "before", j.change, "folder", serverspec.CopyDir)
+	return j.removeReplaceable()
+}
+
+func (j copyJob) withoutRoom(ctx context.Context, missing string) error {
+	// The manager predicts the same value from the spec alone.
+	spec := j.spec
+	spec.Safeguard.Mods = j.specMods
+	confirmation := spec.CopyConfirmation(j.start.removedJars)
+	if !slices.Contains(j.spec.Safeguard.Confirmed, confirmation) {
+		return serverspec.Hold{Cause: serverspec.HoldNoRoomForCopy, Subject: j.change, Missing: missing, Confirmation: confirmation}
+	}
+	logr.FromContextOrDiscard(ctx).Info("starting without a copy of the world, as confirmed", "change", j.change)
+	return nil
+}
+
+// replaceableSize leaves out a copy that cannot be read.
+func (j copyJob) replaceableSize() volume.Amount {
+	var sum volume.Amount
+	for _, old := range j.replaceable {
+		size, _ := worldcopy.Size(j.dir.Root, old.Folder)
+		sum = sum.Plus(size)
+	}
+	return sum
+}
+
+// removeReplaceable lists the copies again, because a new copy renames the one before it.
+func (j copyJob) removeReplaceable() error {
+	for _, old := range worldcopy.List(j.dir.FS()) {
+		isNew := old.Serial == j.record.Serial && old.Fingerprint == j.record.Fingerprint
+		if !isNew && slices.ContainsFunc(j.replaceable, func(r worldcopy.Record) bool { return r.Serial == old.Serial }) {
+			if err := worldcopy.Remove(j.dir, old.Folder); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// recordPast stores with the copy what has run it. If the owner goes back and keeps the new spec, the next
+// start then finds the same change. It does not repeat a move to the newest release.
+func (j copyJob) recordPast(copied *os.Root) error {
+	notes := j.start.notes
+	if notes.Restart != "" {
+		notes.Restart = j.spec.Safeguard.Restart
+	}
+	return cmp.Or(lastrun.Set(copied, j.start.past.Software), notes.Store(copied))
+}
+
+// logProgress logs how much is copied, until stop is called. kubectl spawnery why shows the last line.
+func logProgress(ctx context.Context, change string, total int64) (func(int64), context.CancelFunc) {
+	var copied atomic.Int64
+	ctx, stop := context.WithCancel(ctx)
+	report := func() {
+		logr.FromContextOrDiscard(ctx).Info(serverspec.CopyProgress, "before", change,
+			"progress", humanize.IBytes(uint64(copied.Load()))+" of "+humanize.IBytes(uint64(total)))
+	}
+	report()
+	go func() {
+		for range waiting.Ticks(ctx.Done(), clock.RealClock{}, progressInterval) {
+			report()
+		}
+	}()
+	return func(bytes int64) { copied.Add(bytes) }, stop
+}

@@ -1,0 +1,282 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package prepare_test
+
+import (
+	"context"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"k8s.io/utils/clock"
+
+	"github.com/spawnery/spawnery-operator/internal/agent/fileserver"
+	"github.com/spawnery/spawnery-operator/internal/agent/prepare"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/testing/filetree"
+	"github.com/spawnery/spawnery-operator/internal/volume"
+)
+
+var paper = variables{"TYPE": "PAPER", "VERSION": "1.21.4"}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestOnlyAnIrreversibleChangeMakesACopy(t *testing.T) {
+	pack := variables{"TYPE": "MODRINTH", "MODRINTH_MODPACK": "example", "MODRINTH_VERSION": "a"}
+	mods := variables{"TYPE": "FABRIC", "VERSION": "1.21.4", "MODRINTH_PROJECTS": "create, lithium"}
+	for name, test := range map[string]struct {
+		before, edit variables
+		want         bool
+	}{
+		"no edit":                      {paper, nil, false},
+		"another setting":              {paper, variables{"MOTD": "hello"}, false},
+		"a newer version":              {paper, variables{"VERSION": "26.3"}, true},
+		"a version that is unset":      {paper, variables{"VERSION": ""}, false},
+		"the world's own version":      {variables{"TYPE": "PAPER"}, variables{"VERSION": "1.21.4"}, false},
+		"the newest version":           {paper, variables{"VERSION": "LATEST"}, true},
+		"another type":                 {paper, variables{"TYPE": "FABRIC"}, true},
+		"the default type":             {paper, variables{"TYPE": ""}, true},
+		"the type in other letters":    {paper, variables{"TYPE": "paper"}, false},
+		"another release of a pack":    {pack, variables{"MODRINTH_VERSION": "b"}, true},
+		"a pack that is unlocked":      {pack, variables{"MODRINTH_VERSION": ""}, false},
+		"a mod excluded from a pack":   {pack, variables{"MODRINTH_EXCLUDE_FILES": "create"}, true},
+		"a pack that ignores VERSION":  {variables{"TYPE": "AUTO_CURSEFORGE", "CF_FILE_ID": "1", "VERSION": "26.3"}, nil, false},
+		"a mod that is added":          {mods, variables{"MODRINTH_PROJECTS": "create,lithium,sodium"}, false},
+		"mods in another order":        {mods, variables{"MODRINTH_PROJECTS": "lithium\ncreate"}, false},
+		"a mod that is removed":        {mods, variables{"MODRINTH_PROJECTS": "lithium"}, true},
+		"a mod that is commented":      {mods, variables{"MODRINTH_PROJECTS": "lithium\n# create"}, true},
+		"the last mod that is removed": {mods, variables{"MODRINTH_PROJECTS": ""}, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if got := newClaim(t, test.before).edit(test.edit).mustStart().copies(); (got == "first terrain") != test.want {
+				t.Errorf("the copies hold %q, want one: %t", got, test.want)
+			}
+		})
+	}
+}
+
+func TestAChangeOutsideOfTheVariablesMakesACopy(t *testing.T) {
+	for name, change := range map[string]func(*claim){
+		"an image with its own game": func(c *claim) { c.Spec.Software.Image = "images.test/modded:2" },
+		"a jar that is deleted":      func(c *claim) { must(t, os.Remove(c.path("mods/create.jar"))) },
+		"a value in a ConfigMap":     func(c *claim) { c.Environment = []string{serverspec.SourcePrefix + "FORGE_VERSION=2"} },
+		"an older world without a record": func(c *claim) {
+			must(t, os.Remove(c.path(serverspec.SoftwareFile)))
+			c.convert("1.20.1", "first terrain")
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newClaim(t, paper)
+			c.Environment = []string{serverspec.SourcePrefix + "FORGE_VERSION=1"}
+			filetree.Tree{"mods/create.jar": "jar"}.Write(t, c.Spec.DataDir)
+			change(c.mustStart().expectCopies(""))
+			c.mustStart().expectCopies("first terrain")
+		})
+	}
+}
+
+func TestFirstStartAfterTheOperatorsUpgradeCopiesOnlyAfterAnEdit(t *testing.T) {
+	for edited, want := range map[bool]string{false: "", true: "first terrain"} {
+		c := newClaim(t, variables{"TYPE": "FABRIC", "VERSION": "LATEST", "MODRINTH_PROJECTS": "create"})
+		must(t, os.Remove(c.path(serverspec.NotesFile)))
+		c.Spec.Safeguard.ModsEdited = edited
+		c.mustStart().expectCopies(want).expectInstalled("VERSION", "1.21.4")
+	}
+}
+
+func TestCopyHoldsEveryWorldAndNothingElse(t *testing.T) {
+	c := newClaim(t, paper)
+	worlds := filetree.Tree{
+		"world_nether/DIM-1/region/r.0.0.mca": "nether", "creative/level.dat": "a plugin's world", "big/region/r.1.1.mca": "linked",
+		"world/playerdata/ada.dat": "inventory", region: "first terrain", "world/level.dat": filetree.Level("1.21.4"),
+	}
+	worlds.Write(t, c.Spec.DataDir)
+	imported := filetree.Tree{"world/level.dat": "what an import has replaced"}
+	imported.Write(t, c.path("replaced-worlds/2027-01-01-000000"))
+	filetree.Tree{"logs/latest.log": "log", "world/session.lock": "lock"}.Write(t, c.Spec.DataDir)
+	must(t, os.Symlink("../big", c.path("world/DIM1")))
+
+	// The game converts its files in place, so a hard link would change too.
+	c.edit(variables{"VERSION": "26.1"}).mustStart().play("26.1", "converted")
+	copied := filetree.Read(t, os.DirFS(c.path(serverspec.CopyDir)))
+	for name, content := range worlds {
+		if copied[name] != content {
+			t.Errorf("the copy of %s is %q, want %q", name, copied[name], content)
+		}
+	}
+	for name := range copied {
+		if _, isWorld := worlds[name]; !isWorld && name != "world/DIM1" && !strings.HasPrefix(name, serverspec.InternalFileMarker) {
+			t.Errorf("the copy has %s", name)
+		}
+	}
+	c.edit(variables{"VERSION": "26.3"}).mustStart().expectCopies("converted")
+	imported.Expect(t, c.path("replaced-worlds/2027-01-01-000000"))
+}
+
+func TestCopyIsReplacedOnlyAfterAGameHasBeenReady(t *testing.T) {
+	c := newClaim(t, paper).edit(variables{"VERSION": "26.1"}).mustStart()
+	c.mustStart().expectCopies("first terrain").convert("26.1", "half converted")
+	c.edit(variables{"VERSION": "26.2"}).mustStart().expectCopies("first terrain").play("26.2", "played")
+	c.mustStart().expectCopies("first terrain")
+	c.edit(variables{"VERSION": "26.3"}).mustStart().expectCopies("played").convert("26.3", "perhaps played")
+
+	// A recreated group does not know whether 26.3 has been Ready.
+	c.Spec.Safeguard.LastReady, c.Spec.Safeguard.WatchedSince = 0, c.Spec.Safeguard.Serial+1
+	c.edit(variables{"TYPE": "PURPUR"}).mustStart().expectCopies("played, perhaps played").play("26.3", "last")
+	c.edit(variables{"TYPE": "PAPER"}).mustStart().expectCopies("last")
+}
+
+func TestCopyThatTheOwnerHasRenamedStays(t *testing.T) {
+	c := newClaim(t, paper).edit(variables{"VERSION": "26.1"}).mustStart().play("26.1", "second")
+	must(t, os.Rename(c.path(serverspec.CopyDir), c.path("replaced-worlds/season-1")))
+	c.edit(variables{"VERSION": "26.3"}).mustStart().expectCopies("second")
+	if got := read(t, c.path("replaced-worlds/season-1/"+region)); got != "first terrain" {
+		t.Errorf("the renamed copy holds %q", got)
+	}
+}
+
+func TestInterruptedCopyDoesNotCount(t *testing.T) {
+	c := newClaim(t, paper).edit(variables{"VERSION": "26.1"}).mustStart().play("26.1", "second").edit(variables{"VERSION": "26.3"})
+	stopped, cancel := context.WithCancel(t.Context())
+	cancel()
+	if prepare.Run(stopped, c.Config) == nil {
+		t.Fatal("the game may start after an interrupted copy")
+	}
+	// A killed container leaves its draft behind.
+	filetree.Tree{".spawnery-import/copy/" + region: "sec"}.Write(t, c.expectCopies("first terrain").Spec.DataDir)
+	must(t, fileserver.Settle(t.Context(), c.Spec.DataDir))
+	c.mustStart().expectCopies("second")
+}
+
+func TestBackupReplacesTheCopyOnlyForAChangeThatTheManagerHasSeen(t *testing.T) {
+	for name, test := range map[string]struct {
+		age    time.Duration
+		change func(*claim)
+		want   string
+	}{
+		"a new version":       {time.Minute, func(c *claim) { c.edit(variables{"VERSION": "26.3"}) }, ""},
+		"last night's backup": {9 * time.Hour, func(c *claim) { c.edit(variables{"VERSION": "26.3"}) }, "first terrain"},
+		"a removed jar":       {time.Minute, func(c *claim) { must(t, os.Remove(c.path("mods/create.jar"))) }, "first terrain"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newClaim(t, paper)
+			filetree.Tree{"mods/create.jar": "jar"}.Write(t, c.Spec.DataDir)
+			c.mustStart().Spec.Safeguard.BackedUpAt = time.Now().Add(-test.age)
+			test.change(c)
+			c.mustStart().expectCopies(test.want)
+		})
+	}
+}
+
+func TestChangeWithoutRoomIsHeldUntilThereIsRoomOrAConfirmation(t *testing.T) {
+	terrain := strings.Repeat("x", 4*mebibyte)
+	c := newClaim(t, paper).play("1.21.4", terrain)
+	// The copy would fit, but not beside the reserve.
+	c.limitDisk(8*mebibyte + 200<<10)
+	c.mustStart().edit(variables{"VERSION": "26.1"})
+	hold := c.expectHold(serverspec.HoldNoRoomForCopy)
+	if hold.Subject != "the change from Minecraft 1.21.4 to 26.1" || hold.Missing == "" {
+		t.Errorf("the hold is %+v, want the change and the missing room", hold)
+	}
+	c.limitDisk(9 * mebibyte)
+	c.mustStart().expectCopies(terrain).play("26.1", "y"+terrain)
+	c.edit(variables{"VERSION": "26.2"}).mustStart().expectCopies("y"+terrain).play("26.2", terrain+terrain[:mebibyte/2])
+
+	c.edit(variables{"VERSION": "26.3"})
+	c.Spec.Safeguard.Confirmed = []string{hold.Confirmation}
+	c.Spec.Safeguard.Confirmed = []string{c.expectHold(serverspec.HoldNoRoomForCopy).Confirmation}
+	c.expectCopies("y" + terrain).mustStart().expectCopies("y" + terrain)
+}
+
+func TestAGameDoesNotStartOnADiskThatCannotTakeASave(t *testing.T) {
+	for name, free := range map[string]volume.Amount{"space": {Bytes: 96 << 10, Files: 4000}, "inodes": {Bytes: 8 * mebibyte, Files: 10}} {
+		t.Run(name, func(t *testing.T) {
+			c := newClaim(t, paper)
+			c.Measure = func(string) volume.Space {
+				return volume.Space{Size: volume.Amount{Bytes: 16 * mebibyte, Files: 4096}, Free: free}
+			}
+			_ = c.expectHold(serverspec.HoldDiskFull)
+		})
+	}
+}
+
+// roomyClock frees the disk whenever the container waits.
+type roomyClock struct {
+	clock.RealClock
+
+	size *int64
+}
+
+func (c roomyClock) NewTimer(time.Duration) clock.Timer {
+	*c.size *= 2
+	return c.RealClock.NewTimer(0)
+}
+
+func (c roomyClock) After(d time.Duration) <-chan time.Time { return c.NewTimer(d).C() }
+
+func TestHoldIsReportedOnceAndThenEndsByItself(t *testing.T) {
+	c, free := newClaim(t, paper), int64(1<<10)
+	c.Measure = func(string) volume.Space {
+		return volume.Space{Size: volume.Amount{Bytes: 16 * mebibyte}, Free: volume.Amount{Bytes: free}}
+	}
+	timer := roomyClock{size: &free}
+	code, message := prepare.TerminationOf(prepare.RunOrWait(t.Context(), c.Config, timer))
+	if hold, _ := serverspec.ParseHold(message); code != serverspec.ExitHeld || hold.Cause != serverspec.HoldDiskFull || free != 1<<10 {
+		t.Fatalf("the first run ends with %d and %q, want the hold at once", code, message)
+	}
+	must(t, prepare.RunOrWait(t.Context(), c.Config, timer))
+}
+
+func TestOtherUUIDsAreHeldAfterTheGroupOrItsNetworkWasRecreated(t *testing.T) {
+	for name, change := range map[string]func(*serverspec.Spec){
+		"offline mode":  func(spec *serverspec.Spec) { spec.OnlineMode = false },
+		"no forwarding": func(spec *serverspec.Spec) { spec.Forwarding = serverspec.ForwardingNone },
+	} {
+		t.Run(name, func(t *testing.T) {
+			guarded, recreated := newClaim(t, paper), newClaim(t, paper)
+			change(&guarded.Spec)
+			guarded.mustStart()
+
+			recreated.Spec.Safeguard.Guardians, recreated.Spec.Forwarding = "second", serverspec.ForwardingGame
+			recreated.mustStart().Spec.Safeguard.Guardians = "third"
+			change(&recreated.Spec)
+			recreated.Spec.Safeguard.Confirmed = []string{recreated.expectHold(serverspec.HoldOtherUUIDs).Confirmation}
+			recreated.mustStart()
+		})
+	}
+}
+
+func TestWorldInAnotherFolderIsGuardedToo(t *testing.T) {
+	for name, move := range map[string]func(*claim){
+		"an argument":          func(c *claim) { c.Spec.WorldDir = "./worlds/" },
+		"an absolute argument": func(c *claim) { c.Spec.WorldDir = c.path("worlds") },
+		"bukkit.yml": func(c *claim) {
+			filetree.Tree{"bukkit.yml": "settings:\r\n  world-container: 'worlds' # for Multiverse\r\n"}.Write(t, c.Spec.DataDir)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newClaim(t, variables{"TYPE": "PAPER"})
+			must(t, os.RemoveAll(c.path("world")))
+			filetree.Tree{"worlds/world/level.dat": filetree.Level("26.1")}.Write(t, c.Spec.DataDir)
+			move(c)
+			c.mustStart().expectInstalled("VERSION", "26.1")
+			if err := c.edit(variables{"VERSION": "1.21.4"}).start(); err == nil {
+				t.Error("1.21.4 may open a world of 26.1")
+			}
+		})
+	}
+}
+
+func TestSidecarsMountInTheWorldHoldsNoUpgrade(t *testing.T) {
+	c := newClaim(t, paper).edit(variables{"VERSION": "26.3"})
+	c.Spec.MountPoints = []string{"world"}
+	_ = c.expectHold(serverspec.HoldMountInWorld)
+	c.Spec.SidecarPoints = c.Spec.MountPoints
+	c.mustStart()
+}

@@ -1,0 +1,203 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package worldcopy keeps a copy of a claim's worlds from before a change that cannot be undone.
+package worldcopy
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spawnery/spawnery-operator/internal/files"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+	"github.com/spawnery/spawnery-operator/internal/volume"
+)
+
+const (
+	// RecordFile holds the Record of a folder in datadir.ReplacedDir.
+	RecordFile     = serverspec.InternalFileMarker + "copy"
+	maxRecordBytes = 1 << 20
+
+	// An unfinished copy and a half removed one are in datadir.ImportDir, which the next start removes.
+	draftDir = datadir.ImportDir + "/copy"
+	trashDir = datadir.ImportDir + "/trash"
+
+	// WorldDepth is how far below the data directory worlds are looked for. It reaches plugins/NAME/WORLD,
+	// and spares the millions of tiles of a web map.
+	WorldDepth = 3
+)
+
+// Record describes a folder that holds all worlds of a data directory, each at its own path.
+type Record struct {
+	// Folder is the path of that folder.
+	Folder string `json:"-"`
+	// Paths are the worlds' folders, as files.Escape returns them.
+	Paths []string `json:"paths"`
+	// Serial is the serverspec.Safeguard.Serial of the pod that made the copy.
+	Serial int64 `json:"serial,omitempty"`
+	// Version is the version of Minecraft that had saved the main world, or empty.
+	Version string `json:"version,omitempty"`
+	// Mark changes when the owner replaces or edits the main world, and Fingerprint with any write to it.
+	Mark        string `json:"mark,omitempty"`
+	Fingerprint int64  `json:"fingerprint,omitempty"`
+}
+
+// Read returns the record of a folder, and false if it has none. The game can write it, so its paths are checked.
+func Read(data fs.FS, folder string) (Record, bool) {
+	name := path.Join(folder, RecordFile)
+	if info, err := fs.Stat(data, name); err != nil || !info.Mode().IsRegular() || info.Size() > maxRecordBytes {
+		return Record{}, false
+	}
+	record := Record{Folder: folder}
+	content, err := fs.ReadFile(data, name)
+	if err != nil || json.Unmarshal(content, &record) != nil || slices.ContainsFunc(record.Paths, isNoWorld) {
+		return Record{}, false
+	}
+	return record, true
+}
+
+// Write stores the record as a file.
+func (r Record) Write(root *os.Root, name string) error {
+	content, err := json.Marshal(r)
+	return cmp.Or(err, root.WriteFile(name, content, 0o664))
+}
+
+// List returns the copies that starts have made, oldest first. One that the owner has renamed is not among them.
+func List(data fs.FS) []Record {
+	var records []Record
+	// Without the folder, there is no copy.
+	entries, _ := fs.ReadDir(data, datadir.ReplacedDir)
+	for _, entry := range entries {
+		folder := path.Join(datadir.ReplacedDir, entry.Name())
+		if record, found := Read(data, folder); found && (folder == serverspec.CopyDir || folder == earlierName(record.Serial)) {
+			records = append(records, record)
+		}
+	}
+	slices.SortFunc(records, func(a, b Record) int { return cmp.Compare(a.Serial, b.Serial) })
+	return records
+}
+
+func earlierName(serial int64) string {
+	return serverspec.CopyDir + "-" + strconv.FormatInt(serial, 10)
+}
+
+// IsReserved reports whether a path holds worlds that no game opens.
+func IsReserved(name string) bool {
+	return datadir.Within(name, datadir.ReplacedDir) || datadir.Within(name, datadir.ImportDir)
+}
+
+func isNoWorld(name string) bool {
+	return !filepath.IsLocal(name) || name != path.Clean(name) || name == "." || IsReserved(name) || name == datadir.LostAndFound ||
+		strings.HasPrefix(name, serverspec.InternalFileMarker)
+}
+
+// Paths returns the folders of the main world and of all others that a game could open, with links resolved.
+// None is inside another.
+func Paths(dir *files.Dir, main string) []string {
+	data := dir.FS()
+	var paths []string
+	for _, world := range append(datadir.Find(data, ".", WorldDepth), datadir.Inspect(data, main)) {
+		if IsReserved(world.Folder) || !world.HasParts() || world.Folder == "." && main != "." {
+			continue
+		}
+		for _, folder := range foldersOf(data, world) {
+			paths = append(paths, dir.Resolve(folder))
+		}
+	}
+	slices.Sort(paths)
+	paths = slices.DeleteFunc(slices.Compact(paths), func(name string) bool { return isNoWorld(name) || !dir.Exists(name) })
+	all := slices.Clone(paths)
+	return slices.DeleteFunc(paths, func(name string) bool {
+		return slices.ContainsFunc(all, func(other string) bool { return other != name && datadir.Within(name, other) })
+	})
+}
+
+// foldersOf includes each dimension and its regions, because a link may lead them out of the world's folder.
+func foldersOf(data fs.FS, world datadir.World) []string {
+	folders := datadir.FoldersOf(data, world.Folder)
+	if world.Folder == "." {
+		entries, _ := fs.ReadDir(data, ".")
+		for _, entry := range entries {
+			folders = append(folders, entry.Name())
+		}
+	}
+	for _, dimension := range world.Dimensions {
+		folders = append(folders, dimension.Folder, dimension.RegionFolder())
+	}
+	return folders
+}
+
+// Job describes one copy. The caller holds the lock of the data directory.
+type Job struct {
+	Record Record
+	// Amend adds files to the complete copy, before it counts.
+	Amend func(copied *os.Root) error
+	// Progress receives the number of bytes that were just copied. Several goroutines call it.
+	Progress func(bytes int64)
+}
+
+// Make copies the worlds to serverspec.CopyDir. A copy that is there gets another name.
+func Make(ctx context.Context, dir *files.Dir, job Job) error {
+	err := job.fillDraft(ctx, dir)
+	if err == nil {
+		err = cmp.Or(volume.Sync(ctx, dir.Root.Name()), dir.Root.MkdirAll(datadir.ReplacedDir, 0o777))
+	}
+	if err == nil {
+		err = publish(ctx, dir, job.Record.Serial)
+	}
+	return errors.Join(err, dir.Root.RemoveAll(datadir.ImportDir))
+}
+
+func (j Job) fillDraft(ctx context.Context, dir *files.Dir) error {
+	if err := dir.Root.MkdirAll(draftDir, 0o777); err != nil {
+		return err
+	}
+	draft, err := dir.Root.OpenRoot(draftDir)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = draft.Close() }()
+	if err := copyTrees(ctx, dir.Root, draft, j); err != nil {
+		return err
+	}
+	record := j.Record
+	record.Paths = nil
+	for _, name := range j.Record.Paths {
+		record.Paths = append(record.Paths, files.Escape(name))
+	}
+	return cmp.Or(j.Amend(draft), record.Write(draft, RecordFile))
+}
+
+func publish(ctx context.Context, dir *files.Dir, serial int64) error {
+	if dir.Exists(serverspec.CopyDir) {
+		earlier, _ := Read(dir.FS(), serverspec.CopyDir)
+		name := earlierName(earlier.Serial)
+		for dir.Exists(name) {
+			name += "-" + strconv.FormatInt(serial, 10)
+		}
+		if err := dir.Root.Rename(serverspec.CopyDir, name); err != nil {
+			return err
+		}
+	}
+	if err := dir.Root.Rename(draftDir, serverspec.CopyDir); err != nil {
+		return err
+	}
+	return volume.Sync(ctx, dir.Root.Name())
+}
+
+// Remove deletes a copy. It first moves it, so that no part of it can pass for a whole copy.
+func Remove(dir *files.Dir, folder string) error {
+	if err := dir.Root.MkdirAll(datadir.ImportDir, 0o777); err != nil {
+		return err
+	}
+	return errors.Join(dir.Root.Rename(folder, trashDir), dir.Root.RemoveAll(datadir.ImportDir))
+}

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package lastrun
+
+import (
+	"encoding/json"
+	"io"
+	"io/fs"
+	"os"
+	"slices"
+
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/volume"
+)
+
+const maxNotesBytes = 1 << 20
+
+// Notes is the content of serverspec.NotesFile. It holds what the last start had, besides its software.
+type Notes struct {
+	// Restart, Guardians and Mods are those of serverspec.Safeguard. Restart is empty before the first start.
+	Restart   string          `json:"restart,omitempty"`
+	Guardians string          `json:"guardians,omitempty"`
+	Mods      serverspec.Mods `json:"mods,omitempty"`
+	// SpecMods is the digest of the part of Mods that the manager can see.
+	SpecMods string `json:"specMods,omitempty"`
+	// UUIDs is the result of serverspec.Spec.UUIDs.
+	UUIDs string `json:"uuids,omitempty"`
+	// Jars are the mods that the next start expects. If one is missing, the owner has removed it.
+	Jars []string `json:"jars,omitempty"`
+}
+
+// ReadNotes returns the zero value if the file is missing or damaged.
+func ReadNotes(data fs.FS) Notes {
+	file, _ := openRegular(data, serverspec.NotesFile)
+	if file == nil {
+		return Notes{}
+	}
+	defer func() { _ = file.Close() }()
+	var notes Notes
+	if json.NewDecoder(io.LimitReader(file, maxNotesBytes)).Decode(&notes) != nil {
+		return Notes{}
+	}
+	return notes
+}
+
+// Store replaces the notes of a data directory. After a failure, the old ones remain.
+func (n Notes) Store(data *os.Root) error {
+	content, err := json.Marshal(n)
+	if err != nil {
+		return err
+	}
+	return volume.Replace(data, serverspec.NotesFile, content)
+}
+
+// MissingJars returns those of Jars that do not exist.
+func (n Notes) MissingJars(data fs.FS) []string {
+	return slices.DeleteFunc(slices.Clone(n.Jars), func(jar string) bool {
+		_, err := fs.Stat(data, jar)
+		return err == nil
+	})
+}
