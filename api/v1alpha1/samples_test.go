@@ -37,8 +37,8 @@ func testSamples(t *testing.T, env *testenv.Env) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// lobby.yaml is an input for the simulator and is not part of the kustomization.
-	want := append(slices.Clone(kustomization.Resources), "lobby.yaml", "kustomization.yaml")
+	// The kustomization lacks the namespace, and lobby.yaml, which is an input for the simulator.
+	want := slices.Concat([]string{"namespace.yaml"}, kustomization.Resources, []string{"lobby.yaml", "kustomization.yaml"})
 	if len(files) != len(want) {
 		t.Errorf("samples are %v, want %v", files, want)
 	}

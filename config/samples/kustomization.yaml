@@ -1,5 +1,5 @@
+# The namespace is left out, because deleting it would delete the worlds' claims.
 resources:
-- namespace.yaml
 - network.yaml
 - proxygroup.yaml
 - servergroup_hub.yaml

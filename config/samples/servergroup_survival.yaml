@@ -22,7 +22,6 @@ spec:
     size: 10Gi
   drain:
     timeoutSeconds: 120
-  terminationGracePeriodSeconds: 180
   resources:
     requests:
       cpu: "1"

@@ -39,9 +39,7 @@ spec:
     keepDaily: 14
     keepWeekly: 8
     keepMonthly: 12
-    beforeImageChange: true
     exclude: [/logs]
-  terminationGracePeriodSeconds: 180
   resources:
     requests:
       cpu: "1"

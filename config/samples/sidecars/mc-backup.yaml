@@ -41,7 +41,6 @@ spec:
   replicas: 1
   storage:
     size: 10Gi
-  terminationGracePeriodSeconds: 180
   resources:
     requests:
       cpu: "1"

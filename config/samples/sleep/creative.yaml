@@ -28,7 +28,6 @@ spec:
   drain:
     timeoutSeconds: 120
     returnSeconds: 600 # After a restart, the players are moved back.
-  terminationGracePeriodSeconds: 180
   resources:
     requests:
       cpu: "1"

@@ -2,6 +2,7 @@
 # It uses locally loaded images, offline mode and small groups. The end-to-end
 # tests change only the double's image. The demo patches it in the parent directory.
 resources:
+- namespace.yaml
 - ../../../config/samples
 - servergroup_npm.yaml
 labels:

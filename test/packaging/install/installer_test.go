@@ -41,6 +41,7 @@ var _ = Describe("install.yaml", func() {
 		Expect(c.kubectl("apply", "-f", installer(dist))).NotTo(ContainSubstring("Warning"))
 		expectImage(c.deployment(systemNamespace), image)
 		c.kubectl("wait", "--for=condition=Established", "crd", "--all")
+		c.kubectl("apply", "-f", "config/samples/namespace.yaml")
 		c.kubectl("apply", "-k", "config/samples")
 
 		next := installer(build("installer", "IMG="+repository+"@"+digest))

@@ -63,6 +63,7 @@ var _ = Describe("A machine without Go", func() {
 		Expect(machine.make("deploy", "KUBECONFIG="+c.kubeconfig, "IMG="+image)).NotTo(ContainSubstring("not found"))
 		expectImage(c.deployment(systemNamespace), image)
 		c.kubectl("wait", "--for=condition=Established", "crd", "--all")
+		c.kubectl("apply", "-f", "config/samples/namespace.yaml")
 		c.kubectl("apply", "-k", "config/samples")
 
 		remove("uninstall")
