@@ -158,16 +158,17 @@ test-env: test-tools kube-api-programs ## Run the integration tests against a re
 test-edits: test-tools kube-api-programs ## Edit and undo every spec field, and compare the network. make test-env runs a sample.
 	@hack/run-tests.sh edits
 
-# The numbers of fault, owner and crash trials of `make test-worlds`, and their seed. With 0, fault trials
+# The numbers of fault, owner, careless and crash trials of `make test-worlds`, and their seed. With 0, fault trials
 # get a random seed, and the others a fixed one.
 TRIALS ?= 50
 OWNERS ?= 12
+CARELESS ?= 6
 CRASHES ?= 7
 SEED ?= 0
 
 .PHONY: test-worlds
-test-worlds: test-tools kube-api-programs ## Run random trials that must not lose a world (TRIALS=50, OWNERS=12, CRASHES=7, SEED=…, REAL_RESTIC=1).
-	@TRIALS=$(TRIALS) OWNERS=$(OWNERS) CRASHES=$(CRASHES) REAL_RESTIC=$(REAL_RESTIC) SEED=$(SEED) hack/run-tests.sh worlds
+test-worlds: test-tools kube-api-programs ## Run random trials that must not lose a world (TRIALS=50, OWNERS=12, CARELESS=6, CRASHES=7, SEED=…, REAL_RESTIC=1).
+	@TRIALS=$(TRIALS) OWNERS=$(OWNERS) CARELESS=$(CARELESS) CRASHES=$(CRASHES) REAL_RESTIC=$(REAL_RESTIC) SEED=$(SEED) hack/run-tests.sh worlds
 
 # The number of trials of `make test-retention`. make test-restic includes the first two.
 REPOSITORIES ?= 40

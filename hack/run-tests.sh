@@ -134,11 +134,11 @@ retention)
 	packages=(./internal/backup/runner -run '^TestRetentionTrials$' -trials "${REPOSITORIES:-40}" -seed "${SEED:-0}")
 	;;
 worlds)
-	# Two seconds of two loaded cores for a fault trial, four for an owner or crash trial, and time to build.
-	timeout=$((20 + ${TRIALS:-50} / 15 + (${OWNERS:-12} + ${CRASHES:-7}) / 7))m
+	# Two seconds of two loaded cores for a fault trial, four for an owner or crash trial, seven for a careless owner, and time to build.
+	timeout=$((20 + ${TRIALS:-50} / 15 + (${OWNERS:-12} + ${CRASHES:-7}) / 7 + ${CARELESS:-6} / 4))m
 	flags+=(-timeout "$timeout" -count=1)
 	format=testname
-	packages+=(-trials "${TRIALS:-50}" -owners "${OWNERS:-12}" -crashes "${CRASHES:-7}" -seed "${SEED:-0}" -ginkgo.timeout "$timeout")
+	packages+=(-trials "${TRIALS:-50}" -owners "${OWNERS:-12}" -careless "${CARELESS:-6}" -crashes "${CRASHES:-7}" -seed "${SEED:-0}" -ginkgo.timeout "$timeout")
 	if [[ ${REAL_RESTIC:-} ]]; then
 		use_newest_restic
 		packages+=(-real-restic -patience 5m)

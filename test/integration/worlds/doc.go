@@ -46,6 +46,18 @@
 //   - a suggested command deletes the claim of a wanted world, and the text has no warning;
 //   - a world cannot start, and no condition names it.
 //
+// # Careless owners
+//
+// A careless owner sets no optional field, except for a repository with every second seed, and reads no warning.
+// carelessSteps lists what they do, and -steps takes some by name. The prepare container, the file server
+// and the script that itzg's image loads are real too, and so is the eviction API. The game is a model that
+// converts older worlds, drops the blocks of missing mods, and tears its world if it is killed while it
+// writes. Its agent is a fake, so the agent's own tests cover the stop hook and the measurement of the disk.
+//
+// The rules of a fault trial apply. After each step, a trial also fails unless:
+//   - the world runs with the last change of its players, in the version that the owner has chosen;
+//   - a documented command gives the world from before the last irreversible step.
+//
 // # Crash trials
 //
 // In a crash trial, games stop, crash, freeze and fail to download, among bad builds, undos, other edits,

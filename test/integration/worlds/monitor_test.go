@@ -266,6 +266,26 @@ func (m *monitor) checkFinalClaims(now time.Time, existing []corev1.PersistentVo
 	}
 }
 
+// gracePeriod returns nil until a pod is deleted.
+func (m *monitor) gracePeriod(uid types.UID) *int64 {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if pod := m.pods[uid]; pod != nil {
+		return pod.DeletionGracePeriodSeconds
+	}
+	return new(int64(0))
+}
+
+// claimBytes returns the size that a claim requests, or 1 if it has not been seen yet.
+func (m *monitor) claimBytes(name string) int64 {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if claim := m.claims[name]; claim != nil {
+		return requestedSize(claim).Value()
+	}
+	return 1
+}
+
 // watchFailed records a violation, because a trial with missed events proves nothing.
 func (m *monitor) watchFailed(now time.Time) {
 	m.mu.Lock()

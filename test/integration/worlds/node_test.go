@@ -81,6 +81,10 @@ func sleep(ctx context.Context, d time.Duration) {
 // handlePod starts an added pod and stops a deleted pod, like a kubelet.
 func (n *fakeNode) handlePod(ctx context.Context, eventType watch.EventType, pod *corev1.Pod) {
 	switch {
+	case n.careless != nil && pod.Labels[naming.LabelRole] == string(naming.RoleServer):
+		if eventType == watch.Added {
+			n.goroutines.Go(func() { n.careless.runPod(ctx, pod) })
+		}
 	case eventType == watch.Deleted:
 		n.stopAgent(pod.UID)
 	case pod.DeletionTimestamp != nil:
@@ -100,7 +104,7 @@ func (n *fakeNode) handlePod(ctx context.Context, eventType watch.EventType, pod
 func (n *fakeNode) startPod(ctx context.Context, pod *corev1.Pod) {
 	n.randomSleep(ctx, 60*time.Millisecond)
 	pods := n.kube.CoreV1().Pods(pod.Namespace)
-	if kubelet.Bind(ctx, n.userClient, pod, nodeName) != nil {
+	if kubelet.Bind(ctx, n.userClient, pod, n.nodeName()) != nil {
 		return
 	}
 	for ctx.Err() == nil {

@@ -106,21 +106,30 @@ func (t *trial) runOwner(background *sync.WaitGroup) {
 	background.Go(func() { _ = objects.Start(t.ctx) })
 	objects.WaitForCacheSync(t.ctx)
 	o.cached = objects
-	o.openGroup()
-	names := make([]string, stepsPerOwner)
-	if *fixedSteps != "" {
-		names = strings.Split(*fixedSteps, ",")
+	if *realRestic {
+		o.Expect(os.CopyFS(o.storage.path(firstBucket), os.DirFS(o.tools.weakRepository))).To(Succeed())
 	}
-	for _, name := range names {
+	if t.careless != nil {
+		t.careless.owner = o
+		t.careless.run()
+		return
+	}
+	o.openGroup()
+	for _, name := range stepNames(stepsPerOwner) {
 		o.takeOneOf(slices.DeleteFunc(ownersSteps(), func(s ownerStep) bool { return name != "" && s.name != name }))
 	}
 }
 
+// stepNames returns the steps of -steps, or else an empty name for each random step.
+func stepNames(count int) []string {
+	if *fixedSteps != "" {
+		return strings.Split(*fixedSteps, ",")
+	}
+	return make([]string, count)
+}
+
 // openGroup creates a group with one world. Most owners then test their backups.
 func (o *owner) openGroup() {
-	if *realRestic {
-		o.Expect(os.CopyFS(o.storage.path(firstBucket), os.DirFS(o.tools.weakRepository))).To(Succeed())
-	}
 	o.install()
 	createNetwork(o.trial)
 	o.createSecret(firstBucket)

@@ -28,13 +28,14 @@ import (
 )
 
 var (
-	trialCount = flag.Int("trials", 10, "number of fault trials")
-	ownerCount = flag.Int("owners", 4, "number of owner trials")
-	crashCount = flag.Int("crashes", 7, "number of crash trials")
-	fixedSteps = flag.String("steps", "", "names of the steps that each owner takes instead of random ones, separated by commas")
-	realRestic = flag.Bool("real-restic", false, "run the restic in the PATH instead of its model")
-	patience   = flag.Duration("patience", timeout, "how long an owner waits for a state before the trial fails")
-	firstSeed  = flag.Uint64("seed", 0, "seed of the first trial; each further trial adds 1; 0 picks a random seed")
+	trialCount    = flag.Int("trials", 10, "number of fault trials")
+	ownerCount    = flag.Int("owners", 4, "number of owner trials")
+	carelessCount = flag.Int("careless", 2, "number of trials with a careless owner")
+	crashCount    = flag.Int("crashes", 7, "number of crash trials")
+	fixedSteps    = flag.String("steps", "", "names of the steps that each owner takes instead of random ones, separated by commas")
+	realRestic    = flag.Bool("real-restic", false, "run the restic in the PATH instead of its model")
+	patience      = flag.Duration("patience", timeout, "how long an owner waits for a state before the trial fails")
+	firstSeed     = flag.Uint64("seed", 0, "seed of the first trial; each further trial adds 1; 0 picks a random seed")
 )
 
 // The names of the StorageClasses. Only expandableClass allows volume expansion.
@@ -78,7 +79,7 @@ var _ = BeforeSuite(func(ctx SpecContext) {
 	ctrl.SetLogger(logr.Discard())
 	crdDir := testenv.Path(GinkgoTB(), "config/crd/bases")
 	env := testenv.StartAuditing(GinkgoTB(), auditPolicy, crdDir)
-	env.StartControllers(GinkgoTB(), "garbage-collector-controller", "namespace-controller")
+	env.StartControllers(GinkgoTB(), "garbage-collector-controller", "namespace-controller", "disruption-controller")
 	testCluster = newCluster(env)
 	testCluster.tools = installTools(GinkgoTB(), env)
 

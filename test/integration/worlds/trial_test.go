@@ -67,6 +67,8 @@ type trial struct {
 	logs    logBuffer
 	// storage is nil in a fault trial, whose volumes have no content.
 	storage *storage
+	// careless is nil except in the trial of a careless owner.
+	careless *carelessOwner
 	// games is nil except in a crash trial.
 	games *games
 	// manager is nil while no manager is running.

@@ -40,13 +40,16 @@ const (
 )
 
 // Ginkgo runs specs one after another, which would be too slow. The trials therefore run in the
-// background, and each trial's spec only waits for its result. Use -seed, -trials, -owners and -crashes to choose
+// background, and each trial's spec only waits for its result. Use -seed, -trials, -owners, -careless and -crashes to choose
 // which trials run. A Ginkgo filter only chooses which results are checked.
 var _ = Describe("The operator", Ordered, ContinueOnFailure, Label("worlds"), func() {
 	seed := cmp.Or(*firstSeed, rand.Uint64N(1e9)+1)
 	var trials []*trial
 	for i := range *ownerCount {
 		trials = append(trials, newOwnerTrial(cmp.Or(*firstSeed, firstOwnerSeed)+uint64(i)))
+	}
+	for i := range *carelessCount {
+		trials = append(trials, newCarelessTrial(cmp.Or(*firstSeed, firstOwnerSeed)+uint64(i)))
 	}
 	for i := range *crashCount {
 		trials = append(trials, newCrashTrial(cmp.Or(*firstSeed, firstOwnerSeed)+uint64(i)))
@@ -79,12 +82,16 @@ var _ = Describe("The operator", Ordered, ContinueOnFailure, Label("worlds"), fu
 		if t.deletesCRDs {
 			text, label = fmt.Sprintf("loses no world when the CRDs are deleted, with seed %d", t.seed), Label("trial", "crds")
 		}
-		counts := "TRIALS=1 OWNERS=0 CRASHES=0"
+		counts := "TRIALS=1 OWNERS=0 CARELESS=0 CRASHES=0"
 		if t.hasOwner() {
-			text, label, counts = fmt.Sprintf("keeps its promises to an owner with seed %d", t.seed), Label("trial", "owner"), "TRIALS=0 OWNERS=1 CRASHES=0"
+			text, label, counts = fmt.Sprintf("keeps its promises to an owner with seed %d", t.seed), Label("trial", "owner"), "TRIALS=0 OWNERS=1 CARELESS=0 CRASHES=0"
+		}
+		if t.careless != nil {
+			text, label = fmt.Sprintf("loses no world of a careless owner with seed %d", t.seed), Label("trial", "careless")
+			counts = "TRIALS=0 OWNERS=0 CARELESS=1 CRASHES=0"
 		}
 		if t.games != nil {
-			text, label, counts = fmt.Sprintf("brings crashed worlds back with seed %d", t.seed), Label("trial", "crash"), "TRIALS=0 OWNERS=0 CRASHES=1"
+			text, label, counts = fmt.Sprintf("brings crashed worlds back with seed %d", t.seed), Label("trial", "crash"), "TRIALS=0 OWNERS=0 CARELESS=0 CRASHES=1"
 		}
 		It(text, label, func() {
 			<-t.done
@@ -114,6 +121,15 @@ var _ = Describe("The operator", Ordered, ContinueOnFailure, Label("worlds"), fu
 			}
 			for _, name := range ownerCounters {
 				Expect(testCluster.counters.get(name)).To(BeNumerically(">", 0), "number of %s", name)
+			}
+		})
+
+		It("is exposed to each step of the careless owners", func() {
+			if *carelessCount < ownersForFullCoverage {
+				Skip(fmt.Sprintf("this check needs at least %d careless owners", ownersForFullCoverage))
+			}
+			for _, step := range carelessSteps() {
+				Expect(testCluster.counters.get(carelessCounter(step))).To(BeNumerically(">", 0), "number of %s steps", step.name)
 			}
 		})
 

@@ -1,0 +1,255 @@
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build worlds
+
+package worlds
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+)
+
+const (
+	// slowSave outlasts every grace period and timeout but the one of 15 minutes. slowUpgrade outlasts that one too.
+	slowSave    = 3 * time.Minute
+	slowUpgrade = 18 * time.Minute
+	// manyBackups is more than a group keeps by default.
+	manyBackups = 9
+)
+
+type carelessStep struct {
+	name            string
+	do              func(*carelessOwner)
+	needsRepository bool
+}
+
+func carelessSteps() []carelessStep {
+	return []carelessStep{
+		{name: "raise-version", do: (*carelessOwner).raiseVersion},
+		{name: "unset-version", do: (*carelessOwner).unsetVersion},
+		{name: "remove-mod", do: (*carelessOwner).removeMod},
+		{name: "slow-save", do: (*carelessOwner).restartDuringSlowSave},
+		{name: "drain-upgrade", do: (*carelessOwner).drainDuringUpgrade},
+		{name: "fill-disk", do: (*carelessOwner).fillDisk},
+		{name: "many-backups", do: (*carelessOwner).backUpOften, needsRepository: true},
+		{name: "restore", do: (*carelessOwner).goBack},
+		{name: "reapply", do: (*carelessOwner).reapply},
+		{name: "no-world", do: (*carelessOwner).runWithoutWorld},
+	}
+}
+
+func carelessCounter(step carelessStep) counter { return counter("careless " + step.name) }
+
+func (c *carelessOwner) raiseVersion() {
+	c.version = releases[slices.Index(releases, c.version)+1]
+	c.replaceGame(func() { c.set("VERSION", c.version) })
+}
+
+func (c *carelessOwner) restart() {
+	c.replaceGame(func() {
+		_, err := c.plugin("restart", worldName)
+		c.Expect(err).NotTo(HaveOccurred())
+	})
+}
+
+func (c *carelessOwner) unsetVersion() {
+	if c.variable("VERSION") != "" {
+		c.replaceGame(func() { c.set("VERSION", "") })
+		c.checkWorld()
+	}
+	c.restart()
+}
+
+// removeMod edits the list in the spec, or deletes a jar. If the command refuses, the owner adds the flag that it names.
+func (c *carelessOwner) removeMod() {
+	if _, rest, found := strings.Cut(c.variable("MODS"), ","); found {
+		c.replaceGame(func() { c.set("MODS", rest) })
+		return
+	}
+	if len(datadir.Jars(os.DirFS(c.game.Load().dataDir))) == 0 {
+		c.replaceGame(func() { c.mustFiles("put", worldName, path.Join(c.dir, "a.jar"), "mods/", "--restart") })
+		c.checkWorld()
+	}
+	jar := path.Join("mods", path.Base(datadir.Jars(os.DirFS(c.game.Load().dataDir))[0]))
+	if _, err := c.files("rm", worldName, jar); err == nil {
+		c.restart()
+		return
+	}
+	c.replaceGame(func() { c.mustFiles("rm", worldName, jar, "--restart") })
+}
+
+func (c *carelessOwner) restartDuringSlowSave() {
+	c.play(c.game.Load())
+	c.saveTime.Store(int64(slowSave))
+	defer c.saveTime.Store(0)
+	c.restart()
+}
+
+// drainDuringUpgrade cordons the node and evicts the pod until that succeeds, as kubectl drain does.
+func (c *carelessOwner) drainDuringUpgrade() {
+	c.upgradeTime.Store(int64(slowUpgrade))
+	c.raiseVersion()
+	game := c.game.Load()
+	c.awaitNode("the upgrade is not reported", func(_ *v1alpha1.ServerGroup, reader client.Reader) error {
+		var server v1alpha1.Server
+		if err := reader.Get(c.ctx, c.user.key(worldName), &server); err != nil || game.is(&game.ready) {
+			return err
+		}
+		if !strings.Contains(fmt.Sprint(server.Status.Conditions), v1alpha1.ReasonUpgradingWorld) {
+			return errors.New("the Server does not upgrade its world")
+		}
+		return nil
+	})
+	c.cordon(true)
+	eviction := &policyv1.Eviction{ObjectMeta: c.user.objectMeta(worldName)}
+	c.awaitNode("the drain does not end", func(*v1alpha1.ServerGroup, client.Reader) error {
+		if game.is(&game.hasEnded) {
+			return nil
+		}
+		err := c.kube.CoreV1().RESTClient().Post().Namespace(c.namespace).Resource("pods").Name(worldName).SubResource("eviction").
+			Body(eviction).MaxRetries(0).Do(c.ctx).Error()
+		return errors.Join(err, errors.New("the game still runs"))
+	})
+	c.cordon(false)
+}
+
+func (c *carelessOwner) cordon(on bool) {
+	c.cordoned.Store(on)
+	patch := client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"spec":{"unschedulable":%t}}`, on))
+	c.user.record(c.userClient.Patch(c.ctx, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: c.nodeName()}}, patch), "cordon the node: %t", on)
+}
+
+// fillDisk lets a log leave room for one more save. The owner then deletes it, or grows the claim.
+func (c *carelessOwner) fillDisk() {
+	const room = 64 << 10
+	game, log := c.game.Load(), c.newName("debug-")+".log"
+	c.play(game)
+	name := path.Join(game.dataDir, log)
+	c.Expect(errors.Join(os.WriteFile(name, nil, 0o600), os.Truncate(name, game.space(game.dataDir).Free.Bytes-room))).To(Succeed())
+	c.user.record(nil, "fill the disk")
+	game.agent.RequestReport()
+	c.awaitNode("the game keeps writing to a full disk", func(group *v1alpha1.ServerGroup, _ client.Reader) error {
+		if !game.is(&game.hasEnded) || !strings.Contains(describeConditions(group), v1alpha1.ReasonDiskFull) {
+			return errors.New("the world is not stopped for its disk")
+		}
+		return nil
+	})
+	c.Expect(c.game.Load()).To(BeIdenticalTo(game), "a game has started on the full disk")
+	c.replaceGame(func() {
+		if c.sometimes() {
+			c.mustFiles("rm", worldName, log)
+			return
+		}
+		c.manifest.Storage.Size.Add(resource.MustParse("64Mi"))
+		c.user.editGroup(func(g *v1alpha1.ServerGroup) { g.Spec.Storage.Size = c.manifest.Storage.Size }, "grow the claim")
+	})
+	// A backup would otherwise spend its time on the log.
+	c.Expect(os.RemoveAll(name)).To(Succeed())
+}
+
+func (c *carelessOwner) backUpOften() {
+	for range manyBackups {
+		_, err := c.plugin("backup", groupName)
+		c.Expect(err).NotTo(HaveOccurred())
+		c.checkWorld()
+	}
+}
+
+// goBack restores the newest backup, or goes back to the copy on the claim, as the manual says.
+func (c *carelessOwner) goBack() {
+	if c.hasRepository() {
+		_, err := c.plugin("backup", groupName)
+		c.Expect(err).NotTo(HaveOccurred())
+		wanted := c.latest
+		c.checkWorld()
+		c.latest = wanted
+		c.replaceGame(func() { c.Expect(c.restoreFor(nil, groupName)).To(Succeed()) })
+		return
+	}
+	if before := c.before.Load(); before == nil || before.Version == c.version {
+		c.raiseVersion()
+		c.checkWorld()
+	}
+	before := c.before.Swap(nil)
+	c.latest, c.version = before.Save, before.Version
+	c.replaceGame(func() {
+		c.set("VERSION", c.version)
+		c.mustFiles("import", worldName, "--undo", serverspec.CopyDir, "--restart")
+	})
+}
+
+// newerClaim matches the first way out of NewerWorldExists.
+var newerClaim = regexp.MustCompile(`To continue on ([a-z0-9-]+),`)
+
+// reapply deletes the group, and sometimes its Network. The owner reads a condition only if the world stays down.
+func (c *carelessOwner) reapply() {
+	if c.hasRepository() && c.sometimes() {
+		c.goBack()
+		c.checkWorld()
+	}
+	old := c.game.Load()
+	c.play(old)
+	objects := []client.Object{&v1alpha1.ServerGroup{ObjectMeta: c.user.objectMeta(groupName)}}
+	if c.sometimes() {
+		objects = append(objects, &v1alpha1.Network{ObjectMeta: c.user.objectMeta(networkName)})
+	}
+	for _, object := range objects {
+		c.user.delete(fmt.Sprintf("%T", object), object, metav1.DeletePropagationBackground)
+	}
+	for _, object := range append(objects, &corev1.Pod{ObjectMeta: c.user.objectMeta(worldName)}) {
+		c.eventually(func() error { return c.userClient.Get(c.ctx, client.ObjectKeyFromObject(object), object) }).Should(MatchError(apierrors.IsNotFound, "IsNotFound"))
+	}
+	// The API server's times are whole seconds.
+	sleep(c.ctx, time.Second)
+	createNetwork(c.trial)
+	c.createGroup(*c.manifest.DeepCopy())
+	c.awaitNode("the world does not come back", func(group *v1alpha1.ServerGroup, _ client.Reader) error {
+		if match := newerClaim.FindStringSubmatch(describeConditions(group)); match != nil && len(group.Spec.Storage.ExistingClaims) == 0 {
+			c.giveClaim(&world{}, match[1])
+		}
+		if c.game.Load() == old {
+			return errors.New("no game has started")
+		}
+		return nil
+	})
+}
+
+// runWithoutWorld gives the world an empty claim, and lets its game write somewhere else. The owner then undoes that.
+func (c *carelessOwner) runWithoutWorld() {
+	own, empty := claimOf(c.group(), 0), c.newName(importPrefix)
+	c.user.createImportedClaim(empty)
+	c.writesElsewhere.Store(true)
+	c.replaceGame(func() { c.giveClaim(&world{}, empty) })
+	c.awaitNode("a game without a world is no error", func(group *v1alpha1.ServerGroup, _ client.Reader) error {
+		if !strings.Contains(describeConditions(group), v1alpha1.ReasonWorldNotOnClaim) {
+			return errors.New("no condition reports the claim")
+		}
+		return nil
+	})
+	if c.hasRepository() {
+		_, err := c.plugin("backup", groupName)
+		c.Expect(err).To(HaveOccurred(), "a claim without a world counts as backed up")
+	}
+	c.writesElsewhere.Store(false)
+	c.replaceGame(func() { c.giveClaim(&world{}, own) })
+	c.deleteClaim(empty)
+}
