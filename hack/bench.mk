@@ -8,6 +8,14 @@ bench-restic: ## Compare a backup and a drill with plain restic (FILES='50000 50
 	@go build -tags grpcnotrace -ldflags '-s -w' -o $(BIN)/backupbench/ ./cmd/agent ./test/backupbench
 	@PATH="$(abspath $(BIN))/newest:$$PATH" $(BIN)/backupbench/backupbench -agent $(abspath $(BIN))/backupbench/agent $(or $(FILES),50000 500000)
 
+##@ The copy before an update
+
+.PHONY: bench-copy
+bench-copy: ## Compare the copy of a world with cp -a and sync (GIB='1 10'). It needs an idle machine and 21 GiB of disk.
+	@for size in $(or $(GIB),1 10); do echo "$$size GiB:"; \
+		go test ./internal/agent/prepare -run '^$$' -bench '^BenchmarkCopy$$' -benchtime $$((size > 1 ? 4 : 10))x -timeout 1h -world-gib $$size || exit; \
+	done
+
 ##@ The manager at scale
 
 # docs/development/benchmarks.md describes the variables. The results of another
