@@ -6,9 +6,10 @@ package datadir
 import (
 	"io/fs"
 	"path"
-	"regexp"
 	"slices"
 	"time"
+
+	"go.yaml.in/yaml/v3"
 
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
@@ -90,8 +91,17 @@ func worldOf(data fs.FS, dir string) string {
 	return folderOf(data, dir, gameconfig.LevelName(readSettings(data, path.Join(dir, PropertiesFile))))
 }
 
-// worldContainer finds a setting of bukkit.yml (docs.papermc.io, "bukkit.yml", as of 1.21.11).
-var worldContainer = regexp.MustCompile(`(?m)^\s+world-container:\s*['"]?([^'"#\r\n]*[^'"#\s])`)
+// worldContainer returns a setting of bukkit.yml (docs.papermc.io, "bukkit.yml", as of 1.21.11), or "".
+func worldContainer(data fs.FS, dir string) string {
+	var bukkit struct {
+		Settings struct {
+			WorldContainer string `yaml:"world-container"`
+		}
+	}
+	// A broken file counts as one without the setting.
+	_ = yaml.Unmarshal(readSettings(data, path.Join(dir, "bukkit.yml")), &bukkit)
+	return bukkit.Settings.WorldContainer
+}
 
 // folderOf returns the folder that a level-name stands for, if the game runs in dir.
 func folderOf(data fs.FS, dir, level string) string {
@@ -99,10 +109,10 @@ func folderOf(data fs.FS, dir, level string) string {
 		return path.Clean(level)
 	}
 	parent := string(readSettings(data, serverspec.WorldDirFile))
-	if match := worldContainer.FindSubmatch(readSettings(data, path.Join(dir, "bukkit.yml"))); parent == "" && match != nil {
+	if container := worldContainer(data, dir); parent == "" && container != "" {
 		// An earlier game may have left that file behind.
-		if _, err := fs.Stat(data, path.Join(dir, string(match[1]), level)); err == nil {
-			parent = string(match[1])
+		if _, err := fs.Stat(data, path.Join(dir, container, level)); err == nil {
+			parent = container
 		}
 	}
 	if path.IsAbs(parent) {
