@@ -18,7 +18,7 @@ func (s *server) checkMods(name string) error {
 	}
 	for _, jar := range datadir.Jars(s.dir.FS()) {
 		if datadir.Within(jar, name) {
-			return fmt.Errorf("%s was not removed, because a restart without the mod %s could erase its blocks and items. %s", name, jar, s.InUse)
+			return fmt.Errorf("%s was not removed, because a restart without %s could erase the blocks and items of that mod. %s", name, jar, s.InUse)
 		}
 	}
 	return nil

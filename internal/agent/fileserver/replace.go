@@ -125,7 +125,7 @@ func (s *server) undoImport(ctx context.Context, world string) error {
 // findReplaced returns the earlier version of a world. put keeps a world's whole path, and import only its name.
 func (s *server) findReplaced(world string) (string, error) {
 	if path.Dir(s.Replaced) != datadir.ReplacedDir || !s.dir.IsFolder(s.Replaced) {
-		return "", fmt.Errorf("%s is not a world that an import replaced, or that import has already been undone; set --undo to a folder that the "+
+		return "", fmt.Errorf("%s is not a world that an import or an update replaced, or it has already been brought back; set --undo to a folder that the "+
 			"files ls command shows in %s",
 			s.Replaced, datadir.ReplacedDir)
 	}

@@ -98,7 +98,7 @@ func TestRemovedModIsNotedForTheNextStart(t *testing.T) {
 			t.Errorf("a file that is no mod is not removed: %s", messages)
 		}
 		removal.Paths = []string{removed}
-		if messages := request(t, dir, removal); !strings.Contains(messages, "could erase its blocks and items. Add --restart.") {
+		if messages := request(t, dir, removal); !strings.Contains(messages, "could erase the blocks and items of that mod. Add --restart.") {
 			t.Errorf("%s is removed from a running game: %s", removed, messages)
 		}
 		removal.InUse = ""

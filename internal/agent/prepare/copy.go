@@ -78,6 +78,10 @@ func (d dataDir) copyBefore(ctx context.Context, s start) error {
 	if len(next.Paths) == 0 || !plan.needed {
 		return nil
 	}
+	if d.ranWithoutJars(s) {
+		// The new copy may already lack their blocks.
+		plan.replaceable = nil
+	}
 	job := copyJob{dataDir: d, dir: dir, start: s, change: change, record: next, replaceable: plan.replaceable}
 	err = job.run(ctx)
 	if _, held := errors.AsType[serverspec.Hold](err); err != nil && !held {

@@ -4,6 +4,7 @@ package prepare_test
 
 import (
 	"context"
+	"errors"
 	"os"
 	"strings"
 	"testing"
@@ -279,4 +280,17 @@ func TestSidecarsMountInTheWorldHoldsNoUpgrade(t *testing.T) {
 	_ = c.expectHold(serverspec.HoldMountInWorld)
 	c.Spec.SidecarPoints = c.Spec.MountPoints
 	c.mustStart()
+}
+
+func TestACopyThatComesTooLateReplacesNoOther(t *testing.T) {
+	for lockedAfter, want := range map[time.Duration]string{time.Hour: "first terrain, later terrain", -time.Hour: "later terrain"} {
+		c := newClaim(t, paper)
+		filetree.Tree{"mods/a.jar": "", "world/session.lock": ""}.Write(t, c.Spec.DataDir)
+		c.edit(variables{"VERSION": "1.21.8"}).mustStart().play("1.21.8", "terrain").mustStart().play("1.21.8", "later terrain")
+		locked := time.Now().Add(lockedAfter)
+		if err := errors.Join(os.Remove(c.path("mods/a.jar")), os.Chtimes(c.path("world/session.lock"), locked, locked)); err != nil {
+			t.Fatal(err)
+		}
+		c.mustStart().expectCopies(want)
+	}
 }

@@ -102,6 +102,17 @@ func (d dataDir) change(s start) string {
 	return change
 }
 
+// ranWithoutJars reports whether a game has opened the world since its mods were removed. That happens if a
+// plugin or a shell removes one, and the container then restarts within its pod.
+func (d dataDir) ranWithoutJars(s start) bool {
+	if len(s.removedJars) == 0 {
+		return false
+	}
+	lock, lockErr := d.root.Stat(path.Join(s.world, datadir.SessionLock))
+	mods, modsErr := d.root.Stat(path.Dir(s.removedJars[0]))
+	return lockErr == nil && modsErr == nil && lock.ModTime().After(mods.ModTime())
+}
+
 // isBackedUp reports whether the manager has seen an edit of the software, and has backed up the world for it.
 func (d dataDir) isBackedUp(s start) bool {
 	guard, old := d.spec.Safeguard, s.past.Software

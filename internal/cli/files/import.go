@@ -6,12 +6,14 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"path"
 
 	"github.com/spf13/cobra"
 
 	"github.com/spawnery/spawnery-operator/internal/cli/files/remote"
 	"github.com/spawnery/spawnery-operator/internal/cli/files/worldsource"
 	"github.com/spawnery/spawnery-operator/internal/files"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
@@ -143,6 +145,9 @@ func (in *invocation) sayReplaced(request files.Request, replaced string) {
 		which = "The world that it replaces"
 	}
 	in.say("%s is kept in %s.", which, replaced)
+	if path.Clean(request.Replaced) == serverspec.CopyDir {
+		in.say("That world needs the updated software, so update the group again before you go back to it.")
+	}
 	in.say("To go back: %s", in.hint(undo...))
 	in.say("To free its space: %s", in.hint("files", "rm", "-r", in.target.Name, replaced))
 }

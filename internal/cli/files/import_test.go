@@ -55,7 +55,7 @@ func TestPrintedCommandUndoesAnImportByRenaming(t *testing.T) {
 	record.Write(t, h.claim)
 	h.fails(undo+" --into arena", "no earlier version of arena")
 	redo := h.replaces(undo)
-	h.fails(undo, "already been undone")
+	h.fails(undo, "already been brought back")
 	h.expectInUse(old)
 	if after, err := os.Stat(h.claim + "/world/level.dat"); err != nil || !os.SameFile(before, after) {
 		t.Errorf("the old world was copied: %v", err)
@@ -96,7 +96,7 @@ func TestImportRefusesAnUnsuitableDestinationBeforeTheStop(t *testing.T) {
 		"end --into world":             "single dimension",
 		"end --into world/DIM1":        "the folder of one dimension",
 		"Arena --world Arena":          `--into "arena"`,
-		"--undo plugins":               "is not a world that an import replaced",
+		"--undo plugins":               "is not a world that an import or an update replaced",
 		"map --undo replaced-worlds/x": "unexpected argument",
 	} {
 		h.fails("import survival --restart "+arguments, want)

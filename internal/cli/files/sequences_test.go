@@ -267,7 +267,7 @@ func (s *sequence) undo() operation {
 	run := op.run
 	op.run = func(f *fault) error {
 		err := run(f)
-		if s.replaced[folder] == nil && strings.Contains(fmt.Sprint(err), "already been undone") {
+		if s.replaced[folder] == nil && strings.Contains(fmt.Sprint(err), "already been brought back") {
 			return nil
 		}
 		return err

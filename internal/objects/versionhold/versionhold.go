@@ -36,8 +36,7 @@ func Describe(server *v1alpha1.Server, change serverspec.VersionChange) string {
 			server.Name, change.From, change.To, annotate, v1alpha1.AnnotationConfirmVersion)
 	}
 	return fmt.Sprintf("the downgrade of %s to %s is held, because version %s has already saved the world, and an older version can corrupt the world. Set "+
-		"VERSION to %[3]s, or restore a backup from before the update: kubectl spawnery restore BACKUP -n %[4]s. An update without a backup "+
-		"has left a copy on the claim. To go back to it: kubectl spawnery files import %[1]s --undo %[8]s --restart -n %[4]s. To downgrade anyway, "+
-		"run: %[5]s %[6]s=%[7]s",
+		"VERSION to %[3]s, or go back to the world from before the update. Without backups, run: kubectl spawnery files import %[1]s --undo %[8]s "+
+		"--restart -n %[4]s. With backups, run: kubectl spawnery restore BACKUP -n %[4]s. To downgrade anyway, run: %[5]s %[6]s=%[7]s",
 		server.Name, change.To, change.From, server.Namespace, annotate, v1alpha1.AnnotationConfirmDowngrade, change, serverspec.CopyDir)
 }
