@@ -157,11 +157,11 @@ var _ = Describe("An existing claim", Label("server", "storage", "import"), func
 
 	DescribeTable("moves out of the group's volumes after the other ordinals have let go of it", func(before, after map[int32]string, order []string) {
 		f.createNetwork()
-		f.foreign.createClaim("shared", "survival")
-		f.foreign.createClaim("own", "survival")
 		group := newPersistentGroup(2)
 		shareClaim(group, "shared")
 		f.create(group)
+		f.foreign.createClaim("shared", "survival")
+		f.foreign.createClaim("own", "survival")
 		f.assignClaims("survival", before)
 		f.startServer("survival-0", 1)
 		f.startServer("survival-1", 1)

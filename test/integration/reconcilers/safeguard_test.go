@@ -207,6 +207,23 @@ var _ = Describe("A world whose owner sets no option", Label("servergroup", "per
 		Expect(get[v1alpha1.ServerGroup]("survival").Status.Conditions).NotTo(ContainElement(HaveField("Type", "WorldsIntact")))
 	})
 
+	It("waits for its owner's choice if an earlier group has left another claim", func() {
+		const left = "survival-0-restored-x7k2"
+		f.foreign.createClaim(left, "survival")
+		// The API server's times are whole seconds, and the claim must be older than the group.
+		time.Sleep(time.Until(get[corev1.PersistentVolumeClaim](left).CreationTimestamp.Add(time.Second)))
+		f.createPersistentGroup()
+		f.reconcileUntilStable(serverKind, world)
+		Expect(f.get.serverCondition(world, "Accepted")).To(And(HavePrefix("False NewerWorldExists"), ContainSubstring("{ordinal: 0, name: "+left+"}")))
+		Expect(f.get.pods(naming.RoleServer)).To(BeEmpty())
+
+		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) {
+			spec.Storage.ExistingClaims = []v1alpha1.ExistingClaim{{Ordinal: new(int32(0)), Name: left}}
+		})
+		f.reconcileUntilStable(serverKind, world)
+		Expect(podspec.WorldClaim(get[corev1.Pod](world))).To(Equal(left))
+	})
+
 	DescribeTable("is not lost if its group asks for a reset",
 		func(env []v1alpha1.EnvVar, resets string, wantLosses int) {
 			start(func(spec *v1alpha1.ServerGroupSpec) { spec.Env = env })

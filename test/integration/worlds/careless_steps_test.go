@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"os"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -197,9 +196,6 @@ func (c *carelessOwner) goBack() {
 	})
 }
 
-// newerClaim matches the first way out of NewerWorldExists.
-var newerClaim = regexp.MustCompile(`To continue on ([a-z0-9-]+),`)
-
 // reapply deletes the group, and sometimes its Network. The owner reads a condition only if the world stays down.
 func (c *carelessOwner) reapply() {
 	if c.hasRepository() && c.sometimes() {
@@ -223,9 +219,7 @@ func (c *carelessOwner) reapply() {
 	createNetwork(c.trial)
 	c.createGroup(*c.manifest.DeepCopy())
 	c.awaitNode("the world does not come back", func(group *v1alpha1.ServerGroup, _ client.Reader) error {
-		if match := newerClaim.FindStringSubmatch(describeConditions(group)); match != nil && len(group.Spec.Storage.ExistingClaims) == 0 {
-			c.giveClaim(&world{}, match[1])
-		}
+		c.user.chooseNewerWorld(group)
 		if c.game.Load() == old {
 			return errors.New("no game has started")
 		}

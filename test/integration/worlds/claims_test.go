@@ -5,10 +5,14 @@
 package worlds
 
 import (
+	"regexp"
+	"strconv"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
@@ -58,4 +62,23 @@ func growClaim(t *trial) {
 		"requests": map[string]any{string(corev1.ResourceStorage): size.String()},
 	}}})
 	t.user.record(err, "grow claim %s to %s", claim.Name, &size)
+}
+
+// newerWorld matches the claim and the ordinal in the message of NewerWorldExists.
+var newerWorld = regexp.MustCompile(`claim (\S+) is left from an earlier group .*?, so ` + groupName + `-(\d+) does not start`)
+
+// chooseNewerWorld gives a world the claim that it waits for, if the group reports one.
+func (u *user) chooseNewerWorld(group *v1alpha1.ServerGroup) {
+	if match := newerWorld.FindStringSubmatch(describeConditions(group)); match != nil {
+		ordinal, _ := strconv.Atoi(match[2])
+		u.editGroup(func(g *v1alpha1.ServerGroup) { assignClaim(g, int32(ordinal), match[1]) }, "continue on claim %s", match[1])
+	}
+}
+
+// rejectNewerWorld takes that claim from the group instead.
+func (u *user) rejectNewerWorld(group *v1alpha1.ServerGroup) {
+	if match := newerWorld.FindStringSubmatch(describeConditions(group)); match != nil {
+		patch := client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"labels":{"`+v1alpha1.LabelWorldOf+`":null}}}`))
+		u.record(u.client.Patch(u.ctx, &corev1.PersistentVolumeClaim{ObjectMeta: u.objectMeta(match[1])}, patch), "take claim %s from the group", match[1])
+	}
 }

@@ -248,6 +248,8 @@ func describeConditions(group *v1alpha1.ServerGroup) string {
 func (o *owner) settle() {
 	o.awaitGroup("the group does not reach the requested state", func(group *v1alpha1.ServerGroup, reader client.Reader) error {
 		if o.mistake == nil {
+			// This owner's manifest always has the claims that are wanted.
+			o.user.rejectNewerWorld(group)
 			if err := cmp.Or(o.compareStates(group), o.comparePods(group, reader)); err != nil {
 				return err
 			}

@@ -66,5 +66,6 @@ func (t *trial) repair() {
 	t.requestAllWorlds(&group)
 	t.user.resolveConflicts(&group)
 	t.user.finishImports(&group)
+	t.user.chooseNewerWorld(&group)
 	t.abandonFailedRestores(&group)
 }
