@@ -87,7 +87,8 @@ func TestRestoredWorldGetsTheSecretsOfItsNewCluster(t *testing.T) {
 	if got := old.runJobAsUser(t, job.CommandBackup, old); got.Failure != job.WorldUnreadable || !strings.Contains(got.Message, "private.dat") {
 		t.Errorf("backup = %+v, want it to name the unreadable file", got)
 	}
-	check(t, os.Remove(private))
+	// Without a file of the game, the claim has nothing to back up.
+	check(t, os.Chmod(private, 0o644))
 	made := old.runJobAsUser(t, job.CommandBackup, old)
 	if got := restored.runJobAsUser(t, job.CommandRestore, old); got.Failure != "" || got.SnapshotID != made.SnapshotID {
 		t.Fatalf("restore = %+v, want the snapshot of %+v", got, made)
