@@ -160,9 +160,12 @@ func (c *carelessOwner) setStatus(pod *corev1.Pod, change func(*corev1.Pod)) {
 func (g *moddedGame) pass(ctx context.Context, duration time.Duration) {
 	for step := duration / skipsPerWrite; duration > 0 && ctx.Err() == nil; duration -= step {
 		g.skipper.skip(step)
-		for sent := g.reports.Load(); g.reports.Load() == sent && ctx.Err() == nil; sleep(ctx, pollPause) {
+		// An agent whose Server is gone cannot report, and the game goes on without it.
+		reporting, cancel := context.WithTimeout(ctx, time.Second)
+		for sent := g.reports.Load(); g.reports.Load() == sent && reporting.Err() == nil; sleep(ctx, pollPause) {
 			g.agent.RequestReport()
 		}
+		cancel()
 		g.triggerReconcile()
 		sleep(ctx, 4*pollPause)
 	}
