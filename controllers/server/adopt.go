@@ -69,10 +69,12 @@ func (r *Reconciler) copyPodHash(ctx context.Context, server *v1alpha1.Server, p
 
 // assumeRegistered marks a Server as registered in the past if the pod that it has just adopted is
 // labelled as occupied. The pod may still have the players of an earlier Server, and only a Server
-// that was registered is drained. A world that upgrades has that label too, and no players.
+// that was registered is drained. The new pod of a world and a world that upgrades have that label too,
+// and no players.
 func (r *Reconciler) assumeRegistered(server *v1alpha1.Server, observed *observation) {
-	if server.Status.PodUID == "" && observed.pod != nil && naming.OccupancyOf(observed.pod) == naming.Occupied &&
-		r.Sessions.Server(observed.pod.UID).Report.GetActivity().GetUpgrade() == nil {
+	pod := observed.pod
+	if server.Status.PodUID == "" && pod != nil && naming.OccupancyOf(pod) == naming.Occupied &&
+		pod.Annotations[naming.AnnotationCreatedFor] != string(server.UID) && r.Sessions.Server(pod.UID).Report.GetActivity().GetUpgrade() == nil {
 		observed.presence.Registration = model.Deregistered
 	}
 }

@@ -62,9 +62,11 @@ func (o observation) podOccupancies() []pdb.Pod {
 
 // occupancyOf also protects a world that players wait for, because a second start can outlast their wait.
 // A world that is being saved or upgraded has no players, but an eviction could leave it half written.
+// An upgrade is reported only after it has begun, so a world is protected throughout its first start.
 func (o observation) occupancyOf(server *model.Server) naming.Occupancy {
-	waking := !server.Leaving() && server.Phase != v1alpha1.ServerFailed && slices.Contains(o.awaited, server.Name)
-	if waking || server.Writing || server.Occupied(o.now) {
+	wanted := !server.Leaving() && server.Phase != v1alpha1.ServerFailed
+	opensWorld := server.Ordinal != model.NoOrdinal && server.Phase != v1alpha1.ServerReady && server.ReadySince.IsZero()
+	if wanted && (opensWorld || slices.Contains(o.awaited, server.Name)) || server.Writing || server.Occupied(o.now) {
 		return naming.Occupied
 	}
 	return naming.Vacant

@@ -4,6 +4,7 @@ package podspec
 
 import (
 	"cmp"
+	"maps"
 	"path"
 	"slices"
 	"strconv"
@@ -134,6 +135,12 @@ func (p serverPod) render() *corev1.Pod {
 	meta.Annotations = naming.OccupancyAnnotations(naming.Vacant)
 	listContainers(meta.Annotations, naming.AnnotationInitContainers, p.extension.InitContainers)
 	listContainers(meta.Annotations, naming.AnnotationSidecars, p.extension.Sidecars)
+	if server.Spec.Ordinal != nil {
+		// Any start may upgrade the world, and a label that followed the agent's report would come too late.
+		maps.Copy(meta.Labels, naming.OccupancyLabels(naming.Occupied))
+		maps.Copy(meta.Annotations, naming.OccupancyAnnotations(naming.Occupied))
+		meta.Annotations[naming.AnnotationCreatedFor] = string(server.UID)
+	}
 	p.metadata.addTo(&meta)
 
 	volumes, mounts := userVolumes(p.mounts)

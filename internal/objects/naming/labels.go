@@ -42,6 +42,8 @@ const (
 	// AnnotationPodHash holds the digest of a pod. The annotation of a server pod is read only when
 	// a Server adopts the pod. Otherwise the Server's spec.podHash is used.
 	AnnotationPodHash = Prefix + "pod-hash"
+	// AnnotationCreatedFor on a world's pod holds the UID of the Server that has created it, and not only adopted it.
+	AnnotationCreatedFor = Prefix + "created-for"
 	// AnnotationCopiedKeys lists the annotation keys that were copied from a group to its Service, so
 	// that they can be removed later.
 	AnnotationCopiedKeys = Prefix + "chosen-annotations"

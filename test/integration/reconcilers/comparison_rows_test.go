@@ -44,6 +44,7 @@ var kindsWithoutRows = map[string]string{
 // differencesOfEveryRow are the values that no comparison looks at.
 var differencesOfEveryRow = []exception{
 	{` metadata\.(uid|resourceVersion|generation|creationTimestamp|ownerReferences\.\d+\.uid)$`, "The API server sets them."},
+	{`^Pod \S+ metadata\.annotations\.spawnery\.cloud/created-for$`, "It is the UID of the Server."},
 	{`^Pod \S+ spec\.nodeName$`, "The scheduler chooses the node of a new pod."},
 	{`^Server \S+ spec\.groupGeneration$`, "It counts the edits of the group."},
 	{`^Server \S+ metadata\.annotations\.spawnery\.cloud/surge$`, "It records that a rollout has created the server."},

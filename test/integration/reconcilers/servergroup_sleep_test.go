@@ -20,6 +20,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/pdb"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 )
 
@@ -129,7 +130,9 @@ var _ = Describe("Worlds that sleep", Label("servergroup", "persistent", "sleep"
 
 	It("starts new worlds once, lets them sleep together, and wakes only the one that a player names", func() {
 		start(first, second)
-		Expect(reconcileGroup()).To(Equal(after))
+		// The budget that has protected the starts is lowered first.
+		f.clock.Step(pdb.LowerDelay)
+		Expect(reconcileGroup()).To(Equal(after - pdb.LowerDelay))
 		expectSleepReady("True WorldsMaySleep")
 		claim := f.get.claim().UID
 		putToSleep(first, second)
@@ -323,8 +326,9 @@ var _ = Describe("Worlds that sleep", Label("servergroup", "persistent", "sleep"
 		f.exitAndReconcile(first, 1)
 		expectSleepReady("False WakeFailed: the last server of survival-0 has failed")
 		Expect(directory().GetGroups()[0].GetDelayedWorlds()).To(ConsistOf(HaveField("Delay", agentv1alpha1.WakeDelay_WAKE_DELAY_BACK_OFF)))
+		f.clock.Step(pdb.LowerDelay)
 		await(first, second)
-		Expect(reconcileGroup()).To(Equal(10 * time.Second))
+		Expect(reconcileGroup()).To(Equal(10*time.Second - pdb.LowerDelay))
 		Expect(f.get.terminatingServers()).To(BeEmpty())
 		f.startServer(second, 1)
 		reconcileGroup()

@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/pdb"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
@@ -66,6 +67,8 @@ var _ = Describe("A ServerGroup", Label("servergroup"), func() {
 			Expect(formatCondition(status.Conditions, "BackingOff")).To(HavePrefix(fmt.Sprintf("True CrashLoopBackoff: attempt %d of 6", n+1)))
 			Expect(formatCondition(status.Conditions, "Degraded")).To(HavePrefix("False NoRecentFailures"))
 			deleteFailedOrdinal()
+			// The budget that has protected the start is lowered first.
+			f.reconcileAfter(pdb.LowerDelay, serverGroupKind, "survival")
 			result := f.reconcileUntilStable(serverGroupKind, "survival")
 			Expect(f.get.servers()).To(BeEmpty(), "the backoff delays the next server")
 			Expect(result.RequeueAfter).To(BeNumerically(">", 0))

@@ -1,10 +1,13 @@
 metadata:
   annotations:
-    cluster-autoscaler.kubernetes.io/safe-to-evict: "true"
+    cluster-autoscaler.kubernetes.io/safe-to-evict: "false"
+    karpenter.sh/do-not-disrupt: "true"
+    spawnery.cloud/created-for: 99999999-9999-9999-9999-999999999999
   labels:
     spawnery.cloud/group: survival
     spawnery.cloud/managed-by: spawnery-operator
     spawnery.cloud/network: production
+    spawnery.cloud/occupied: "true"
     spawnery.cloud/role: server
     spawnery.cloud/server: survival-1
   name: survival-1
