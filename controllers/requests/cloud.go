@@ -92,10 +92,8 @@ func (h *Handler) dispatchStaffRequest(ctx context.Context, sender staffRequest)
 		})
 	case *agentv1alpha1.CloudAsk_AssignWorld:
 		return h.assignForStaff(ctx, sender, body.AssignWorld)
-	case *agentv1alpha1.CloudAsk_AddRule:
-		return h.addRule(ctx, sender, body.AddRule)
-	case *agentv1alpha1.CloudAsk_RemoveRule:
-		return h.removeRules(ctx, sender, body.RemoveRule)
+	case *agentv1alpha1.CloudAsk_AddRule, *agentv1alpha1.CloudAsk_RemoveRule, *agentv1alpha1.CloudAsk_IdentifyBan:
+		return h.changeRules(ctx, sender)
 	case *agentv1alpha1.CloudAsk_NamePlayers:
 		return h.Players.ListPlayers(sender.Request), nil
 	case *agentv1alpha1.CloudAsk_FindPlayer:

@@ -86,6 +86,16 @@ func responseTo(plan joinrules.Plan, notes ...string) *agentv1alpha1.CloudAnswer
 	return response
 }
 
+func (h *Handler) changeRules(ctx context.Context, sender staffRequest) (*agentv1alpha1.CloudAnswer, error) {
+	switch body := sender.Cloud.GetAsk().(type) {
+	case *agentv1alpha1.CloudAsk_AddRule:
+		return h.addRule(ctx, sender, body.AddRule)
+	case *agentv1alpha1.CloudAsk_RemoveRule:
+		return h.removeRules(ctx, sender, body.RemoveRule)
+	}
+	return newCloudResponse(agentv1alpha1.Verdict_VERDICT_DONE, ""), h.identifyBan(ctx, sender)
+}
+
 // addRule creates a JoinRule for a /cloud request, and then deletes the rules that it replaces.
 func (h *Handler) addRule(ctx context.Context, sender staffRequest, change *agentv1alpha1.RuleChange) (*agentv1alpha1.CloudAnswer, error) {
 	subject, refusal, err := h.checkNewRule(ctx, sender, change)

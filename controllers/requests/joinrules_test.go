@@ -249,3 +249,25 @@ func TestStaffAreToldOfAnExposedWorld(t *testing.T) {
 		t.Errorf("response = %v, want the ban with a warning", response)
 	}
 }
+
+func TestARefusedLoginAddsTheUUIDToABanOfTheName(t *testing.T) {
+	f := newRuleFixture(t, map[string][]string{"from-manifest": {"Bob"}})
+	f.handle(adding(&agentv1alpha1.RuleChange{Type: banType, Player: "eve", Seconds: 3600, Reason: "spam"}))
+	want := f.rules()
+	want[0].Spec.Players = []string{"eve", evesID}
+	// The last login is that of another player, who has taken the name.
+	for _, login := range [][2]string{{"Bob", uuid.NewString()}, {"Ada", uuid.NewString()}, {"Eve", evesID}, {"Eve", uuid.NewString()}} {
+		id := uuid.MustParse(login[1])
+		request := &agentv1alpha1.CloudAsk{By: &agentv1alpha1.Player{Name: login[0], Uuid: id[:]}, Ask: &agentv1alpha1.CloudAsk_IdentifyBan{}}
+		proxy := sessions.ProxyPod{Pod: types.NamespacedName{Namespace: "one"}, Network: "production"}
+		if _, err := f.handler.dispatchStaffRequest(t.Context(), staffRequest{sessions.Request{Cloud: request, Proxy: proxy}}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got := f.rules(); !slices.EqualFunc(got, want, func(a, b v1alpha1.JoinRule) bool { return equality.Semantic.DeepEqual(a.Spec, b.Spec) }) {
+		t.Errorf("rules = %v, want %v", got, want)
+	}
+	if f.handle(unbanning("Eve")); len(f.rules()) != 1 {
+		t.Errorf("after unban, rules = %v", f.rules())
+	}
+}

@@ -3,6 +3,7 @@
 package proxy
 
 import (
+	"bytes"
 	"strings"
 	"testing"
 	"time"
@@ -233,5 +234,29 @@ func TestGroupInMaintenanceIsNotWoken(t *testing.T) {
 	}
 	if waiting := f.proxy.report().GetReport().GetWaiting(); len(waiting) > 0 {
 		t.Errorf("waiting = %v, want nobody", waiting)
+	}
+}
+
+func TestManagerLearnsTheUUIDOfAPlayerWhoIsBannedByName(t *testing.T) {
+	for name, isOnline := range map[string]bool{"at the ban": true, "at the next login": false} {
+		t.Run(name, func(t *testing.T) {
+			n := newNetwork(t)
+			sessions, online := n.startSessionServer()
+			n.addServer("lobby-a", serverOptions{})
+			manager := n.startFrozenManager()
+			p, _ := n.startProxyPair(manager, online)
+			ban := &agentv1alpha1.JoinRule{Type: joinrules.Ban, Players: []string{"ada"}}
+			if !isOnline {
+				n.setRules(ban)
+			}
+			if bot := n.connect(p, "Ada", withAccount(sessions, ada)); isOnline {
+				n.waitForServer(bot)
+				n.setRules(ban)
+			}
+			request, err := manager.store.NextRequest(n.ctx)
+			if err != nil || request.Cloud.GetIdentifyBan() == nil || !bytes.Equal(request.Cloud.GetBy().GetUuid(), ada.ID[:]) {
+				t.Errorf("the manager gets %v: %v", request.Cloud, err)
+			}
+		})
 	}
 }

@@ -185,7 +185,8 @@ func (p *Proxy) wireLogin() (*front.Identifier, error) {
 
 func (p *Proxy) wireAdmission() *admission.Admission {
 	rules := &admission.JoinRules{Roster: p.roster, Store: p.store, Permissions: p.checker, Clock: p.config.Clock, Grace: p.config.closureGrace}
-	p.loops = append(p.loops, rules.RunBans, rules.RunClosures, p.passed.Enforce)
+	rules.Identifier = admission.NewBanIdentifier((&bridge.Manager{Channel: p.manager}).Ask, p.config.Clock)
+	p.loops = append(p.loops, rules.Identifier.Run, rules.RunBans, rules.RunClosures, p.passed.Enforce)
 	admit := &admission.Admission{
 		Rules: rules, Roster: p.roster, Manager: p.manager, Store: p.store, Permissions: p.checker, Log: p.log, ClaimTimeout: p.config.loginClaimTimeout,
 	}

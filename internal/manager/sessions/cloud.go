@@ -123,7 +123,7 @@ func cloudTarget(request *agentv1alpha1.CloudAsk) string {
 		return "server/" + body.RetireServer.GetServer()
 	case *agentv1alpha1.CloudAsk_UnretireServer:
 		return "server/" + body.UnretireServer.GetServer()
-	case *agentv1alpha1.CloudAsk_AddRule, *agentv1alpha1.CloudAsk_RemoveRule:
+	case *agentv1alpha1.CloudAsk_AddRule, *agentv1alpha1.CloudAsk_RemoveRule, *agentv1alpha1.CloudAsk_IdentifyBan:
 		return "network/rules"
 	}
 	return ""

@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 const (
@@ -144,6 +145,22 @@ func describeEnd(rule *v1alpha1.JoinRule) string {
 		return "is permanent"
 	}
 	return "lasts until " + rule.Spec.ExpiresAt.UTC().Format("2006-01-02 15:04 UTC")
+}
+
+// PlanIdentification replaces a command's ban of only a name with one that also has the UUID. A ban that has a
+// UUID already is left alone, because the name may have passed to another player.
+func (s *State) PlanIdentification(subject Subject, uuid string) Plan {
+	own, others := s.split(subject)
+	if len(own) != 1 || len(Entries(&own[0].Spec)) != 1 {
+		return Plan{}
+	}
+	old := own[0].DeepCopy()
+	rule := s.build(Addition{Subject: subject, Name: "ban-" + naming.ShortDigest(string(old.UID))}, appendNew(Entries(&old.Spec), uuid))
+	rule.Labels, rule.Annotations, rule.Spec.Reason, rule.Spec.ExpiresAt = old.Labels, old.Annotations, old.Spec.Reason, old.Spec.ExpiresAt
+	if countOmitted(others, *rule) > 0 {
+		return Plan{}
+	}
+	return Plan{Rule: rule, Create: true, Delete: own}
 }
 
 // PlanRemoval deletes the rules about a subject that commands created.

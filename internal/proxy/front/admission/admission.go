@@ -51,6 +51,7 @@ type Admission struct {
 // limit. It returns the reason for a refusal, or nil.
 func (a *Admission) Admit(ctx context.Context, p *player.Player, mode login.Mode) *protocol.Text {
 	if reason := a.Rules.decide(p).Refusal; reason != nil {
+		a.Rules.Identifier.note(a.Store.View().Rules, p.Identity(), a.Rules.Clock.Now())
 		return reason
 	}
 	rule := precedence(p, mode)

@@ -32,6 +32,8 @@ type JoinRules struct {
 	Store       *directory.Store
 	Permissions *permissions.Checker
 	Clock       clock.WithTicker
+	// Identifier is optional.
+	Identifier *BanIdentifier
 	// Grace replaces joinrules.ClosureGrace. It is optional.
 	Grace time.Duration
 
@@ -60,6 +62,7 @@ func (j *JoinRules) RunBans(ctx context.Context) {
 		rules := j.Store.View().Rules
 		for _, p := range j.Roster.All() {
 			if reason := j.banRefusal(p); reason != nil {
+				j.Identifier.note(rules, p.Identity(), j.Clock.Now())
 				// Disconnect can block on a write to a dead client.
 				go p.Disconnect(*reason)
 			}
