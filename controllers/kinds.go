@@ -64,6 +64,7 @@ type setup struct {
 func (s *setup) addNetwork() error {
 	return (&network.Reconciler{
 		Client:   s.mgr.GetClient(),
+		Live:     s.mgr.GetAPIReader(),
 		Kube:     s.Kube,
 		Sessions: s.store,
 		Channel:  s.channel,

@@ -383,11 +383,13 @@ const (
 
 // Reasons of the condition JoinRulesEnforced. It also uses ReasonGroupNotFound.
 const (
-	ReasonRulesSent       = "RulesSent"
-	ReasonTooManyRules    = "TooManyRules"
-	ReasonProxiesOutdated = "ProxiesOutdated"
-	ReasonInvalidRule     = "InvalidRule"
-	ReasonBypassConfirmed = "BypassConfirmed"
+	ReasonRulesSent        = "RulesSent"
+	ReasonTooManyRules     = "TooManyRules"
+	ReasonRulesNotSaved    = "RulesNotSaved"
+	ReasonRulesNotRestored = "RulesNotRestored"
+	ReasonProxiesOutdated  = "ProxiesOutdated"
+	ReasonInvalidRule      = "InvalidRule"
+	ReasonBypassConfirmed  = "BypassConfirmed"
 )
 
 // Reasons of the other conditions of Servers.

@@ -31,7 +31,7 @@ const (
 	EventBoostAdded = "BoostAdded"
 	// EventBoostEnded records that a boost was ended on request, or because its schedule no longer asks for it.
 	EventBoostEnded = "BoostEnded"
-	// EventJoinRuleAdded records that a JoinRule was created in the game.
+	// EventJoinRuleAdded records that a JoinRule was created in the game, or restored.
 	EventJoinRuleAdded = "JoinRuleAdded"
 	// EventJoinRuleRemoved records that a JoinRule was deleted in the game.
 	EventJoinRuleRemoved = "JoinRuleRemoved"

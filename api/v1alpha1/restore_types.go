@@ -264,6 +264,15 @@ type RestoreStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Software"
 	Software WorldSoftware `json:"software,omitzero"`
 
+	// joinRulesOrigin identifies the network whose JoinRules are stored with the snapshot. It is unset if
+	// there are none. With spec.listWorlds, this field and snapshotID refer to the group's newest snapshot.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=64
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Origin of the join rules"
+	JoinRulesOrigin string `json:"joinRulesOrigin,omitempty"`
+
 	// sizeBytes is the total size of the snapshot's files.
 	//
 	// +optional

@@ -84,6 +84,7 @@ rules:
   resourceNames:
   - spawnery-channel
   - spawnery-crashes
+  - spawnery-join-rules
   resources:
   - configmaps
   verbs:

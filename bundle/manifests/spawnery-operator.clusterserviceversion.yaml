@@ -360,7 +360,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.8.0
-    createdAt: "2027-01-05T11:35:36Z"
+    createdAt: "2027-01-05T15:16:52Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -958,6 +958,11 @@ spec:
       - description: files is the number of files in the snapshot.
         displayName: Files
         path: files
+      - description: |-
+          joinRulesOrigin identifies the network whose JoinRules are stored with the snapshot. It is unset if
+          there are none. With spec.listWorlds, this field and snapshotID refer to the group's newest snapshot.
+        displayName: Origin of the join rules
+        path: joinRulesOrigin
       - description: observedGeneration is the generation of the spec that this status
           is based on.
         displayName: Observed generation
@@ -1892,6 +1897,15 @@ spec:
           - ""
           resourceNames:
           - spawnery-channel
+          resources:
+          - configmaps
+          verbs:
+          - get
+        - apiGroups:
+          - ""
+          resourceNames:
+          - spawnery-channel
+          - spawnery-join-rules
           resources:
           - configmaps
           verbs:

@@ -340,6 +340,13 @@ spec:
                 format: int64
                 minimum: 0
                 type: integer
+              joinRulesOrigin:
+                description: |-
+                  joinRulesOrigin identifies the network whose JoinRules are stored with the snapshot. It is unset if
+                  there are none. With spec.listWorlds, this field and snapshotID refer to the group's newest snapshot.
+                maxLength: 64
+                minLength: 1
+                type: string
               observedGeneration:
                 description: observedGeneration is the generation of the spec that
                   this status is based on.

@@ -25,6 +25,7 @@ func runJob(command string, args []string) int {
 	flags := flag.NewFlagSet("agent "+command, flag.ExitOnError)
 	flags.StringVar(&cfg.WorldDir, "world-dir", job.WorldDir, "directory of the world")
 	flags.StringVar(&cfg.RepositoryDir, "repository-dir", job.RepositoryDir, "directory of a repository on a claim")
+	flags.StringVar(&cfg.RulesDir, "rules-dir", job.RulesDir, "directory with the copy of the JoinRules")
 	flags.StringVar(&cfg.ScratchDir, "scratch-dir", job.ScratchDir, "directory for restic's cache and temporary files")
 	terminationLog := flags.String("termination-log", serverspec.TerminationLog, "file that receives the result")
 	fetch := flags.Bool(job.FetchFlag, false, "print the files that the drill in this container reads")

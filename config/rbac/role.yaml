@@ -12,6 +12,15 @@ rules:
   - configmaps
   verbs:
   - get
+- apiGroups:
+  - ""
+  resourceNames:
+  - spawnery-channel
+  - spawnery-join-rules
+  resources:
+  - configmaps
+  verbs:
+  - get
   - patch
 - apiGroups:
   - ""

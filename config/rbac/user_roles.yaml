@@ -74,7 +74,7 @@ rules:
   verbs: [get]
 - apiGroups: [""]
   resources: [configmaps]
-  resourceNames: [spawnery-channel, spawnery-crashes]
+  resourceNames: [spawnery-channel, spawnery-crashes, spawnery-join-rules]
   verbs: [get]
 - apiGroups: ["", events.k8s.io]
   resources: [events]

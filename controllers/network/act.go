@@ -10,6 +10,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -48,6 +49,7 @@ type actResult struct {
 	secretErr error
 	// omittedRules are the JoinRules that exceed the limit and were not sent.
 	omittedRules []string
+	rulesProblem rulesProblem
 	recheck      time.Duration
 }
 
@@ -68,14 +70,11 @@ func (r *Reconciler) act(ctx context.Context, network *v1alpha1.Network, observe
 		return actResult{}
 	}
 	// The directory comes first, so that a slow API server does not delay it.
-	key, directory := types.NamespacedName{Namespace: network.Namespace, Name: network.Name}, buildDirectory(observed)
-	r.forecasts.addTo(directory, key, observed)
-	addExternals(&directory, observed)
-	var acted actResult
-	directory.Rules, acted.omittedRules = joinrules.Build(observed.rules)
-	directory.Rules.PrivateWorlds = observed.privateWorlds
-	r.Sessions.SetDirectory(key, directory)
+	acted := actResult{omittedRules: r.publish(network, observed)}
 	acted.recheck, acted.prepareErr = r.prepareNamespace(ctx, network, observed.now)
+	if acted.rulesProblem = r.keepRules(ctx, network, observed); acted.rulesProblem.reason != "" {
+		acted.recheck = result.Soonest(acted.recheck, prepareInterval)
+	}
 	if network.Spec.ForwardingSecretRef.Name == "" {
 		acted.secretErr = r.ensureSecret(ctx, network, observed, podspec.BuildForwardingSecret)
 	}
@@ -91,6 +90,21 @@ func (r *Reconciler) act(ctx context.Context, network *v1alpha1.Network, observe
 		acted.recheck = result.Soonest(acted.recheck, kube.RejectedRetryDelay)
 	}
 	return acted
+}
+
+// publish sends the directory to the proxies, which admit no player without one. It returns the rules that exceed the limit.
+func (r *Reconciler) publish(network *v1alpha1.Network, observed observation) []string {
+	if observed.inherited.closed {
+		return nil
+	}
+	key, directory := types.NamespacedName{Namespace: network.Namespace, Name: network.Name}, buildDirectory(observed)
+	r.forecasts.addTo(directory, key, observed)
+	addExternals(&directory, observed)
+	var omitted []string
+	directory.Rules, omitted = joinrules.Build(append(slices.Clip(observed.rules), observed.inherited.rules...))
+	directory.Rules.PrivateWorlds = observed.privateWorlds
+	r.Sessions.SetDirectory(key, directory)
+	return omitted
 }
 
 func (r *Reconciler) ensureServiceAccounts(ctx context.Context, namespace string) error {

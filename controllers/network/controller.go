@@ -52,6 +52,8 @@ type Sessions interface {
 // Reconciler reconciles Networks.
 type Reconciler struct {
 	Client client.Client
+	// Live reads from the API server.
+	Live client.Reader
 	// Kube is an uncached client for kinds that are only written or read by name.
 	Kube     kubernetes.Interface
 	Sessions Sessions
@@ -79,7 +81,9 @@ type Reconciler struct {
 	// the Secret once, and gets AlreadyExists if it exists.
 	secretAttempts syncmap.Map[networkSecret, time.Time]
 	// prepared holds the last preparation of each namespace.
-	prepared  syncmap.Map[string, preparation]
+	prepared syncmap.Map[string, preparation]
+	// saves holds the last save of each Network's JoinRules.
+	saves     syncmap.Map[types.NamespacedName, lastSave]
 	pacer     throttle.Pacer
 	forecasts forecasts
 	// spacer is set by SetupWithManager.
@@ -89,12 +93,13 @@ type Reconciler struct {
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=networks,verbs=get;list;watch
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=networks/status,verbs=get;patch
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=externalservers;joinrules;proxygroups;servergroups,verbs=get;list;watch
+// +kubebuilder:rbac:groups=spawnery.cloud,resources=joinrules,verbs=create
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=servers,verbs=get;list;watch
 // +kubebuilder:rbac:groups="",resources=persistentvolumeclaims;pods,verbs=get;list;watch
 // +kubebuilder:rbac:groups="",resources=serviceaccounts,verbs=create
 // +kubebuilder:rbac:groups="",resources=serviceaccounts,resourceNames=spawnery-server;spawnery-proxy,verbs=get
 // +kubebuilder:rbac:groups="",resources=configmaps,verbs=create
-// +kubebuilder:rbac:groups="",resources=configmaps,resourceNames=spawnery-channel,verbs=get;patch
+// +kubebuilder:rbac:groups="",resources=configmaps,resourceNames=spawnery-channel;spawnery-join-rules,verbs=get;patch
 // +kubebuilder:rbac:groups="",resources=secrets,verbs=create
 // +kubebuilder:rbac:groups=events.k8s.io;"",resources=events,verbs=create;patch
 
@@ -110,6 +115,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, network *v1alpha1.Network) (
 	}
 	r.spacer.SetInterval(client.ObjectKeyFromObject(network), reconcileInterval(len(observed.servers)+(len(observed.rules)+len(observed.privateWorlds))/rulesPerServer))
 	decided := decide(network, observed)
+	if decided.accepted {
+		observed.inherited = r.observeInheritance(ctx, network, observed)
+	}
 	acted := r.act(ctx, network, observed, decided)
 	due, err := r.report(ctx, network, observed, decided, acted)
 	if err != nil {
@@ -129,6 +137,7 @@ func (r *Reconciler) ByName(reader client.Client) reconcile.Reconciler {
 			r.Sessions.DropDirectory(request.NamespacedName)
 			r.forecasts.histories.Delete(request.NamespacedName)
 			r.prepared.Delete(request.Namespace)
+			r.saves.Delete(request.NamespacedName)
 			return reconcile.Result{}, nil
 		}
 		return reconciler.Reconcile(ctx, request)

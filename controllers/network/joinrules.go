@@ -30,8 +30,8 @@ func (r *Reconciler) observeRules(ctx context.Context, network *v1alpha1.Network
 	if err != nil {
 		return err
 	}
-	observed.rulesDigest = joinrules.Digest(rules, network.Name)
-	observed.rules = slices.DeleteFunc(rules, func(rule v1alpha1.JoinRule) bool { return !rule.InEffect(observed.now) })
+	observed.rulesDigest, observed.listedRules = joinrules.Digest(rules, network.Name), rules
+	observed.rules = slices.DeleteFunc(slices.Clone(rules), func(rule v1alpha1.JoinRule) bool { return !rule.InEffect(observed.now) })
 	slices.SortFunc(observed.rules, func(a, b v1alpha1.JoinRule) int {
 		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), strings.Compare(a.Name, b.Name))
 	})
@@ -48,10 +48,12 @@ func (r *Reconciler) observeRules(ctx context.Context, network *v1alpha1.Network
 // reportRules sets JoinRulesEnforced if the Network has rules. The reason is that of the first
 // problem, and the message lists all of them.
 func reportRules(conditions *status.Conditions, network *v1alpha1.Network, observed observation, acted actResult) {
-	if len(observed.rules) == 0 {
+	var reasons, problems []string
+	if kept := acted.rulesProblem; kept.reason == v1alpha1.ReasonRulesNotRestored || kept.reason != "" && len(observed.rules) > 0 {
+		reasons, problems = []string{kept.reason}, []string{kept.message}
+	} else if len(observed.rules) == 0 {
 		return
 	}
-	var reasons, problems []string
 	report := func(reason string, names []string, format string) {
 		if len(names) > 0 {
 			reasons, problems = append(reasons, reason), append(problems, fmt.Sprintf(format, summarizeNames(names)))

@@ -36,8 +36,11 @@ type observation struct {
 	externals    []v1alpha1.ExternalServer
 	relays       []observedRelay
 	// rules are the Network's JoinRules that are in effect, oldest first.
-	rules         []v1alpha1.JoinRule
-	rulesDigest   string
+	rules       []v1alpha1.JoinRule
+	rulesDigest string
+	// listedRules also has the rules that are expired or being deleted.
+	listedRules   []v1alpha1.JoinRule
+	inherited     inheritance
 	privateWorlds []*agentv1alpha1.PrivateWorld
 	// assignedGroups are the groups that the namespace's WorldAssignments name.
 	assignedGroups []string

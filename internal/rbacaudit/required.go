@@ -45,7 +45,7 @@ func apiPermissions() []Permission {
 		{
 			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "joinrules", Verbs: []string{"get", "list", "watch", "create", "delete"},
 			Reason: "The manager sends bans, the allowlist, maintenance and queues to the proxies. It creates and deletes its own rules " +
-				"for in-game commands, and deletes expired rules unless a GitOps tool tracks them. It does not have the `patch` verb, so it cannot edit a rule.",
+				"for in-game commands, restores those of an earlier Network, and deletes expired rules unless a GitOps tool tracks them. It does not have the `patch` verb, so it cannot edit a rule.",
 		},
 		{
 			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "servers",
@@ -142,11 +142,15 @@ func supportPermissions() []Permission {
 		},
 		{
 			Scope: Cluster, Resource: "configmaps", Verbs: []string{"create"},
-			Reason: "The manager creates the spawnery-channel and spawnery-crashes ConfigMaps in each namespace. RBAC cannot restrict create by name.",
+			Reason: "The manager creates the spawnery-channel, spawnery-crashes and spawnery-join-rules ConfigMaps in each namespace. RBAC cannot restrict create by name.",
 		},
 		{
 			Scope: Cluster, Resource: "configmaps", Names: []string{"spawnery-channel"}, Verbs: []string{"get", "patch"},
 			Reason: "The manager keeps its address and CA certificate up to date in this ConfigMap.",
+		},
+		{
+			Scope: Cluster, Resource: "configmaps", Names: []string{"spawnery-join-rules"}, Verbs: []string{"get", "patch"},
+			Reason: "The manager keeps a copy of the JoinRules in this ConfigMap, for backups and for the next Network in the namespace.",
 		},
 		{
 			Scope: Cluster, Resource: "configmaps", Names: []string{"spawnery-crashes"}, Verbs: []string{"get", "patch"},

@@ -97,6 +97,10 @@ func adminPermissions() []Permission {
 			Scope: Cluster, Resource: "configmaps", Names: []string{"spawnery-crashes"}, Verbs: []string{"get"},
 			Reason: "`why` and the web console show the error line of each recent crash. Like a log, that line can contain a password.",
 		},
+		{
+			Scope: Cluster, Resource: "configmaps", Names: []string{"spawnery-join-rules"}, Verbs: []string{"get"},
+			Reason: "`recover` and `restore` read the copy of the JoinRules, so that they do not bring back a rule that was lifted.",
+		},
 		{Scope: Cluster, Resource: "events", Verbs: []string{"list", "watch"}, Reason: events},
 		{Scope: Cluster, Group: "events.k8s.io", Resource: "events", Verbs: []string{"list", "watch"}, Reason: events},
 		{

@@ -602,6 +602,11 @@ spec:
       - description: files is the number of files in the snapshot.
         displayName: Files
         path: files
+      - description: |-
+          joinRulesOrigin identifies the network whose JoinRules are stored with the snapshot. It is unset if
+          there are none. With spec.listWorlds, this field and snapshotID refer to the group's newest snapshot.
+        displayName: Origin of the join rules
+        path: joinRulesOrigin
       - description: observedGeneration is the generation of the spec that this status
           is based on.
         displayName: Observed generation

@@ -284,9 +284,13 @@ func (b *backup) confirm(ctx context.Context, good pass) (catalog, snapshot, err
 	repeated := slices.DeleteFunc(slices.Clone(b.passes), func(id string) bool { return id == good.copyID })
 	tags := slices.Concat([]string{receiptTag, copyKey + "=" + good.copyID, b.checkTag()}, good.sizes.tags(), b.earlier.keepsTags(b.host, good.sizes),
 		b.incompleteTags(repeated...), b.reportUnconfirmed())
-	err := b.awaitLock(ctx, b.Limits.Lock, func() error {
+	rulesTags, content, err := b.receiptContent()
+	if err != nil {
+		return nil, snapshot{}, err
+	}
+	err = b.awaitLock(ctx, b.Limits.Lock, func() error {
 		b.progress.step("Marking the snapshot as good")
-		return b.writeRecord(ctx, tags, "The snapshot with the same tag \"copy\" is a good copy of the world.\n")
+		return b.writeRecord(ctx, slices.Concat(tags, rulesTags), content)
 	})
 	if err != nil {
 		return nil, snapshot{}, err
@@ -309,7 +313,7 @@ func (b *backup) writeRecord(ctx context.Context, tags []string, text string) er
 		tags = append(slices.Clip(tags), titleKey+"="+title)
 	}
 	_, err := b.restic.Run(ctx, restic.Command{
-		Args:  []string{"backup", "--quiet", "--host", receiptPrefix + b.host, "--tag", strings.Join(tags, ","), "--stdin", "--stdin-filename", "receipt"},
+		Args:  []string{"backup", "--quiet", "--host", receiptPrefix + b.host, "--tag", strings.Join(tags, ","), "--stdin", "--stdin-filename", receiptFile},
 		Input: text,
 	})
 	return err

@@ -23,6 +23,7 @@ const (
 	ownTag        = "spawnery"
 	receiptTag    = "spawnery-receipt"
 	receiptPrefix = "receipt:"
+	receiptFile   = "receipt"
 	copyKey       = "copy"
 	claimUIDKey   = "claim-uid"
 	titleKey      = "title"

@@ -60,6 +60,9 @@ func (r *run) sendFiles(ctx context.Context) (job.Result, error) {
 	if err != nil {
 		return job.Result{}, err
 	}
+	if slices.Equal(r.Spec.Paths, []string{job.RulesFile}) {
+		return r.sendRules(ctx, &fetcher{run: r, conn: conn}, all, chosen)
+	}
 	headers, err := r.findFiles(ctx, chosen)
 	if err != nil {
 		return job.Result{}, err

@@ -32,7 +32,7 @@ func (r *run) listWorlds(all catalog) job.Result {
 	}
 	result := job.Result{Worlds: page(worlds, *cmp.Or(r.Spec.World.Ordinal, new(int32)))}
 	if good := candidates.goodInGroup(r.Spec.World); len(good) > 0 {
-		result.Software = good[0].software()
+		result.Software, result.RulesOrigin, result.SnapshotID = good[0].software(), good[0].rulesOrigin(), good[0].ID
 	}
 	return result
 }

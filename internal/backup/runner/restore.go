@@ -60,7 +60,12 @@ func (r *run) restore(ctx context.Context) (job.Result, error) {
 		return job.Result{}, fail(job.VerificationFailed, "The restored files are not usable. Check the claim's storage, and restore to another claim. Details: %v", err)
 	}
 	r.checkContent(chosen, restored)
-	return job.Result{SnapshotID: chosen.ID, SnapshotTime: chosen.Time.UTC(), SizeBytes: size, Files: restored.count, Software: software}, nil
+	result := job.Result{SnapshotID: chosen.ID, SnapshotTime: chosen.Time.UTC(), SizeBytes: size, Files: restored.count, Software: software}
+	// An ID can select a world of another namespace, whose rules are for another network.
+	if chosen.tag("namespace") == r.Spec.World.Namespace {
+		result.RulesOrigin = chosen.rulesOrigin()
+	}
+	return result, nil
 }
 
 // checkContent warns if the restored files match their snapshot, but may not be the world.

@@ -23,7 +23,7 @@ import (
 type Config struct {
 	Spec job.Spec
 	// The directories are absolute paths.
-	WorldDir, RepositoryDir, ScratchDir string
+	WorldDir, RepositoryDir, ScratchDir, RulesDir string
 	// Environment holds the variables of the Secret, like os.Environ.
 	Environment []string
 	// Output receives the progress, as lines for people.

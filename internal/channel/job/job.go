@@ -43,6 +43,17 @@ const (
 	RepositoryDir = "/repository"
 	// ScratchDir is a writable directory for restic's cache and temporary files.
 	ScratchDir = "/scratch"
+	// RulesDir is where a backup finds the copy of the network's JoinRules. It is empty if there is none.
+	RulesDir = "/join-rules"
+)
+
+// The files in RulesDir.
+const (
+	// RulesFile holds the rules. As the only entry of Spec.Paths, it selects the newest rules that have the
+	// same origin as those of the snapshot.
+	RulesFile = "spawnery-join-rules.json.gz"
+	// RulesOriginFile identifies the history of the rules.
+	RulesOriginFile = "origin"
 )
 
 // World identifies the snapshots of one world in a repository.
@@ -169,6 +180,8 @@ type Result struct {
 	Files        int64     `json:"files,omitempty"`
 	// Software is what last ran the world. With Worlds, it is that of the group's newest snapshot.
 	Software serverspec.Software `json:"software,omitzero"`
+	// RulesOrigin is that of the JoinRules which are stored with the same snapshot, if there are any.
+	RulesOrigin string `json:"rules,omitempty"`
 	// Content is what a backup has found on the claim.
 	Content worldmark.Content `json:"content,omitzero"`
 	// EarlierTerrain is v1alpha1.BackupStatus.EarlierTerrainBytes.

@@ -34,11 +34,11 @@ const strict = client.FieldValidation(metav1.FieldValidationStrict)
 type recoverOptions struct {
 	follower
 
-	file, before       string
-	source             v1alpha1.RestoreSource
-	allowOtherSoftware bool
-	// software is that of the newest snapshot. The listing sets it.
-	software v1alpha1.WorldSoftware
+	file, before                  string
+	source                        v1alpha1.RestoreSource
+	allowOtherSoftware, skipRules bool
+	// listing is a finished listing. Its status describes the newest snapshot.
+	listing *v1alpha1.Restore
 }
 
 // NewRecoverCommand returns the recover command.
@@ -48,7 +48,8 @@ func NewRecoverCommand(connection *cluster.Connection) *cobra.Command {
 		Use:   "recover GROUP [-f FILE]",
 		Short: "Restore all missing worlds of a group, with their assignments",
 		Long: "Restores the newest snapshot of each ordinal that has no claim, and writes the assignments\n" +
-			"of private worlds. If the group does not exist, it is created from FILE. The group does not\n" +
+			"of private worlds. If the network's JoinRules were lost too, it restores and lists them first.\n" +
+			"If the group does not exist, it is created from FILE. The group does not\n" +
 			"create new worlds until the command has succeeded. No claim is overwritten. After an interruption\n" +
 			"or a failure, run the same command again.",
 		Example:           "  kubectl spawnery recover survival -f survival.yaml\n  kubectl spawnery recover islands --source-namespace minecraft",
@@ -62,6 +63,7 @@ func NewRecoverCommand(connection *cluster.Connection) *cobra.Command {
 	flags.StringVar(&o.source.Namespace, "source-namespace", "", "the namespace in which the snapshots were made; the default is the current one")
 	flags.StringVar(&o.source.Group, "source-group", "", "the group in which the snapshots were made; the default is GROUP")
 	flags.BoolVar(&o.allowOtherSoftware, "allow-other-software", false, "continue even if the group's image, version or modpack differs from that of its newest snapshot")
+	addSkipRulesFlag(cmd, &o.skipRules)
 	o.Cmd = cmd
 	return cmd
 }
@@ -79,6 +81,10 @@ func (o *recoverOptions) run(ctx context.Context, connection *cluster.Connection
 		return err
 	}
 	plan, err := o.plan(ctx, group)
+	if err == nil && !o.skipRules {
+		// A world starts as soon as it is restored.
+		err = o.recoverRules(ctx, o.listing, group.Spec.NetworkRef.Name)
+	}
 	if err == nil {
 		err = o.restoreAll(ctx, plan)
 		o.repeatWarnings(plan)
@@ -97,7 +103,7 @@ func (o *recoverOptions) run(ctx context.Context, connection *cluster.Connection
 // checkSoftware comes before the first Restore, because a world starts as soon as it is restored. A copy in
 // another group is meant for other software.
 func (o *recoverOptions) checkSoftware(group *v1alpha1.ServerGroup) error {
-	way := findWayBack(group, o.software)
+	way := findWayBack(group, o.listing.Status.Software)
 	if way == nil {
 		return nil
 	}
@@ -183,7 +189,7 @@ func (o *recoverOptions) listPage(ctx context.Context, group *v1alpha1.ServerGro
 	// The group owns the listing, so one that stays does no harm.
 	_ = o.Client.Delete(ctx, listing.DeepCopy())
 	if title == "" {
-		o.software = listing.Status.Software
+		o.listing = listing
 	}
 	return listing.Status.Worlds, nil
 }

@@ -36,6 +36,7 @@ type restoreOptions struct {
 	claim, size, storageClass    string
 	paths                        []string
 	directory                    string
+	skipRules                    bool
 }
 
 // NewRestoreCommand returns the restore command.
@@ -70,6 +71,7 @@ func NewRestoreCommand(connection *cluster.Connection) *cobra.Command {
 	flags.StringVar(&o.storageClass, "storage-class", "", "the storage class of the new claim; the default is the group's")
 	o.repository.addTo(cmd)
 	o.AddFlags(cmd)
+	addSkipRulesFlag(cmd, &o.skipRules)
 	flags.StringArrayVar(&o.paths, "file", nil, "copy only this file of the data directory to this machine; may be repeated")
 	flags.StringVar(&o.directory, "to", "restored", "with --file: the local directory to copy the files to; they keep their relative paths")
 	return cmd
@@ -301,6 +303,12 @@ func (o *restoreOptions) report(ctx context.Context, restore *v1alpha1.Restore) 
 	group, err := readGroup(ctx, o.Client, restore.Spec.GroupRef.Name)
 	if err != nil {
 		return fmt.Errorf("the restore is complete; to use the restored world, add the claim to storage.existingClaims. The exact entry to add cannot be shown: %w", err)
+	}
+	// The rules of another namespace would close a network that only imports a world.
+	if !o.skipRules && cmp.Or(o.sourceNamespace, restore.Namespace) == restore.Namespace {
+		if err := o.recoverRules(ctx, restore, cmp.Or(group, &v1alpha1.ServerGroup{}).Spec.NetworkRef.Name); err != nil {
+			return err
+		}
 	}
 	next := nextStep{
 		name: restore.Spec.GroupRef.Name, group: group, ordinal: o.targetOf(ctx, restore, group), claim: status.ClaimName,

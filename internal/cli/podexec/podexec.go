@@ -52,10 +52,20 @@ type Process struct {
 // Runner runs a process and waits for it.
 type Runner func(ctx context.Context, process Process) error
 
+type runnerKey struct{}
+
+// WithRunner returns a context in which run replaces pods/exec, for an API server that has no kubelets.
+func WithRunner(ctx context.Context, run Runner) context.Context {
+	return context.WithValue(ctx, runnerKey{}, run)
+}
+
 // NewRunner returns a Runner for the caller's namespace. Like kubectl, it tries WebSocket first, and
 // SPDY only if the connection was not established. A process therefore never runs twice.
 func NewRunner(c *cluster.Client) Runner {
 	return func(ctx context.Context, process Process) error {
+		if run, replaced := ctx.Value(runnerKey{}).(Runner); replaced {
+			return run(ctx, process)
+		}
 		options := &corev1.PodExecOptions{Container: process.Container, Command: process.Command, Stdin: process.Stdin != nil, Stdout: true, Stderr: true}
 		address := c.Kube.CoreV1().RESTClient().Post().Namespace(c.Namespace).Resource("pods").Name(process.Pod).SubResource("exec").
 			VersionedParams(options, scheme.ParameterCodec).URL()

@@ -83,8 +83,9 @@ func (r *removal) removeNetworks(ctx context.Context, s *survey, approved []obje
 	if err := r.waitFor(ctx, func(ctx context.Context) (string, error) { return r.drain(ctx, s) }); err != nil {
 		return err
 	}
-	// The proxies get their list of servers from the Network, so it outlives them.
-	if err := r.removeAll(ctx, ofKind(approved, "ScaleBoost", "JoinRule", "WorldAssignment", "Network")); err != nil {
+	// The proxies get their list of servers from the Network, so it outlives them. A JoinRule that is deleted
+	// before its Network would count as lifted.
+	if err := r.removeAll(ctx, slices.Concat(ofKind(approved, "Network"), ofKind(approved, "ScaleBoost", "JoinRule", "WorldAssignment"))); err != nil {
 		return err
 	}
 	return r.waitUntilGone(ctx, where(approved, func(o object) bool { return !isWorkload(o) }))

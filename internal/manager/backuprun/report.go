@@ -120,6 +120,7 @@ func (o *Observation) recordResult(next *Status, snapshot job.Result) {
 		next.EarlierTerrainBytes = min(max(0, snapshot.EarlierTerrain), claims.MaxTerrainBytes)
 	} else {
 		next.Warning = clean(snapshot.Message)
+		next.JoinRulesOrigin = fmt.Sprintf("%.64s", snapshot.RulesOrigin)
 	}
 }
 

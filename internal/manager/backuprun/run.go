@@ -17,12 +17,13 @@ import (
 )
 
 // Status is the status of a run. Only a Backup has addedBytes, content and earlierTerrainBytes, and only
-// a Restore has worlds and a warning.
+// a Restore has the other fields.
 type Status struct {
 	v1alpha1.BackupStatus `json:",inline"`
 
-	Worlds  []v1alpha1.StoredWorld `json:"worlds,omitempty"`
-	Warning string                 `json:"warning,omitempty"`
+	Worlds          []v1alpha1.StoredWorld `json:"worlds,omitempty"`
+	Warning         string                 `json:"warning,omitempty"`
+	JoinRulesOrigin string                 `json:"joinRulesOrigin,omitempty"`
 }
 
 // Run is a Backup or a Restore.
@@ -50,7 +51,7 @@ func OfRestore(restore *v1alpha1.Restore) *Run {
 		SnapshotTime: s.SnapshotTime, SizeBytes: s.SizeBytes, Files: s.Files, ClaimName: s.ClaimName, Repository: s.Repository, RepositoryID: s.RepositoryID,
 		Software: s.Software,
 	}
-	return &Run{Object: restore, Kind: podspec.KindRestore, Drill: restore.IsDrill(), Group: restore.Spec.GroupRef.Name, Status: Status{shared, s.Worlds, s.Warning}}
+	return &Run{Object: restore, Kind: podspec.KindRestore, Drill: restore.IsDrill(), Group: restore.Spec.GroupRef.Name, Status: Status{shared, s.Worlds, s.Warning, s.JoinRulesOrigin}}
 }
 
 // PodName returns the name of the run's pod, whether it exists or not.

@@ -46,6 +46,7 @@ const (
 	volumeWorld      = "world"
 	volumeRepository = "repository"
 	volumeScratch    = "scratch"
+	volumeRules      = "join-rules"
 )
 
 // Run holds the inputs for the pod of a Backup or a Restore.
@@ -209,6 +210,7 @@ func (r Run) container(document string) corev1.Container {
 	}}}
 	container.VolumeMounts = mounts
 	if r.Kind == KindBackup {
+		container.VolumeMounts = append(mounts, readOnly(volumeRules, job.RulesDir))
 		container.ReadinessProbe = &corev1.Probe{
 			ProbeHandler:  corev1.ProbeHandler{Exec: &corev1.ExecAction{Command: []string{container.Command[0], job.CommandProbe}}},
 			PeriodSeconds: 5, TimeoutSeconds: 5, FailureThreshold: 2,
@@ -227,6 +229,11 @@ func (r Run) volumes() []corev1.Volume {
 	volumes = append(volumes, emptyVolume(volumeProgram), emptyVolume(volumeScratch))
 	if r.Repository.ClaimName != "" {
 		volumes = append(volumes, claimVolume(volumeRepository, claimSource{ClaimName: r.Repository.ClaimName}))
+	}
+	if r.Kind == KindBackup {
+		volumes = append(volumes, corev1.Volume{Name: volumeRules, VolumeSource: corev1.VolumeSource{ConfigMap: &corev1.ConfigMapVolumeSource{
+			LocalObjectReference: corev1.LocalObjectReference{Name: naming.JoinRulesConfigMap}, Optional: new(true),
+		}}})
 	}
 	return volumes
 }

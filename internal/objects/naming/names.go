@@ -17,6 +17,8 @@ const (
 	ProxyServiceAccount = "spawnery-proxy"
 	// ChannelConfigMap holds the manager's address and CA for agents and proxies.
 	ChannelConfigMap = "spawnery-channel"
+	// JoinRulesConfigMap holds the copy of a namespace's JoinRules.
+	JoinRulesConfigMap = "spawnery-join-rules"
 )
 
 // Keys of the objects mounted into pods.

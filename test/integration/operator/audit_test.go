@@ -93,6 +93,7 @@ func unusedGrants() []string {
 		"ClusterRole: patch events",
 		"ClusterRole: create subjectaccessreviews.authorization.k8s.io",
 		"ClusterRole: patch configmaps spawnery-channel",
+		"ClusterRole: patch configmaps spawnery-join-rules",
 		"ClusterRole: get configmaps spawnery-crashes",
 		"ClusterRole: patch configmaps spawnery-crashes",
 		"ClusterRole: delete services",

@@ -134,7 +134,7 @@ func (f *fixture) restartManager() {
 	f.sweeper = &gc.Sweeper{Live: f.Client, Sessions: f.store, Clock: f.clock}
 	since := func() time.Time { return f.leaderSince }
 	f.register((&network.Reconciler{
-		Client: f.cache, Kube: clientset, Sessions: f.store, Channel: func() podspec.Channel { return f.channel },
+		Client: f.cache, Live: f.Client, Kube: clientset, Sessions: f.store, Channel: func() podspec.Channel { return f.channel },
 		Events: f.events, Clock: f.clock, LeaderSince: since, Random: func(b []byte) (int, error) { return len(b), nil },
 	}).ByName(f.cache), &v1alpha1.Network{})
 	f.register(reconcile.AsReconciler(f.cache, &servergroup.Reconciler{

@@ -22,6 +22,7 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/agent/fileserver"
 	"github.com/spawnery/spawnery-operator/internal/agent/prepare"
+	"github.com/spawnery/spawnery-operator/internal/backup/runner"
 	"github.com/spawnery/spawnery-operator/internal/channel"
 	"github.com/spawnery/spawnery-operator/internal/cli/podexec"
 	"github.com/spawnery/spawnery-operator/internal/files"
@@ -189,11 +190,14 @@ func (c *carelessOwner) measure(pod *corev1.Pod) func(string) volume.Space {
 	}
 }
 
-// exec replaces pods/exec. It runs the real file server on the volume of the pod.
+// exec replaces pods/exec. It runs the real file server on the volume of the pod, or fetches the files of a drill.
 func (c *carelessOwner) exec(ctx context.Context, process podexec.Process) error {
 	var pod corev1.Pod
 	if err := c.userClient.Get(ctx, client.ObjectKey{Namespace: c.namespace, Name: process.Pod}, &pod); err != nil || process.Stdin == nil {
 		return err
+	}
+	if process.Container == naming.ContainerRestic {
+		return runner.Fetch(c.storage.path("scratch-"+string(pod.UID)), process.Stdin, process.Stdout)
 	}
 	claim, err := c.node.mount(ctx, &pod)
 	if err != nil {

@@ -25,6 +25,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 const (
@@ -52,6 +53,9 @@ func carelessSteps() []carelessStep {
 		{name: "many-backups", do: (*carelessOwner).backUpOften, needsRepository: true},
 		{name: "restore", do: (*carelessOwner).goBack},
 		{name: "reapply", do: (*carelessOwner).reapply},
+		{name: "reinstall", do: (*carelessOwner).reinstall},
+		{name: "recover", do: (*carelessOwner).recoverCluster, needsRepository: true},
+		{name: "ban", do: (*carelessOwner).banAnother},
 		{name: "no-world", do: (*carelessOwner).runWithoutWorld},
 	}
 }
@@ -202,18 +206,76 @@ func (c *carelessOwner) reapply() {
 		c.goBack()
 		c.checkWorld()
 	}
-	old := c.game.Load()
+	old, withNetwork := c.deleteWorld(), c.sometimes()
+	if withNetwork {
+		c.deleteNetwork()
+	}
+	c.applyAgain(old)
+	if withNetwork {
+		c.checkAccess()
+	}
+}
+
+// reinstall deletes what kubectl spawnery uninstall does in the namespace, and in the same order.
+func (c *carelessOwner) reinstall() {
+	old := c.deleteWorld()
+	c.deleteNetwork(&v1alpha1.JoinRule{})
+	restartManager(c.trial)
+	c.applyAgain(old)
+	c.checkAccess()
+}
+
+// recoverCluster loses all but the repository and the manifests.
+func (c *carelessOwner) recoverCluster() {
+	c.mustRun("backup", groupName)
+	saved := c.latest
+	c.deleteWorld()
+	c.deleteNetwork(&v1alpha1.JoinRule{}, &v1alpha1.Backup{}, &v1alpha1.Restore{})
+	c.stopManager()
+	c.user.delete("ConfigMap", &corev1.ConfigMap{ObjectMeta: c.user.objectMeta(naming.JoinRulesConfigMap)}, metav1.DeletePropagationBackground)
+	for _, claim := range c.user.listClaims() {
+		c.deleteClaim(claim.Name)
+	}
+	c.latest = saved
+	c.before.Store(nil)
+	c.startManager()
+	createNetwork(c.trial)
+	c.replaceGame(func() {
+		c.mustRun("recover", groupName, "-f", c.writeManifest(&v1alpha1.ServerGroup{Spec: c.manifest}))
+	})
+	c.checkAccess()
+}
+
+// deleteWorld deletes the group while its game has an unsaved change, and returns that game.
+func (c *carelessOwner) deleteWorld() *moddedGame {
+	old, group := c.game.Load(), &v1alpha1.ServerGroup{ObjectMeta: c.user.objectMeta(groupName)}
 	c.play(old)
-	objects := []client.Object{&v1alpha1.ServerGroup{ObjectMeta: c.user.objectMeta(groupName)}}
-	if c.sometimes() {
-		objects = append(objects, &v1alpha1.Network{ObjectMeta: c.user.objectMeta(networkName)})
+	c.user.delete("ServerGroup", group, metav1.DeletePropagationBackground)
+	return old
+}
+
+// deleteNetwork also deletes every object of the kinds.
+func (c *carelessOwner) deleteNetwork(kinds ...client.Object) {
+	network := &v1alpha1.Network{ObjectMeta: c.user.objectMeta(networkName)}
+	c.user.delete("Network", network, metav1.DeletePropagationBackground)
+	for _, kind := range kinds {
+		c.user.record(c.userClient.DeleteAllOf(c.ctx, kind, client.InNamespace(c.namespace)), "delete each %T", kind)
 	}
-	for _, object := range objects {
-		c.user.delete(fmt.Sprintf("%T", object), object, metav1.DeletePropagationBackground)
-	}
-	for _, object := range append(objects, &corev1.Pod{ObjectMeta: c.user.objectMeta(worldName)}) {
-		c.eventually(func() error { return c.userClient.Get(c.ctx, client.ObjectKeyFromObject(object), object) }).Should(MatchError(apierrors.IsNotFound, "IsNotFound"))
-	}
+	c.awaitDeletion(network)
+	c.awaitEndOfWorld()
+}
+
+func (c *carelessOwner) awaitEndOfWorld() {
+	c.awaitDeletion(&v1alpha1.ServerGroup{ObjectMeta: c.user.objectMeta(groupName)})
+	c.awaitDeletion(&corev1.Pod{ObjectMeta: c.user.objectMeta(worldName)})
+}
+
+func (c *carelessOwner) awaitDeletion(object client.Object) {
+	c.eventually(func() error { return c.userClient.Get(c.ctx, client.ObjectKeyFromObject(object), object) }).Should(MatchError(apierrors.IsNotFound, "IsNotFound"))
+}
+
+func (c *carelessOwner) applyAgain(old *moddedGame) {
+	c.awaitEndOfWorld()
 	// The API server's times are whole seconds.
 	sleep(c.ctx, time.Second)
 	createNetwork(c.trial)

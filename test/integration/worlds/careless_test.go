@@ -56,6 +56,8 @@ type carelessOwner struct {
 	latest int
 	// version is what the game must run.
 	version string
+	// banned and pardoned are players on the allowlist. The ban of the second has been lifted.
+	banned, pardoned string
 
 	// The node and its games share the remaining fields with the owner.
 	game    atomic.Pointer[moddedGame]
@@ -127,6 +129,7 @@ func (c *carelessOwner) open() {
 		c.mustFiles("put", worldName, path.Join(c.dir, "a.jar"), path.Join(c.dir, "b.jar"), "mods/", "--restart")
 	})
 	c.checkWorld()
+	c.closeNetwork()
 }
 
 // setVariable removes the variable if the value is empty.

@@ -58,6 +58,9 @@
 //   - the world runs with the last change of its players, in the version that the owner has chosen;
 //   - a documented command gives the world from before the last irreversible step.
 //
+// The owner also turns on the allowlist, and bans and pardons players. After each new Network and each recovery,
+// the first rules that a proxy gets must refuse the banned player and a stranger, and admit the others.
+//
 // # Crash trials
 //
 // In a crash trial, games stop, crash, freeze and fail to download, among bad builds, undos, other edits,

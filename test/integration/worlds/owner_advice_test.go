@@ -21,6 +21,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli"
+	"github.com/spawnery/spawnery-operator/internal/cli/podexec"
 )
 
 var (
@@ -75,6 +76,9 @@ func (o *owner) plugin(args ...string) (string, error) {
 	o.user.record(nil, "kubectl spawnery %s", strings.Join(args, " "))
 	ctx, cancel := context.WithTimeout(o.ctx, 2*(*patience))
 	defer cancel()
+	if o.careless != nil {
+		ctx = podexec.WithRunner(ctx, o.careless.exec)
+	}
 	var output strings.Builder
 	err := cli.Run(ctx, slices.Concat(args, []string{"-n", o.namespace, "--kubeconfig", o.tools.kubeconfig}),
 		genericiooptions.IOStreams{In: strings.NewReader(""), Out: &output, ErrOut: &output})

@@ -37,13 +37,19 @@ func (o *owner) loseCluster(awaited *world) {
 	}
 	restartManager(o.trial)
 
-	manifest.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("ServerGroup"))
 	keepAwake(manifest, awaited.ordinal, o.clock.Now().Add(time.Hour))
 	awaited.awake = true
+	o.recoverGroup("-f", o.writeManifest(manifest))
+}
+
+// writeManifest returns the name of a file with the owner's group.
+func (o *owner) writeManifest(manifest *v1alpha1.ServerGroup) string {
+	manifest.Name = groupName
+	manifest.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("ServerGroup"))
 	encoded, err := json.Marshal(manifest)
 	file := filepath.Join(o.dir, "group.json")
 	o.Expect(errors.Join(err, os.WriteFile(file, encoded, 0o600))).To(Succeed())
-	o.recoverGroup("-f", file)
+	return file
 }
 
 // loseClaims deletes the claims of a sleeping world that has a backup, as a clean-up tool might.

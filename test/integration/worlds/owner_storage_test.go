@@ -24,6 +24,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/internal/backup/runner"
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
@@ -240,11 +241,32 @@ func (n *fakeNode) configureRunner(ctx context.Context, pod *corev1.Pod, claim t
 		Output:        io.Discard, Clock: clock.RealClock{}, Limits: runner.DefaultLimits(),
 	}
 	err = errors.Join(err, decodeVariable(pod, job.Variable, &config.Spec), os.Mkdir(config.ScratchDir, 0o700))
+	config.RulesDir = filepath.Join(config.ScratchDir, "rules")
+	err = errors.Join(err, n.mountConfigMaps(ctx, pod, config.RulesDir))
 	config.Spec.RepositoryOnClaim, config.Limits.Settle, config.Limits.Connect = true, time.Millisecond, time.Hour
 	if config.Spec.Agent != nil {
 		config.Spec.Agent.Address = n.tools.pauseAddress
 	}
 	return config, err
+}
+
+// mountConfigMaps writes the files of a pod's optional ConfigMaps to a folder.
+func (n *fakeNode) mountConfigMaps(ctx context.Context, pod *corev1.Pod, folder string) error {
+	files := map[string]string{}
+	for _, volume := range pod.Spec.Volumes {
+		if volume.ConfigMap == nil {
+			continue
+		}
+		var source corev1.ConfigMap
+		if err := n.userClient.Get(ctx, n.user.key(volume.ConfigMap.Name), &source); client.IgnoreNotFound(err) != nil {
+			return err
+		}
+		maps.Copy(files, source.Data)
+		for name, content := range source.BinaryData {
+			files[name] = string(content)
+		}
+	}
+	return errors.Join(os.Mkdir(folder, 0o700), kubelet.WriteFiles(folder, files))
 }
 
 // tools holds what the owners of all trials share.

@@ -314,6 +314,7 @@ func (t *trial) cleanUp() {
 	inNamespace := client.InNamespace(t.namespace)
 	for _, kind := range []client.Object{
 		&v1alpha1.ServerGroup{}, &v1alpha1.ProxyGroup{}, &v1alpha1.Network{}, &v1alpha1.Server{}, &v1alpha1.Backup{}, &v1alpha1.Restore{},
+		&v1alpha1.JoinRule{},
 	} {
 		_ = t.userClient.DeleteAllOf(t.ctx, kind, inNamespace)
 	}

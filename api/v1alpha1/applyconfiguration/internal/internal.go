@@ -1447,6 +1447,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: files
       type:
         scalar: numeric
+    - name: joinRulesOrigin
+      type:
+        scalar: string
     - name: observedGeneration
       type:
         scalar: numeric

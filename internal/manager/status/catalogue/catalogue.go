@@ -129,6 +129,8 @@ func networkConditions() []Entry {
 		isTrue(v1alpha1.ReasonUnsupportedTag, Warning, "All JoinRules are sent to the proxies, but the `motd` of a rule has a tag that they ignore or show as text. The message names the rule and the tag."),
 		isFalse(v1alpha1.ReasonProxiesOutdated, Error, "Some proxies are too old to enforce JoinRules, or too old to enforce BanAddress rules. The message names the outdated proxies. Restart their ProxyGroup.").says("Some proxies are too old to enforce your JoinRules."),
 		isFalse(v1alpha1.ReasonTooManyRules, Error, "The JoinRules exceed the size limit for a network. The message names the rules that are not enforced."),
+		isFalse(v1alpha1.ReasonRulesNotSaved, Error, "The JoinRules are enforced, but their copy in the `spawnery-join-rules` ConfigMap cannot be updated. The message has the cause."),
+		isFalse(v1alpha1.ReasonRulesNotRestored, Error, "The JoinRules of an earlier Network cannot be read or created. While they cannot be read, the proxies admit no player. The message has the cause."),
 		isFalse(v1alpha1.ReasonInvalidRule, Error, "Some JoinRules have a field that is missing, is malformed or has no effect. The message names the rule and the field. Everything else is enforced."),
 		isFalse(v1alpha1.ReasonGroupNotFound, Error, "Some JoinRules name a ServerGroup that is not in this Network. All other rules are enforced.").says("A JoinRule names a group that does not exist."),
 		isFalse(v1alpha1.ReasonRuleBypassed, Error, "Some JoinRules cannot be enforced for a server that authenticates players itself. The message names the rules and the remedy."),

@@ -20,7 +20,7 @@ type Event struct {
 func Events() []Event {
 	const servers, proxies = "ServerGroup", "ProxyGroup"
 	return []Event{
-		{"Network", v1alpha1.EventJoinRuleAdded, v1alpha1.EventActionRule, "A `/cloud` command created a JoinRule. The event message names the player who ran the command."},
+		{"Network", v1alpha1.EventJoinRuleAdded, v1alpha1.EventActionRule, "A `/cloud` command created a JoinRule, or the manager restored the rules of an earlier Network. The event message names the player who ran the command."},
 		{"Network", v1alpha1.EventJoinRuleRemoved, v1alpha1.EventActionRule, "A `/cloud` command deleted a JoinRule. The event message names the player who ran the command."},
 		{"Network", v1alpha1.EventPlayerKicked, v1alpha1.EventActionKick, "A `/cloud` command kicked a player, or tried to. The event message names both players and gives the reason."},
 		{"Network", v1alpha1.EventAnnounced, v1alpha1.EventActionAnnounce, "A `/cloud` command made an announcement. The event message names its author, counts the players who were reached, and quotes the text."},

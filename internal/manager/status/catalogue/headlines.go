@@ -13,6 +13,8 @@ var headlines = map[string]string{
 	v1alpha1.ReasonSecretMissing:        "The forwarding secret is missing.",
 	v1alpha1.ReasonSecretMismatch:       "A proxy and a server have different forwarding secrets.",
 	v1alpha1.ReasonSecretRejected:       "The game rejects the proxies' forwarding secret.",
+	v1alpha1.ReasonRulesNotSaved:        "Your JoinRules would not survive a recovery or a reinstallation.",
+	v1alpha1.ReasonRulesNotRestored:     "The JoinRules of an earlier Network cannot be restored.",
 	v1alpha1.ReasonTooManyRules:         "Some JoinRules are not enforced, because there are too many.",
 	v1alpha1.ReasonInvalidRule:          "A JoinRule is invalid.",
 	v1alpha1.ReasonRuleBypassed:         "Players can bypass a JoinRule.",

@@ -123,7 +123,12 @@ func listFiles(s snapshot) error {
 	return err
 }
 
-func dump(s snapshot) error {
+// dump prints one file, or all of them as an archive.
+func (c *command) dump(s snapshot) error {
+	if content, isFile := s.Files[strings.TrimPrefix(c.args[len(c.args)-1], "/")]; isFile {
+		_, err := os.Stdout.Write(content)
+		return err
+	}
 	archive := tar.NewWriter(os.Stdout)
 	for name, content := range s.Files {
 		if err := archive.WriteHeader(&tar.Header{Name: name, Size: int64(len(content))}); err != nil {

@@ -63,7 +63,7 @@ func run(args []string) error {
 	nothing := func() error { return nil }
 	do := map[string]func() error{
 		"cat": c.cat, "list": c.list, "snapshots": c.snapshots, "backup": c.backup, "forget": c.forget,
-		"restore": c.withSnapshot(c.restore), "ls": c.withSnapshot(listFiles), "dump": c.withSnapshot(dump),
+		"restore": c.withSnapshot(c.restore), "ls": c.withSnapshot(listFiles), "dump": c.withSnapshot(c.dump),
 		"check": nothing, "unlock": nothing,
 	}[flags.Arg(0)]
 	if do == nil {

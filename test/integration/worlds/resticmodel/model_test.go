@@ -67,6 +67,7 @@ func (s session) observe() map[string]any {
 	id, target := s.snapshots("--host a")[0].ID, s.TempDir()
 	seen["ls"] = s.find("ls --json "+id, `"type":"file"|"size":\d+`)
 	seen["dump"] = s.find("dump --archive tar "+id+" /", "terrain")
+	seen["dump of a file"] = s.find("dump "+s.snapshots("--host c")[0].ID+" /receipt", "^input$")
 	s.must(s.command("restore --verify " + id + " --target " + target).Run())
 	seen["restored"], _ = os.ReadFile(filepath.Join(target, "level.dat"))
 	s.must(s.command("forget --prune deadbeef " + id).Run())

@@ -38,6 +38,9 @@ type RestoreStatusApplyConfiguration struct {
 	// software describes the server software that last ran the world in the snapshot, if known. With
 	// spec.listWorlds, it refers to the group's newest snapshot.
 	Software *WorldSoftwareApplyConfiguration `json:"software,omitempty"`
+	// joinRulesOrigin identifies the network whose JoinRules are stored with the snapshot. It is unset if
+	// there are none. With spec.listWorlds, this field and snapshotID refer to the group's newest snapshot.
+	JoinRulesOrigin *string `json:"joinRulesOrigin,omitempty"`
 	// sizeBytes is the total size of the snapshot's files.
 	SizeBytes *int64 `json:"sizeBytes,omitempty"`
 	// files is the number of files in the snapshot.
@@ -146,6 +149,14 @@ func (b *RestoreStatusApplyConfiguration) WithSnapshotTime(value metav1.Time) *R
 // If called multiple times, the Software field is set to the value of the last call.
 func (b *RestoreStatusApplyConfiguration) WithSoftware(value *WorldSoftwareApplyConfiguration) *RestoreStatusApplyConfiguration {
 	b.Software = value
+	return b
+}
+
+// WithJoinRulesOrigin sets the JoinRulesOrigin field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the JoinRulesOrigin field is set to the value of the last call.
+func (b *RestoreStatusApplyConfiguration) WithJoinRulesOrigin(value string) *RestoreStatusApplyConfiguration {
+	b.JoinRulesOrigin = &value
 	return b
 }
 

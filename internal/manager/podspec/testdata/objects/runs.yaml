@@ -81,6 +81,9 @@ spec:
       name: scratch
     - mountPath: /repository
       name: repository
+    - mountPath: /join-rules
+      name: join-rules
+      readOnly: true
     workingDir: /scratch
   enableServiceLinks: false
   initContainers:
@@ -136,6 +139,10 @@ spec:
   - name: repository
     persistentVolumeClaim:
       claimName: repository
+  - configMap:
+      name: spawnery-join-rules
+      optional: true
+    name: join-rules
 status: {}
 ---
 metadata:
