@@ -19,7 +19,7 @@ import (
 // reportLuckPerms sets the LuckPermsConnected condition from the worst report of an up-to-date
 // proxy. The previous condition is kept while no such proxy has a result.
 func reportLuckPerms(conditions *status.Conditions, group *v1alpha1.ProxyGroup, observed observation) {
-	const condition, ignored = v1alpha1.ConditionLuckPermsConnected, "the proxies ignore the permissions that LuckPerms grants or denies"
+	const condition, unanswered = v1alpha1.ConditionLuckPermsConnected, "join permissions and commands that depend on LuckPerms are refused"
 	if observed.Network == nil {
 		conditions.Keep(condition)
 		return
@@ -34,7 +34,7 @@ func reportLuckPerms(conditions *status.Conditions, group *v1alpha1.ProxyGroup, 
 		return
 	}
 	if slices.Contains(reports, nil) {
-		conditions.False(condition, v1alpha1.ReasonLuckPermsUnsupported, ignored+", because their image is too old; "+upgradeAdvice(group))
+		conditions.False(condition, v1alpha1.ReasonLuckPermsUnsupported, "the proxies ignore the permissions that LuckPerms grants or denies, because their image is too old; "+upgradeAdvice(group))
 		return
 	}
 	// The states are numbered by severity. Comparing the causes keeps the message stable.
@@ -51,17 +51,17 @@ func reportLuckPerms(conditions *status.Conditions, group *v1alpha1.ProxyGroup, 
 			"in front of the API", cause))
 	case agentv1alpha1.LuckPermsState_LUCK_PERMS_STATE_KEY_REFUSED:
 		conditions.False(condition, v1alpha1.ReasonLuckPermsKeyRefused, fmt.Sprintf(
-			"%s, because the LuckPerms REST API refuses the key: %s; set \"key\" in Secret %s to one of the API's LUCKPERMS_REST_AUTH_KEYS", ignored, cause, secret))
+			"%s, because the LuckPerms REST API refuses the key: %s; set \"key\" in Secret %s to one of the API's LUCKPERMS_REST_AUTH_KEYS", unanswered, cause, secret))
 	case agentv1alpha1.LuckPermsState_LUCK_PERMS_STATE_SECRET_INVALID:
 		conditions.False(condition, v1alpha1.ReasonLuckPermsSecretInvalid, fmt.Sprintf(
-			"%s, because the proxies cannot use Secret %s: %s; create or correct the Secret", ignored, secret, cause))
+			"%s, because the proxies cannot use Secret %s: %s; create or correct the Secret", unanswered, secret, cause))
 	case agentv1alpha1.LuckPermsState_LUCK_PERMS_STATE_UNSPECIFIED:
 		conditions.Keep(condition)
 	case agentv1alpha1.LuckPermsState_LUCK_PERMS_STATE_UNREACHABLE:
 		fallthrough
 	default: // A newer proxy can report other problems.
 		conditions.False(condition, v1alpha1.ReasonLuckPermsUnreachable, fmt.Sprintf(
-			"%s, because the LuckPerms REST API does not work: %s; check the API, its database, and \"url\" in Secret %s", ignored, cause, secret))
+			"%s, because the LuckPerms REST API does not work: %s; check the API, its database, and \"url\" in Secret %s", unanswered, cause, secret))
 	}
 }
 

@@ -53,9 +53,10 @@ func TestFailingPermissionSourceDoesNotBlockJoin(t *testing.T) {
 		sources []permissions.Source
 		on      string
 	}{
-		"the source hangs":                          {[]permissions.Source{sourceFunc(hangs)}, "calm-a"},
-		"the source fails":                          {[]permissions.Source{sourceFunc(fails)}, "calm-a"},
-		"one hangs, one fails, one grants":          {[]permissions.Source{sourceFunc(hangs), sourceFunc(fails), sourceFunc(grantsVIP)}, "vip7-a"},
+		"the source hangs":                          {[]permissions.Source{sourceFunc(hangs)}, "lobby-a"},
+		"the source fails":                          {[]permissions.Source{sourceFunc(fails)}, "lobby-a"},
+		"one hangs, one fails, one grants":          {[]permissions.Source{sourceFunc(hangs), sourceFunc(fails), sourceFunc(grantsVIP)}, "lobby-a"},
+		"one grants, one hangs, one fails":          {[]permissions.Source{sourceFunc(grantsVIP), sourceFunc(hangs), sourceFunc(fails)}, "vip7-a"},
 		"one hangs, one denies the deny-only group": {[]permissions.Source{sourceFunc(hangs), sourceFunc(deniesCalm)}, "lobby-a"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -80,9 +81,11 @@ func TestFailingPermissionSourceDoesNotBlockJoin(t *testing.T) {
 			n.addServer("lobby-a", serverOptions{})
 			p := n.startProxy(online, func(c *Config) { c.Permissions = row.sources })
 			n.waitForServer(n.connect(p, "", withAccount(sessions, ada)), row.on)
-			if row.on == "calm-a" {
-				if got, want := n.trySwitch(p, "Ada", "vip7"), "Your permission to join vip7 could not be checked. Please try again in a moment."; got != want {
-					t.Errorf("refusal = %q, want %q", got, want)
+			if len(row.sources) == 1 {
+				for _, group := range []string{"vip7", "calm"} {
+					if got, want := n.trySwitch(p, "Ada", group), "Your permission to join "+group+" could not be checked. Please try again in a moment."; got != want {
+						t.Errorf("refusal = %q, want %q", got, want)
+					}
 				}
 			}
 			n.expectNoViolations()

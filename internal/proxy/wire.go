@@ -4,6 +4,8 @@ package proxy
 
 import (
 	"context"
+	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -151,7 +153,7 @@ func (p *Proxy) wireFleet() {
 func (p *Proxy) wirePermissions() {
 	sources, counters := p.config.Permissions, luckperms.NewMetrics(p.metrics.Registry)
 	dir := filepath.Join(p.config.ConfigDir, "luckperms")
-	if _, err := os.Stat(dir); err == nil && p.config.ConfigDir != "" {
+	if _, err := os.Stat(dir); !errors.Is(err, fs.ErrNotExist) && p.config.ConfigDir != "" {
 		refresher := bridge.NewRefresher(p.roster)
 		p.luckPerms = luckperms.New(luckperms.Config{
 			Dir: dir, Clock: p.config.Clock, Log: p.log, Metrics: counters, OnStatus: p.manager.RequestReport,

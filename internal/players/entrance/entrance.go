@@ -31,7 +31,7 @@ const (
 	NoPermission
 	// NoWorldNamed: the group has private worlds, among which the proxy never chooses.
 	NoWorldNamed
-	// Unchecked: the group requires a permission, and a source of permissions did not answer.
+	// Unchecked: the group has a join permission, and a source of permissions did not answer.
 	Unchecked
 	// GameAuthenticates: the game logs its players in, so it takes none who has logged in at the proxy.
 	GameAuthenticates
@@ -92,7 +92,7 @@ func (r Rules) decide(player permissions.Player, group, server string) Access {
 		return Access{NoPermission, messages.Text(messages.JoinDenied, name)}
 	case server == "" && r.View.IsPrivate(group):
 		return Access{NoWorldNamed, messages.Text(messages.JoinDenied, name)}
-	case decision == permissions.Unknown:
+	case decision != permissions.Granted:
 		return Access{Unchecked, messages.Text(messages.JoinUnchecked, name)}
 	}
 	return Access{}

@@ -247,6 +247,7 @@ const (
 	CommandInfoRequired   Key = "spawnery.command.info.required"
 	CommandInfoDenyOnly   Key = "spawnery.command.info.denyonly"
 	CommandGrants         Key = "spawnery.command.grants"
+	CommandUnchecked      Key = "spawnery.command.unchecked"
 	CommandStatus         Key = "spawnery.command.status"
 	CommandStatusServers  Key = "spawnery.command.status.servers"
 	CommandStatusTrouble  Key = "spawnery.command.status.trouble"

@@ -82,26 +82,26 @@ type Checker struct {
 	rules    *Rules
 }
 
-// Has reports whether the player was granted a permission. Unknown counts as not granted.
+// Has reports whether the player was granted a permission. Unknown and Unanswered count as not granted.
 func (c *Checker) Has(player Player, node string) bool {
 	return c.Check(player, node) == Granted
 }
 
-// Check returns whether a permission is granted, denied or unknown for the player. The Network's
+// Check returns the Decision about a permission of the player. The Network's
 // grants are in memory. External sources delay a player by at most half a second in total, for any
 // number of checks.
 func (c *Checker) Check(player Player, node string) Decision {
-	return c.check(queryOf(player, node)).Decision
+	return c.check(queryOf(player, node))
 }
 
-func (c *Checker) check(query Query) Answer {
+func (c *Checker) check(query Query) Decision {
 	if decision := c.currentRules().Check(query.Player, query.Node); decision != Unknown {
-		return Answer{Decision: decision}
+		return decision
 	}
 	if c.Sources.enabled() {
 		c.prefetchRestrictions(query.Player)
 	}
-	return c.Sources.check(query)
+	return c.Sources.check(query).Decision
 }
 
 // groupPrefixes start the permissions that end with the name of a group.
@@ -152,8 +152,8 @@ func (c *Checker) MayJoin(player Player, group string) bool {
 	return c.JoinDecision(player, group) == Granted
 }
 
-// JoinDecision is like MayJoin, but returns Unknown if the group requires a permission and a source
-// could not answer.
+// JoinDecision is like MayJoin, but returns Unanswered if the group has a join permission and a source
+// could not answer. It never returns Unknown.
 func (c *Checker) JoinDecision(player Player, group string) Decision {
 	if c.Network.UnderMaintenance(group, c.Clock.Now()) && !BypassesMaintenance(c, player, group) {
 		return Denied
@@ -164,11 +164,11 @@ func (c *Checker) JoinDecision(player Player, group string) Decision {
 	case agentv1alpha1.JoinMode_JOIN_MODE_UNSPECIFIED:
 		return Granted
 	case agentv1alpha1.JoinMode_JOIN_MODE_DENY_ONLY:
-		return cmp.Or(c.check(query).Decision, Granted)
+		return cmp.Or(c.check(query), Granted)
 	case agentv1alpha1.JoinMode_JOIN_MODE_REQUIRED:
 	}
-	if answer := c.check(query); answer.Decision != Unknown || answer.failed {
-		return answer.Decision
+	if decision := c.check(query); decision != Unknown {
+		return decision
 	}
 	c.hintOnce.Do(func() {
 		c.Log.Info("a player lacks the permission to join a group; grant it in the Network, or in LuckPerms if the Network sets luckPerms; otherwise the proxy cannot see the grants of server plugins",
@@ -233,18 +233,27 @@ func (c *Checker) currentRules() *Rules {
 	return c.rules
 }
 
-// Decider decides whether a permission is granted, denied or unknown for a player.
+// Decider returns the Decision about a permission of a player.
 type Decider interface {
 	Check(player Player, node string) Decision
+}
+
+// FirstOf checks permissions in the order of their precedence, and returns the first Decision other
+// than Unknown.
+func FirstOf(decider Decider, player Player, nodes ...string) Decision {
+	for _, node := range nodes {
+		if decision := decider.Check(player, node); decision != Unknown {
+			return decision
+		}
+	}
+	return Unknown
 }
 
 // BypassesMaintenance reports whether a player may join during the maintenance of a group, or of the
 // whole network if group is "". The group's own permission takes precedence.
 func BypassesMaintenance(decider Decider, player Player, group string) bool {
-	if group != "" {
-		if decision := decider.Check(player, MaintenanceBypass+"."+group); decision != Unknown {
-			return decision == Granted
-		}
+	if group == "" {
+		return decider.Check(player, MaintenanceBypass) == Granted
 	}
-	return decider.Check(player, MaintenanceBypass) == Granted
+	return FirstOf(decider, player, MaintenanceBypass+"."+group, MaintenanceBypass) == Granted
 }

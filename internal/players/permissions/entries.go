@@ -40,6 +40,9 @@ const (
 	Granted
 	// Denied means that the longest matching node is a denial. A denial wins a tie with a grant.
 	Denied
+	// Unanswered means that a source which could deny the permission has failed or is too late.
+	// Unlike Unknown, it lets no default, later source or broader permission decide.
+	Unanswered
 )
 
 // Rules are the compiled entries of a Network. They are safe for concurrent use.

@@ -17,7 +17,7 @@ import (
 // does not set.
 type Source interface {
 	// Check looks up a permission. It must return when ctx ends, and ctx has a short deadline. An
-	// error counts as Unknown until Answer.Expires. Grants apply only to authenticated players.
+	// error counts as Unanswered until Answer.Expires. Grants apply only to authenticated players.
 	// Denials apply to all players.
 	Check(ctx context.Context, query Query) (Answer, error)
 }
@@ -36,15 +36,13 @@ type Answer struct {
 	Decision Decision
 	// Expires is the time from which the source must be asked again. It is optional.
 	Expires time.Time
-	// failed is set if a source returned an error or was too late.
-	failed bool
 }
 
 const (
 	// waitBudget is the total time that one player may wait for lookups within one cacheTTL. All
 	// lookups of the player share this time, because dozens of permissions are checked at once.
 	waitBudget = 500 * time.Millisecond
-	// lookupTimeout limits one lookup. It is shorter than waitBudget, so that the result of one source
+	// lookupTimeout limits one lookup. It is shorter than waitBudget, so that the denial of one source
 	// still counts if another source hangs.
 	lookupTimeout = 400 * time.Millisecond
 	// cacheTTL is the longest time for which a result is cached.
@@ -97,7 +95,7 @@ func NewSources(clk clock.WithTicker, log logr.Logger, list ...Source) *Sources 
 	return &Sources{list: list, clock: clk, log: log, caches: map[Player]*playerCache{}, failures: map[string]time.Time{}}
 }
 
-// Start enables lookups until ctx ends. It must be called before the first check.
+// Start enables lookups until ctx ends. Earlier checks are Unanswered. It must not run concurrently with a check.
 func (s *Sources) Start(ctx context.Context) {
 	if len(s.list) > 0 {
 		s.spawn = func(work func(context.Context)) { go work(ctx) }
@@ -119,11 +117,14 @@ func (s *Sources) Forget(uuid string) {
 // enabled reports whether lookups are possible.
 func (s *Sources) enabled() bool { return s != nil && s.spawn != nil }
 
-// check returns the result of a lookup, or fails if the player's wait budget runs out. A late
+// check returns the result of a lookup, or Unanswered if the player's wait budget runs out. A late
 // result is cached for the next check.
 func (s *Sources) check(query Query) Answer {
-	if !s.enabled() {
+	switch {
+	case s == nil || len(s.list) == 0:
 		return Answer{}
+	case !s.enabled():
+		return Answer{Decision: Unanswered}
 	}
 	cache, entry, left := s.startLookup(query)
 	select {
@@ -132,7 +133,7 @@ func (s *Sources) check(query Query) Answer {
 	default:
 	}
 	if left <= 0 {
-		return Answer{failed: true}
+		return Answer{Decision: Unanswered}
 	}
 	start := s.clock.Now()
 	timer := s.clock.NewTimer(left)
@@ -142,7 +143,7 @@ func (s *Sources) check(query Query) Answer {
 	case <-entry.done:
 		return entry.answer
 	case <-timer.C():
-		return Answer{failed: true}
+		return Answer{Decision: Unanswered}
 	}
 }
 
@@ -177,7 +178,7 @@ func (s *Sources) chargeWait(cache *playerCache, since time.Time) {
 }
 
 // queryAll queries all sources concurrently. It returns the decision of the first source in the
-// list that grants or denies the permission.
+// list that grants or denies the permission. After a source that has failed, only a denial counts.
 func (s *Sources) queryAll(ctx context.Context, query Query) Answer {
 	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
@@ -189,15 +190,18 @@ func (s *Sources) queryAll(ctx context.Context, query Query) Answer {
 	var combined Answer
 	for _, result := range answers {
 		answer := <-result
-		combined.failed = combined.failed || answer.failed
 		if !answer.Expires.IsZero() && (combined.Expires.IsZero() || answer.Expires.Before(combined.Expires)) {
 			combined.Expires = answer.Expires
 		}
 		// A grant counts only for an authenticated player, because in offline mode a player can
 		// choose any name.
-		if answer.Decision == Denied || answer.Decision == Granted && query.Player.Authentication == Authenticated {
+		grants := answer.Decision == Granted && query.Player.Authentication == Authenticated
+		if answer.Decision == Denied || grants && combined.Decision != Unanswered {
 			combined.Decision = answer.Decision
 			break
+		}
+		if answer.Decision == Unanswered {
+			combined.Decision = Unanswered
 		}
 	}
 	return combined
@@ -207,7 +211,7 @@ func (s *Sources) query(ctx context.Context, source Source, query Query) Answer 
 	answer, err := source.Check(ctx, query)
 	if err != nil {
 		s.logFailure(ctx, err)
-		answer.Decision, answer.failed = Unknown, true
+		answer.Decision = Unanswered
 	}
 	return answer
 }
@@ -230,5 +234,5 @@ func (s *Sources) logFailure(ctx context.Context, err error) {
 		return
 	}
 	s.failures[cause.Error()] = now
-	s.log.Info("a permission source failed; its grants and denials are ignored", "cause", err.Error())
+	s.log.Info("a permission source failed; the permissions that it could deny are not granted", "cause", err.Error())
 }

@@ -74,11 +74,9 @@ func TestFirstSourceWithResultDecides(t *testing.T) {
 	first := &fakeSource{decisions: map[string]Decision{"network.denied": granted, "a": granted, "b": denied}}
 	second := &fakeSource{decisions: map[string]Decision{"a": denied, "b": granted, "c": granted, "d": denied}}
 	for name, sources := range map[string][]Source{
-		"both respond":         {first, second},
-		"another source hangs": {&fakeSource{delay: never}, first, second},
-		"another source fails": {&fakeSource{err: errors.New("no route")}, first, second},
-		"the first is slow":    {&fakeSource{delay: lookupTimeout / 2, decisions: first.decisions}, second},
-		"the second is slow":   {first, &fakeSource{delay: lookupTimeout / 2, decisions: second.decisions}},
+		"both respond":       {first, second},
+		"the first is slow":  {&fakeSource{delay: lookupTimeout / 2, decisions: first.decisions}, second},
+		"the second is slow": {first, &fakeSource{delay: lookupTimeout / 2, decisions: second.decisions}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			for player, want := range map[Player]map[string]Decision{

@@ -23,7 +23,7 @@ import (
 // Grants checks the permissions of players.
 type Grants interface {
 	entrance.Grants
-	// Check returns whether a permission is granted, denied or unknown for the player.
+	// Check returns the decision about a permission of the player.
 	Check(player permissions.Player, node string) permissions.Decision
 	// MayJoin reports whether the player may be sent to a group.
 	MayJoin(player permissions.Player, group string) bool

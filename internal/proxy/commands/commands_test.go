@@ -17,13 +17,16 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/players/permissions"
 )
 
-// fakeGrants lists permissions that apply to every player. A leading - denies the permission.
+// fakeGrants lists permissions that apply to every player. A leading - denies the permission, and a
+// leading ? leaves it without an answer.
 type fakeGrants []string
 
 func (g fakeGrants) Check(_ permissions.Player, node string) permissions.Decision {
 	switch {
 	case slices.Contains(g, "-"+node):
 		return permissions.Denied
+	case slices.Contains(g, "?"+node):
+		return permissions.Unanswered
 	case slices.Contains(g, node):
 		return permissions.Granted
 	}

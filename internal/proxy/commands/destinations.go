@@ -3,6 +3,7 @@
 package commands
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -53,18 +54,31 @@ func (c *playerCommands) commands() []command {
 }
 
 // restrict makes a command depend on the permission spawnery.command.<name>. If that is neither
-// granted nor denied, velocity.command.<name> decides, and then byDefault.
+// granted nor denied, velocity.command.<name> decides, and then byDefault. A command that
+// players have by default stays listed without an answer, and asks the player to try again.
 func (c *playerCommands) restrict(byDefault permissions.Decision, cmd command) command {
 	cmd.nodes = []string{permissions.Command + cmd.name, permissions.VelocityCommand + cmd.name}
-	cmd.permitted = func(player permissions.Player) bool {
-		for _, node := range cmd.nodes {
-			if decision := c.grants.Check(player, node); decision != permissions.Unknown {
-				return decision == permissions.Granted
-			}
-		}
-		return byDefault == permissions.Granted
+	decide := func(player permissions.Player) permissions.Decision {
+		return cmp.Or(permissions.FirstOf(c.grants, player, cmd.nodes...), byDefault)
 	}
-	return cmd
+	restricted := cmd
+	restricted.permitted = func(player permissions.Player) bool {
+		decision := decide(player)
+		return decision == permissions.Granted || decision == permissions.Unanswered && byDefault == permissions.Granted
+	}
+	restricted.run = func(caller Caller, arguments []string) Reply {
+		if decide(caller.Identity()) != permissions.Granted {
+			return refuse(messages.CommandUnchecked, protocol.Plain(cmd.name))
+		}
+		return cmd.run(caller, arguments)
+	}
+	restricted.suggest = func(player permissions.Player, before []string) []string {
+		if decide(player) != permissions.Granted {
+			return nil
+		}
+		return cmd.suggest(player, before)
+	}
+	return restricted
 }
 
 // server lists the available servers, or moves the player to the named server or group.

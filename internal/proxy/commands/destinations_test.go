@@ -150,3 +150,29 @@ func TestDestinationsAreCompleted(t *testing.T) {
 		}
 	}
 }
+
+func TestServerCommandNeedsAnAnswer(t *testing.T) {
+	for name, nodes := range map[string][]string{
+		"its permission has no answer":        {"?spawnery.command.server"},
+		"Velocity's permission has no answer": {"?velocity.command.server"},
+		"only Velocity's permission is known": {"?spawnery.command.server", "velocity.command.server"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c, caller := newTestConsole(t, nodes...), &fakeCaller{server: "lobby-a"}
+			got := run(t, c, caller, "server survival")
+			if want := "Your permission to use /server could not be checked. Please try again in a moment."; len(got) != 1 || got[0] != want || len(caller.sent) > 0 {
+				t.Errorf("the reply is %q and the player is sent to %v, want only %q", got, caller.sent, want)
+			}
+			if offered, _ := c.Suggest(caller.Identity(), "/server "); len(offered) > 0 {
+				t.Errorf("Suggest() = %q, want nothing", offered)
+			}
+		})
+	}
+}
+
+func TestVelocitysPermissionDoesNotReplaceAMissingAnswer(t *testing.T) {
+	c := newTestConsole(t, "?spawnery.command.send", "velocity.command.send")
+	if _, handled := c.Run(&fakeCaller{}, "send all lobby"); handled {
+		t.Error("the player may use /send")
+	}
+}

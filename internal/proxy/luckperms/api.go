@@ -4,6 +4,7 @@ package luckperms
 
 import (
 	"encoding/json"
+	"strings"
 	"time"
 
 	"github.com/spawnery/spawnery-operator/internal/players/permissions"
@@ -102,7 +103,7 @@ func (c *Client) probe(conn *connection) error {
 func (c *Client) loadAnswer(q question) result[permissions.Decision] {
 	var answer checkResult
 	err := c.call(q.holder+checkPath, q.request(), &answer)
-	if isNotFound(err) {
+	if isNotFound(err) && strings.HasPrefix(q.holder, groupPath("")) {
 		err = nil // LuckPerms ignores a parent group that was deleted.
 	}
 	return result[permissions.Decision]{value: answer.decision, expires: answer.expires, err: err}

@@ -33,6 +33,7 @@ func TestBrokenAPIDelaysOnlyFirstLogins(t *testing.T) {
 		"it hangs":              {hang, "unreachable", "no answer within 2s"},
 		"it drops connections":  {func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }, "unreachable", "the connection failed"},
 		"its database is down":  {respond(http.StatusInternalServerError, apiKey), "unreachable", "HTTP status 500"},
+		"its route is gone":     {respond(http.StatusNotFound, apiKey), "unreachable", "HTTP status 404"},
 		"it redirects":          {respond(http.StatusTemporaryRedirect, apiKey), "unreachable", "a redirect"},
 		"it is another service": {respond(http.StatusOK, `{"result":"`+apiKey+`"}`), "unreachable", "is not in the format"},
 		"it refuses the key":    {respond(http.StatusUnauthorized, apiKey), "key_refused", "HTTP status 401"},
@@ -44,8 +45,8 @@ func TestBrokenAPIDelaysOnlyFirstLogins(t *testing.T) {
 				before, waited := f.requests(), time.Duration(0)
 				for range 60 {
 					start := time.Now()
-					if got := f.Check(playerWith(uuid.New()), "a"); got != unknown {
-						t.Fatalf("Check() = %d, want unknown", got)
+					if got := f.Check(playerWith(uuid.New()), "a"); got != unanswered {
+						t.Fatalf("Check() = %d, want unanswered", got)
 					}
 					waited += time.Since(start)
 					time.Sleep(time.Second)
@@ -69,7 +70,7 @@ func TestSingleFailureKeepsConnection(t *testing.T) {
 		f.overrideChecks(func(w http.ResponseWriter, _ *http.Request, _ http.Handler) {
 			w.WriteHeader(http.StatusInternalServerError)
 		})
-		f.expect("a", unknown)
+		f.expect("a", unanswered)
 		f.expectState("connected", "")
 		f.api.Override(nil)
 		time.Sleep(minLifetime)
@@ -168,4 +169,17 @@ func TestEventNamesPlayerOrEveryone(t *testing.T) {
 			t.Errorf("playerOf(%s) = %q, want %q", data, got, want)
 		}
 	}
+}
+
+func TestMissingCheckOfPlayerIsNoAnswer(t *testing.T) {
+	run(t, func(_ *testing.T, f *fixture) {
+		f.api.SetSilently(adaUser, testNode{Key: "a", Denied: true})
+		f.overrideChecks(func(w http.ResponseWriter, r *http.Request, next http.Handler) {
+			if r.URL.Path == userPath(ada.UUID)+checkPath {
+				next = http.NotFoundHandler()
+			}
+			next.ServeHTTP(w, r)
+		})
+		f.expect("a", unanswered)
+	})
 }

@@ -31,6 +31,7 @@ const (
 	apiURL = "http://luckperms.invalid:8080"
 
 	granted, denied, unknown = permissions.Granted, permissions.Denied, permissions.Unknown
+	unanswered               = permissions.Unanswered
 )
 
 var (

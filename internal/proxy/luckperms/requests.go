@@ -88,6 +88,13 @@ func (c *Client) call(path string, body, into any) error {
 	}
 	defer func() { <-slots }()
 	err := c.send(conn, path, body, into)
+	// A reverse proxy that has lost its route to the API answers 404 too, which must not read as "not set".
+	if isNotFound(err) {
+		if cause := c.probe(conn); cause != nil {
+			conn.close(cause)
+			return errNotConnected
+		}
+	}
 	conn.record(err)
 	return err
 }

@@ -186,9 +186,9 @@ func proxyGroupConditions() []Entry {
 	rows = append(rows, upstreamEntries(kind)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionLuckPermsConnected,
 		isTrue(v1alpha1.ReasonLuckPermsConnected, None, "The proxies get permissions and events from LuckPerms. The condition is present only if the Network sets luckPerms."),
-		isFalse(v1alpha1.ReasonLuckPermsSecretInvalid, Warning, "The Secret in the Network's luckPerms is missing or invalid. Grants and denials from LuckPerms do not apply."),
-		isFalse(v1alpha1.ReasonLuckPermsUnreachable, Warning, "The LuckPerms REST API does not respond. Grants and denials from LuckPerms do not apply."),
-		isFalse(v1alpha1.ReasonLuckPermsKeyRefused, Warning, "The LuckPerms REST API rejects the API key. Grants and denials from LuckPerms do not apply."),
+		isFalse(v1alpha1.ReasonLuckPermsSecretInvalid, Warning, "The Secret in the Network's luckPerms is missing or invalid. Join permissions and commands that depend on LuckPerms are refused."),
+		isFalse(v1alpha1.ReasonLuckPermsUnreachable, Warning, "The LuckPerms REST API does not respond. Join permissions and commands that depend on LuckPerms are refused."),
+		isFalse(v1alpha1.ReasonLuckPermsKeyRefused, Warning, "The LuckPerms REST API rejects the API key. Join permissions and commands that depend on LuckPerms are refused."),
 		isFalse(v1alpha1.ReasonLuckPermsNoEvents, Warning, "The LuckPerms REST API responds, but its event stream does not work. Permission changes take up to ten seconds to apply."),
 		isFalse(v1alpha1.ReasonLuckPermsUnsupported, Warning, "The proxies' image is too old for LuckPerms."),
 	)...)

@@ -11,7 +11,7 @@ package v1alpha1
 type LuckPermsApplyConfiguration struct {
 	// secretRef names a Secret with the address of the LuckPerms REST API in the key "url" and an API
 	// key in the key "key". Edits of the Secret take effect within about a minute. If the Secret is
-	// missing or invalid, the proxies run without LuckPerms, and the LuckPermsConnected condition of
+	// missing or invalid, the proxies treat LuckPerms as down, and the LuckPermsConnected condition of
 	// each ProxyGroup reports why. Changing name replaces the proxies one at a time.
 	SecretRef *LocalReferenceApplyConfiguration `json:"secretRef,omitempty"`
 }
