@@ -46,7 +46,7 @@ func NewCommand() *cobra.Command {
 		Short: "Convert servers that run itzg's image to Spawnery manifests",
 		Long: `Reads a Compose file, or Deployments and StatefulSets with their Services. FILE may be - for stdin.
 The manifest goes to stdout. Notes and migration steps go to stderr. The command does not need a cluster
-or apply anything. It omits the passwords that it recognizes by name or form.`,
+or apply anything. It does not print values that may be secret, or publish ports that may administer the server.`,
 		Example: `  kubectl spawnery convert compose.yaml > spawnery.yaml
   kubectl get deploy,sts,cronjob,svc,ing,netpol,pvc,cm -n minecraft --show-managed-fields -o yaml > old.yaml
   kubectl spawnery convert old.yaml > spawnery.yaml 2> steps.txt`,
@@ -72,7 +72,7 @@ func (o *options) addFlags(cmd *cobra.Command) {
 	flags.StringVar(&o.translation.SubPath, "sub-path", "", "directory of the world on its existing claim")
 	flags.StringVar(&o.size, "size", "", "size of the world's claim; the default is the old size, or twice the files' size")
 	flags.StringVar(&o.translation.StorageClass, "storage-class", "", "StorageClass of new claims")
-	flags.BoolVar(&o.widerAccess, string(setup.Opens), false, "continue even if the migration could expose the server to more clients")
+	flags.BoolVar(&o.widerAccess, string(setup.Opens), false, "continue even if the migration could expose the server to more clients, and publish ports such as RCON")
 	flags.BoolVar(&o.noBackups, string(setup.EndsBackups), false, "continue even if the existing backups would stop")
 	cobra.CheckErr(errors.Join(
 		cmd.RegisterFlagCompletionFunc("online-mode", cobra.FixedCompletions([]string{"true", "false"}, cobra.ShellCompDirectiveNoFileComp)),
@@ -163,6 +163,7 @@ After an interruption, run it again in the same directory. It never deletes a fo
   kubectl spawnery migrate compose.yaml --rollback`,
 		Args: cluster.Arguments("FILE"),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			o.translation.EndsMove = request.EndsMove()
 			w, err := o.read(cmd, args[0], "rollback", "finalize", "dry-run", "yes", "keep", "folder", "committed", "no-start")
 			if err != nil {
 				return err

@@ -34,6 +34,9 @@ type Request struct {
 	timeout                         time.Duration
 }
 
+// EndsMove reports whether the request is a rollback or a finalization.
+func (r *Request) EndsMove() bool { return r.rollback || r.finalize }
+
 // AddFlags adds the flags to a command.
 func (r *Request) AddFlags(cmd *cobra.Command) {
 	flags := cmd.Flags()

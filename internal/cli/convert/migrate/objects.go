@@ -206,6 +206,7 @@ func (m *move) password(ctx context.Context, old *setup.Server, key translate.Se
 		return base64.StdEncoding.DecodeString(value)
 	case m.Compose == nil:
 		variable, err = m.liveVariable(ctx, old, key)
+		variable, _ = translate.WithoutReservedProperties(variable)
 	}
 	// Kubernetes reads $$ as $ in a value, but not in a Secret.
 	return []byte(strings.ReplaceAll(variable.Value, "$$", "$")), err

@@ -35,6 +35,10 @@ type Installer struct {
 	Release              string
 }
 
+// MayInsertValues reports whether an object may have values that are not in the owner's files, such as
+// those of helm --set, or of a Secret that a GitOps tool reads.
+func (in Installer) MayInsertValues() bool { return in.FromChart || in.InRelease || in.Tool != NoTool }
+
 // ReleaseAnnotation names an object's Helm release in a cluster.
 const ReleaseAnnotation = "meta.helm.sh/release-name"
 

@@ -37,6 +37,8 @@ type projectLoader struct {
 	// blank holds the references that gave no text. The value is true if the variable is not set at all.
 	blank     map[string]bool
 	passwords []string
+	// origins describes the last load.
+	origins *origins
 }
 
 func newProjectLoader(in Input, documents []document) (*projectLoader, error) {
@@ -112,10 +114,14 @@ func readEnvFile(path string, lookup dotenv.LookupFn) (map[string]string, error)
 	}
 	variables, err := dotenv.UnmarshalBytesWithLookup(content, lookup)
 	if err != nil {
-		// The parser's message quotes the line, which may hold a password.
-		return nil, fmt.Errorf("%s: %s is not of the form NAME=VALUE, or has an unclosed quote or an invalid ${}", path, cmp.Or(lineNumber.FindString(err.Error()), "a line"))
+		return nil, malformedEnvFile(path, err.Error())
 	}
 	return variables, nil
+}
+
+// malformedEnvFile replaces the parser's message, which quotes the line and so may hold a password.
+func malformedEnvFile(path, message string) error {
+	return fmt.Errorf("%s: %s is not of the form NAME=VALUE, or has an unclosed quote or an invalid ${}", path, cmp.Or(lineNumber.FindString(message), "a line"))
 }
 
 // substitute records the variables that are not set, and keeps the text out of its errors.
@@ -135,22 +141,26 @@ func (l *projectLoader) substitute(text string, mapping template.Mapping) (strin
 }
 
 func (l *projectLoader) load(ctx context.Context) (*types.Project, error) {
+	l.origins = newOrigins()
 	details := types.ConfigDetails{WorkingDir: l.directory, ConfigFiles: l.files, Environment: maps.Clone(l.variables)}
 	project, err := loader.LoadWithContext(ctx, details, func(o *loader.Options) {
 		o.SetProjectName("old", true)
 		o.Profiles = []string{"*"}
 		o.SkipConsistencyCheck, o.SkipResolveEnvironment = true, true
-		o.Interpolate.LookupValue, o.Interpolate.Substitute = l.lookup, l.substitute
+		o.Interpolate.LookupValue, o.Interpolate.Substitute = l.lookup, l.origins.watch(l.substitute)
 	})
 	if err != nil {
-		return nil, err
+		return nil, l.origins.redact(err)
 	}
 	for name, service := range project.Services {
 		// The files of other services need not be at hand.
 		if l.in.isServer(name, service.Image) || isCompanion(service.Image) {
-			if service.Environment, err = l.environmentOf(service); err != nil {
+			merged, err := l.environmentOf(service)
+			if err != nil {
 				return nil, err
 			}
+			l.origins.add(service, merged, l.variables)
+			service.Environment = merged
 			project.Services[name] = service
 		}
 	}
@@ -164,7 +174,7 @@ func isCompanion(image string) bool {
 // environmentOf merges a service's env_file and environment. compose-go's own function would read
 // files of any size, and quote their lines in errors.
 func (l *projectLoader) environmentOf(service types.ServiceConfig) (types.MappingWithEquals, error) {
-	own, merged := service.Environment.Resolve(l.lookup), types.Mapping{}
+	own, merged := maps.Clone(service.Environment).Resolve(l.lookup), types.Mapping{}
 	for _, file := range service.EnvFiles {
 		variables, err := readEnvFile(file.Path, func(name string) (string, bool) {
 			if value, set := l.lookup(name); set {

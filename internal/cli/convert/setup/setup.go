@@ -42,6 +42,8 @@ type Setup struct {
 	Losses []Loss
 	// Passwords are the values of the secret variables that Compose has inserted into other values.
 	Passwords []string
+	// Inserted is true for the places whose value comes, at least in part, from outside the Compose files.
+	Inserted map[Place]bool
 	// Warnings are about harm that cannot be undone. Notes may need a decision, and Routine notes rarely do.
 	Warnings, Notes, Routine Texts
 	// PolicyNames are the network policies of all kinds, as kubectl get -o name prints them.

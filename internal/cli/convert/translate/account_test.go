@@ -151,6 +151,6 @@ func TestCommonSpellingsOfPasswordsAreHidden(t *testing.T) {
 	for _, option := range []string{"-DdbPass=", "-Dlicense.key=", "-Daws.secretKey=", "jdbc:x;pwd=", "--api-key ", "--pass "} {
 		cases[option] = testCase{input: service("environment: {JVM_OPTS: '" + option + "hunter2'}"), want: []string{"key: JVM_OPTS", "!hunter2"}}
 	}
-	cases["other words"] = testCase{input: service("environment: {CFG_BYPASS: a, COMPASS_ITEM: a, MONKEY: a, PATH: a, PWD: a, PASSIVE: a, JVM_OPTS: -Dbypass=a}"), want: []string{"!secretKeyRef"}}
+	cases["other words"] = testCase{input: service("environment: {SPAWN_BYPASS: a, COMPASS_ITEM: a, MONKEY: a, PATH: a, PWD: a, PASSIVE: a, JVM_OPTS: -Dbypass=a}"), want: []string{"!secretKeyRef"}}
 	expectConverted(t, cases)
 }

@@ -73,6 +73,7 @@ type testCase struct {
 	files   map[string]string
 	only    []string
 	envFile string
+	shell   []string
 	options translate.Options
 	want    []string
 }
@@ -84,7 +85,7 @@ func (c testCase) run(t *testing.T) (*translate.Result, error) {
 	for path, content := range c.files {
 		writeFile(t, path, content)
 	}
-	return convert(t, setup.Input{File: "compose.yaml", Only: c.only, EnvFile: c.envFile}, c.options)
+	return convert(t, setup.Input{File: "compose.yaml", Only: c.only, EnvFile: c.envFile, Environment: c.shell}, c.options)
 }
 
 func (c testCase) check(t *testing.T, got string) {

@@ -57,6 +57,10 @@ type group struct {
 	newClaims                             []NewClaim
 	// overflow holds the variables that do not fit into spec.env.
 	overflow map[string]string
+	// secretOverflow holds the keys of passwords that do not fit either.
+	secretOverflow []SecretKey
+	// doubtful names the keys of passwords that only may be secret.
+	doubtful []string
 	// left names what the group lacks.
 	left []string
 }
@@ -93,6 +97,8 @@ func (g *group) translate() error {
 	}
 	g.addVariables()
 	g.fitVariables()
+	g.fitSecrets()
+	g.noteDoubtful()
 	g.requestHeap()
 	g.addSettings()
 	g.addSleep()
@@ -121,13 +127,6 @@ func (g *group) checkWorkload() error {
 		g.notef("the old workload is scaled to 0, but the new group starts the server.")
 	}
 	return g.checkCommand(*g.old.Game())
-}
-
-func (g *group) checkCommand(container corev1.Container) error {
-	if g.HoldsPassword(strings.Join(slices.Concat(container.Command, container.Args), " ")) {
-		return fmt.Errorf("the command of %s contains a password, which convert does not print; move the password to a variable", container.Name)
-	}
-	return nil
 }
 
 // addSettings sets the fields that replace reserved variables.

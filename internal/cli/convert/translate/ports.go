@@ -32,16 +32,24 @@ func (g *group) addPorts(gameService *corev1.Service) {
 			}
 		}
 	}
+	var public, private []entrance
 	for i, service := range g.old.Services {
 		if g.Compose == nil {
 			g.keepForGame(service)
 			continue
 		}
-		for _, old := range service.Spec.Ports {
-			known := len(g.spec.Ports)
-			if port := g.addPort(old.Name, old.TargetPort.IntVal, old.Protocol); len(g.spec.Ports) > known {
-				g.offer(port, entrance{&g.old.Services[i], old}, gameService)
+		for _, port := range service.Spec.Ports {
+			if old := (entrance{&g.old.Services[i], port}); g.publishes(old) {
+				public = append(public, old)
+			} else {
+				private = append(private, old)
 			}
+		}
+	}
+	for _, old := range append(public, private...) {
+		known := len(g.spec.Ports)
+		if port := g.addPort(old.port.Name, old.port.TargetPort.IntVal, old.port.Protocol); len(g.spec.Ports) > known {
+			g.offer(port, old, gameService)
 		}
 	}
 }
@@ -97,9 +105,12 @@ func (g *group) allowsTCP(port int32) bool {
 
 // offer puts a port of Compose into one of the group's two Services. It takes the public ports first.
 func (g *group) offer(port *v1alpha1.ServerPort, old entrance, gameService *corev1.Service) {
-	kind := typeOf(old.service)
-	if kind != v1alpha1.ServiceClusterIP {
-		kind = cmp.Or(g.options.Expose, kind)
+	kind := v1alpha1.ServiceClusterIP
+	if g.publishes(old) {
+		kind = cmp.Or(g.options.Expose, typeOf(old.service))
+	} else if reach(old.service) > 0 {
+		g.notef("port %d is not published, because it may administer the server, as RCON, JMX or a console does. Reach it with kubectl port-forward. "+
+			"To publish all such ports, add --%s.", old.port.Port, setup.Opens)
 	}
 	offered := v1alpha1.ServicePort{Name: port.Name, Port: unless(old.port.Port, port.Port)}
 	isPublic, service := kind != v1alpha1.ServiceClusterIP, &g.spec.Service
@@ -110,14 +121,15 @@ func (g *group) offer(port *v1alpha1.ServerPort, old entrance, gameService *core
 		*service = v1alpha1.ServerService{Type: unless(kind, v1alpha1.ServiceClusterIP), Ports: []v1alpha1.ServicePort{offered}}
 		g.noteService()
 	case !isPublic && service.Type != "":
-		g.notef("port %d has no Service, because the port was not public before, and the Service %s-server would make it public.", port.Port, g.name)
+		g.notef("port %d has no Service, because the Service %s-server would make it public.", port.Port, g.name)
 	default:
 		service.Ports = append(service.Ports, offered)
 	}
 	if isPublic {
 		port.From = v1alpha1.FromAnywhere
 		g.notef("port %d is published, so everyone who reaches the new Service can use it. If a firewall or your router has blocked this port "+
-			"so far, as is usual for RCON, remove the port from the input.", old.port.Port)
+			"so far, remove the port from the input.", old.port.Port)
+		g.checkPublished(old.port, old.service.Name)
 	}
 }
 

@@ -135,7 +135,11 @@ func (g *group) result() World {
 		AssumesOnline: g.assumesOnline, WasProxied: g.wasProxied, HidesAddresses: g.hidesAddresses, Unread: g.unreadSources(),
 	}
 	for _, secret := range []NewSecret{
-		{g.name + passwordsSuffix, g.passwords}, {g.name + repositorySuffix, g.repository}, {g.name + rconSuffix, g.rcon}, {g.name + upstreamSuffix, g.upstream},
+		{g.name + passwordsSuffix, g.passwords},
+		{g.name + repositorySuffix, g.repository},
+		{g.name + rconSuffix, g.rcon},
+		{g.name + upstreamSuffix, g.upstream},
+		{g.name + variablesSuffix, g.secretOverflow},
 	} {
 		if len(secret.Keys) > 0 {
 			world.NewSecrets = append(world.NewSecrets, secret)

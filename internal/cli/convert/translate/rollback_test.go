@@ -19,8 +19,13 @@ func TestAMoveThatHasBegunConvertsAsBefore(t *testing.T) {
 		return object(kind, name+", namespace: games, annotations: {"+release+annotations+"}", fields)
 	}
 	const route, keep = ", " + router + "externalServerName: a.example.org, " + router, ", helm.sh/resource-policy: keep"
-	first := output(mustConvert(t, stdin(workload+marked("PersistentVolumeClaim", "world", "", "")+
-		marked("Service", "mc", route+`autoScaleUp: "true"`, "spec: {type: LoadBalancer, selector: {app: mc}, ports: [{port: 25565}, {port: 25575}]}"))))
+	before, err := convert(t, stdin(workload+marked("PersistentVolumeClaim", "world", "", "")+
+		marked("Service", "mc", route+`autoScaleUp: "true"`, "spec: {type: LoadBalancer, selector: {app: mc}, ports: [{port: 25565}, {port: 25575}]}")), accepting(setup.Opens))
+	if err != nil {
+		t.Fatal(err)
+	}
+	before.Warnings = slices.DeleteFunc(before.Warnings, func(warning string) bool { return strings.Contains(warning, "port 25575 of mc is public") })
+	first := output(before)
 
 	// The steps of 0.6.0 have written this record.
 	const record = `{"replicas":1,"groups":["mc"],"services":{"mc":{"ports":[{"port":25565,"targetPort":0},{"port":25575,"targetPort":0}],"selector":{"app":"mc"}}},` +

@@ -70,6 +70,7 @@ func (g *group) keepForGame(service corev1.Service) {
 		} else if port := g.addPort(old.Name, old.TargetPort.IntVal, old.Protocol); port != nil {
 			if reach(&service) > 0 {
 				port.From = v1alpha1.FromAnywhere
+				g.checkPublished(old, service.Name)
 			}
 			old.TargetPort.IntVal = port.Port
 			ports = append(ports, old)

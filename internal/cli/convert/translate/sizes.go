@@ -79,8 +79,7 @@ func (g *group) fitVariables() {
 	g.overflow = map[string]string{}
 	for i, variable := range slices.Backward(slices.Clone(g.spec.Env)) {
 		value := ptr.Deref(variable.Value, "")
-		// Kubernetes expands $(NAME) and $$ only in spec.env.
-		canMove := variable.Value != nil && !belongsInEnv(variable.Name) && !strings.Contains(strings.ReplaceAll(value, "$$", ""), "$(")
+		canMove := variable.Value != nil && !belongsInEnv(variable.Name) && !hasReference(value)
 		if canMove && (len(value) > maxValueBytes || len(g.spec.Env) > maxVariables) {
 			g.overflow[variable.Name] = strings.ReplaceAll(value, "$$", "$")
 			g.spec.Env = slices.Delete(g.spec.Env, i, i+1)
@@ -91,5 +90,19 @@ func (g *group) fitVariables() {
 		g.spec.EnvFrom = append(g.spec.EnvFrom, v1alpha1.EnvFromSource{ConfigMapRef: v1alpha1.OptionalReference{Name: name}})
 		g.notef("these variables do not fit into spec.env, and are in the ConfigMap %s: %s. Restart the group after you edit the ConfigMap.",
 			name, strings.Join(setup.FieldsOf(g.overflow), ", "))
+	}
+}
+
+// fitSecrets moves the references that are too many for spec.env into a Secret that envFrom loads.
+func (g *group) fitSecrets() {
+	for i, variable := range slices.Backward(slices.Clone(g.spec.Env)) {
+		at := slices.IndexFunc(g.passwords, func(key SecretKey) bool { return key.Container == g.old.Game().Name && key.Name == variable.Name })
+		if at >= 0 && len(g.spec.Env) > maxVariables && !belongsInEnv(variable.Name) {
+			g.secretOverflow = append(g.secretOverflow, g.passwords[at])
+			g.passwords, g.spec.Env = slices.Delete(g.passwords, at, at+1), slices.Delete(g.spec.Env, i, i+1)
+		}
+	}
+	if len(g.secretOverflow) > 0 {
+		g.spec.EnvFrom = append(g.spec.EnvFrom, v1alpha1.EnvFromSource{SecretRef: v1alpha1.OptionalReference{Name: g.name + variablesSuffix}})
 	}
 }

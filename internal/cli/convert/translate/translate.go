@@ -44,6 +44,8 @@ type Options struct {
 	StorageClass   string
 	// Accepted holds the kinds of losses that do not stop the conversion.
 	Accepted map[setup.LossKind]bool
+	// EndsMove is true for a rollback or a finalization, which neither prints a manifest nor publishes a port.
+	EndsMove bool
 }
 
 // translation is the state of one conversion.

@@ -4,7 +4,6 @@ package translate
 
 import (
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -134,19 +133,30 @@ func (g *group) addVariables() {
 	}
 }
 
-// withoutReservedProperties keeps CUSTOM_SERVER_PROPERTIES from overriding the operator's keys.
-func (g *group) withoutReservedProperties(variable corev1.EnvVar) corev1.EnvVar {
+// WithoutReservedProperties keeps CUSTOM_SERVER_PROPERTIES from overriding the operator's keys. It also
+// returns the keys that it has removed.
+func WithoutReservedProperties(variable corev1.EnvVar) (corev1.EnvVar, []string) {
 	if variable.Name != "CUSTOM_SERVER_PROPERTIES" {
-		return variable
+		return variable, nil
 	}
-	variable.Value = strings.Join(slices.DeleteFunc(slices.Collect(strings.Lines(variable.Value)), func(line string) bool {
+	var kept, removed []string
+	for line := range strings.Lines(variable.Value) {
 		key, _, _ := strings.Cut(line, "=")
-		why := WhyReserved(gameconfig.ReservedProperties(), strings.TrimSpace(key))
-		if why != "" {
-			g.notef("%s is left out of %s: %s.", strings.TrimSpace(key), variable.Name, why)
+		if key = strings.TrimSpace(key); WhyReserved(gameconfig.ReservedProperties(), key) == "" {
+			kept = append(kept, line)
+		} else {
+			removed = append(removed, key)
 		}
-		return why != ""
-	}), "")
+	}
+	variable.Value = strings.Join(kept, "")
+	return variable, removed
+}
+
+func (g *group) withoutReservedProperties(variable corev1.EnvVar) corev1.EnvVar {
+	variable, removed := WithoutReservedProperties(variable)
+	for _, key := range removed {
+		g.notef("%s is left out of %s: %s.", key, variable.Name, WhyReserved(gameconfig.ReservedProperties(), key))
+	}
 	return variable
 }
 
@@ -182,7 +192,8 @@ func (g *group) variableFor(name string, ref setup.Ref, key string) corev1.EnvVa
 	switch plain := (corev1.EnvVar{Name: name, Value: g.Objects[ref].Data[key]}); {
 	case ref.Kind == setup.Secret:
 		return corev1.EnvVar{Name: name, ValueFrom: &corev1.EnvVarSource{SecretKeyRef: &corev1.SecretKeySelector{LocalObjectReference: object, Key: key}}}
-	case (belongsInEnv(name) || name == "CUSTOM_SERVER_PROPERTIES" || len(g.settings) > maxVariables) && !g.isSecret(plain) && !strings.Contains(plain.Value, "$"):
+	case (belongsInEnv(name) || name == "CUSTOM_SERVER_PROPERTIES" || len(g.settings) > maxVariables) &&
+		g.secrecyOf(*g.old.Game(), plain) == printable && !strings.Contains(plain.Value, "$"):
 		return plain
 	}
 	return corev1.EnvVar{Name: name, ValueFrom: &corev1.EnvVarSource{ConfigMapKeyRef: &corev1.ConfigMapKeySelector{LocalObjectReference: object, Key: key}}}
@@ -223,26 +234,16 @@ func ifTrue(flag *bool) *bool {
 	return nil
 }
 
-// noPassword matches the values that give nothing away: a switch, or a reference to a variable.
-var noPassword = regexp.MustCompile(`(?i)^(|true|false|\$\(\w+\))$`)
-
-func (t *translation) isSecret(variable corev1.EnvVar) bool {
-	return setup.IsSecretName(variable.Name) && !noPassword.MatchString(variable.Value) || t.HoldsPassword(variable.Value)
-}
-
-// variable converts a variable of a container. It moves a password to the group's Secret.
+// variable converts a variable of a container. It moves a value that may be secret to the group's Secret.
 func (g *group) variable(container corev1.Container, old corev1.EnvVar) (v1alpha1.ContainerEnvVar, bool) {
 	converted := v1alpha1.ContainerEnvVar{Name: old.Name}
 	switch from := old.ValueFrom; {
-	case from == nil && g.isSecret(old):
-		key := old.Name
-		if container.Name != g.old.Game().Name {
-			key = container.Name + "." + key
-		}
-		g.passwords = append(g.passwords, SecretKey{Name: key, Container: container.Name, Variable: old})
-		converted.ValueFrom = &v1alpha1.EnvVarSource{SecretKeyRef: v1alpha1.KeyReference{Name: g.name + passwordsSuffix, Key: key}}
 	case from == nil:
-		converted.Value = &old.Value
+		if key := g.moveToSecret(container, old); key != "" {
+			converted.ValueFrom = &v1alpha1.EnvVarSource{SecretKeyRef: v1alpha1.KeyReference{Name: g.name + passwordsSuffix, Key: key}}
+		} else {
+			converted.Value = &old.Value
+		}
 	case from.SecretKeyRef != nil:
 		converted.ValueFrom = &v1alpha1.EnvVarSource{SecretKeyRef: g.keyReference(from, from.SecretKeyRef.Optional)}
 	case from.ConfigMapKeyRef != nil:
