@@ -3,7 +3,6 @@
 package requests
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -19,12 +18,12 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
-	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
-// groupBoosts holds the unexpired boosts of a group, sorted by name.
+// groupBoosts holds the unexpired boosts of a group, in the order in which they must be ended.
 type groupBoosts struct {
 	all []v1alpha1.ScaleBoost
 	// added is the sum of replicas of the boosts of mode Add. It includes them even while a pin (a
@@ -39,14 +38,8 @@ func (h *Handler) readBoosts(ctx context.Context, group *v1alpha1.ServerGroup) (
 	if err := h.Live.List(ctx, &list, client.InNamespace(group.Namespace)); err != nil {
 		return groupBoosts{}, fmt.Errorf("list the boosts of group %s: %w", group.Name, err)
 	}
-	slices.SortFunc(list.Items, func(a, b v1alpha1.ScaleBoost) int { return cmp.Compare(a.Name, b.Name) })
-	var current groupBoosts
-	for _, boost := range list.Items {
-		live := boosts.Boost{ExpiresAt: model.FromAPITime(boost.Spec.ExpiresAt)}.Live(h.Clock.Now())
-		if !live || boost.DeletionTimestamp != nil || boost.Spec.GroupRef.Name != group.Name {
-			continue
-		}
-		current.all = append(current.all, boost)
+	current := groupBoosts{all: observe.ActiveBoosts(list.Items, group.Name, h.Clock.Now())}
+	for _, boost := range current.all {
 		if boost.Spec.Mode != v1alpha1.BoostExact {
 			current.added += int(ptr.Deref(boost.Spec.Replicas, 0))
 		}

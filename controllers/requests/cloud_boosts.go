@@ -4,7 +4,6 @@ package requests
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -131,16 +130,12 @@ func (h *Handler) endBoostsForStaff(ctx context.Context, sender staffRequest, na
 	}
 	otherMode := func(boost v1alpha1.ScaleBoost) bool { return mode != "" && boost.Spec.Mode != mode }
 	toDelete := slices.DeleteFunc(current.byOperator, otherMode)
-	var errs []error
 	for i := range toDelete {
 		if err := kube.DeleteChild(ctx, h.Client, &toDelete[i]); err != nil {
-			errs = append(errs, err)
-			continue
+			// Deleting the next pin could make this boost take effect.
+			return nil, err
 		}
 		boostEndedEvent.Record(ctx, h.Events, group, &toDelete[i], sender.displayName()+" ended this boost in the game")
-	}
-	if err := errors.Join(errs...); err != nil {
-		return nil, err
 	}
 	response := cloudBoostsResponse(toDelete)
 	for _, boost := range slices.DeleteFunc(current.byUsers, otherMode) {

@@ -54,15 +54,19 @@ func newStaffFixture(t *testing.T, kind v1alpha1.GroupType) *staffFixture {
 
 func (f *staffFixture) handle(request *agentv1alpha1.CloudAsk) *agentv1alpha1.CloudAnswer {
 	f.Helper()
-	f.requests++
-	request.Id, request.By = strconv.Itoa(f.requests), &agentv1alpha1.Player{Name: "Ada"}
-	response, err := f.handler.dispatchStaffRequest(f.Context(), staffRequest{sessions.Request{Cloud: request, Proxy: sessions.ProxyPod{
-		UID: "p", Pod: types.NamespacedName{Namespace: "one", Name: "edge-a"}, Network: "production",
-	}}})
+	response, err := f.dispatch(request)
 	if err != nil {
 		f.Fatal(err)
 	}
 	return response
+}
+
+func (f *staffFixture) dispatch(request *agentv1alpha1.CloudAsk) (*agentv1alpha1.CloudAnswer, error) {
+	f.requests++
+	request.Id, request.By = strconv.Itoa(f.requests), &agentv1alpha1.Player{Name: "Ada"}
+	return f.handler.dispatchStaffRequest(f.Context(), staffRequest{sessions.Request{Cloud: request, Proxy: sessions.ProxyPod{
+		UID: "p", Pod: types.NamespacedName{Namespace: "one", Name: "edge-a"}, Network: "production",
+	}}})
 }
 
 func (f *staffFixture) boosts() []string {

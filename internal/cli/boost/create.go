@@ -4,10 +4,8 @@
 package boost
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"strconv"
 	"time"
 
@@ -153,19 +151,11 @@ func writerOf(c *cluster.Client, dryRun bool) client.Writer {
 	return c
 }
 
-// listActive returns the boosts of a group that have not expired, starting with the oldest.
+// listActive returns the boosts of a group that have not expired, in the order in which they must be ended.
 func listActive(ctx context.Context, c *cluster.Client, group string, now time.Time) ([]v1alpha1.ScaleBoost, error) {
 	var list v1alpha1.ScaleBoostList
 	if err := c.List(ctx, &list, client.InNamespace(c.Namespace)); err != nil {
 		return nil, fmt.Errorf("listing the boosts: %w", err)
 	}
-	active := slices.DeleteFunc(list.Items, func(boost v1alpha1.ScaleBoost) bool {
-		// BoostsOf skips a boost that is being deleted.
-		converted := observe.BoostsOf([]v1alpha1.ScaleBoost{boost})
-		return boost.Spec.GroupRef.Name != group || len(converted) == 0 || !converted[0].Live(now)
-	})
-	slices.SortFunc(active, func(a, b v1alpha1.ScaleBoost) int {
-		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
-	})
-	return active, nil
+	return observe.ActiveBoosts(list.Items, group, now), nil
 }

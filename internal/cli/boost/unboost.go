@@ -76,7 +76,6 @@ func (o *unboostOptions) run(cmd *cobra.Command, connection *cluster.Connection,
 	if result.remaining, err = listActive(ctx, c, result.Group, now); err != nil {
 		return err
 	}
-	// The oldest is deleted first, because an older pin would apply as soon as a newer one is gone.
 	selected := slices.Clone(result.remaining)
 	if isBoost {
 		selected = []v1alpha1.ScaleBoost{*single}

@@ -3,6 +3,9 @@
 package observe
 
 import (
+	"slices"
+	"time"
+
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -19,15 +22,29 @@ func BoostsOf(objects []v1alpha1.ScaleBoost) []boosts.Boost {
 		if objects[i].DeletionTimestamp != nil {
 			continue
 		}
-		all = append(all, boosts.Boost{
-			Name:      objects[i].Name,
-			Mode:      objects[i].Spec.Mode,
-			CreatedAt: objects[i].CreationTimestamp.Time,
-			Replicas:  int(ptr.Deref(objects[i].Spec.Replicas, 0)),
-			ExpiresAt: model.FromAPITime(objects[i].Spec.ExpiresAt),
-		})
+		all = append(all, boostOf(&objects[i]))
 	}
 	return all
+}
+
+func boostOf(object *v1alpha1.ScaleBoost) boosts.Boost {
+	return boosts.Boost{
+		Name:      object.Name,
+		Mode:      object.Spec.Mode,
+		CreatedAt: object.CreationTimestamp.Time,
+		Replicas:  int(ptr.Deref(object.Spec.Replicas, 0)),
+		ExpiresAt: model.FromAPITime(object.Spec.ExpiresAt),
+	}
+}
+
+// ActiveBoosts returns the boosts of a group that have not expired and are not being deleted. They are in
+// the order in which a command must end them; see boosts.CompareForEnding.
+func ActiveBoosts(objects []v1alpha1.ScaleBoost, group string, now time.Time) []v1alpha1.ScaleBoost {
+	active := slices.DeleteFunc(slices.Clone(objects), func(object v1alpha1.ScaleBoost) bool {
+		return object.Spec.GroupRef.Name != group || object.DeletionTimestamp != nil || !boostOf(&object).Live(now)
+	})
+	slices.SortFunc(active, func(a, b v1alpha1.ScaleBoost) int { return boosts.CompareForEnding(boostOf(&a), boostOf(&b)) })
+	return active
 }
 
 // BoostsOfGroup is like BoostsOf, and also marks the boosts that the group created for its schedules.

@@ -31,10 +31,10 @@ func (b Boost) Live(now time.Time) bool {
 	return b.ExpiresAt.IsZero() || b.ExpiresAt.After(now)
 }
 
-// newerThan compares pins by creation time. The name breaks ties, because creation timestamps have
-// a resolution of one second.
-func (b Boost) newerThan(other Boost) bool {
-	return cmp.Or(b.CreatedAt.Compare(other.CreatedAt), cmp.Compare(b.Name, other.Name)) > 0
+// compareAge puts the older boost first. The name breaks ties, because creation timestamps have a
+// resolution of one second.
+func compareAge(a, b Boost) int {
+	return cmp.Or(a.CreatedAt.Compare(b.CreatedAt), cmp.Compare(a.Name, b.Name))
 }
 
 // Effect is the combined effect of a group's boosts.
@@ -58,7 +58,7 @@ func EffectAt(now time.Time, group v1alpha1.GroupType, boosts []Boost) Effect {
 		switch {
 		case !b.Live(now):
 		case b.Mode == v1alpha1.BoostExact:
-			if group == v1alpha1.GroupEphemeral && (pin.Name == "" || b.newerThan(pin)) {
+			if group == v1alpha1.GroupEphemeral && (pin.Name == "" || compareAge(b, pin) > 0) {
 				pin = b
 			}
 		default:
