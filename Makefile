@@ -213,8 +213,8 @@ bench-ui: kube-api-programs ## Measure the web console with 1,000 servers and 50
 	@go test -vet=off -tags browser ./test/browser -run '^$$' -bench Console -benchtime 20x
 
 .PHONY: simulate
-simulate: ## Simulate 100 weeks of a network, in a minute or two (make test simulates 25).
-	@go test ./internal/simulator -run EveryWeek -seeds 100
+simulate: ## Simulate 100 weeks of a network and 10,000 hours of resizing, in a few minutes (make test simulates 25 and 200).
+	@go test ./internal/simulator -run TestInvariantsHold -seeds 100 -resizings 10000
 
 # TIME is for each target; RUN chooses targets by package and name.
 .PHONY: fuzz

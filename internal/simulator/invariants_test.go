@@ -4,6 +4,7 @@ package simulator
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -23,11 +24,19 @@ type invariant struct {
 	check func(c *groupChecker, e *event) string
 }
 
-// invariants describe behaviour that a user can observe. They are written independently of the
-// manager's rules.
-var invariants = []invariant{
+// removalInvariants say which servers a group may remove. Unlike the other invariants, they also hold if
+// edits and failures follow each other faster than the manager's cache.
+var removalInvariants = []invariant{
 	{"no player is disconnected before the drain deadline", checkDrainDeadline},
 	{"no server is deleted while it may have players", checkDeletesOnlyEmpty},
+	{"a shrinking group gives up a server that has never been Ready first", checkUnstartedGoFirst},
+	{"a rollout respects maxUnavailable", checkMaxUnavailable},
+	{"WhenEmpty retires only empty servers", checkWhenEmpty},
+}
+
+// invariants describe behaviour that a user can observe. They are written independently of the
+// manager's rules.
+var invariants = slices.Concat(removalInvariants, []invariant{
 	{"an empty server is kept for the stabilization time", checkStabilization},
 	{"an outage of a group's agents creates at most one server", checkGroupOutage},
 	{"no action is taken while most agents are silent", checkChannelOutage},
@@ -43,15 +52,14 @@ var invariants = []invariant{
 	{"a lost pod does not count as a failure", checkLostPodIsNoFailure},
 	{"at constant load no scale-up follows a scale-down", checkScaleUpJustified},
 	{"at constant load no scale-down follows a scale-up", checkScaleDownJustified},
-	{"a rollout respects maxUnavailable", checkMaxUnavailable},
 	{"a rollout keeps enough servers available", checkMinAvailable},
-	{"WhenEmpty retires only empty servers", checkWhenEmpty},
 	{"unneeded servers are deleted", checkIdleDeleted},
-}
+})
 
 // invariantChecker is the observer that checks the invariants during a run.
 type invariantChecker struct {
-	groups map[*group]*groupChecker
+	invariants []invariant
+	groups     map[*group]*groupChecker
 	// violation is the first violation, or nil.
 	violation *violation
 	// revision is the sum of the groups' revisions at the last check. silentSince is the time since
@@ -129,7 +137,7 @@ type scaleAction struct {
 }
 
 func newInvariantChecker(w *World) *invariantChecker {
-	c := &invariantChecker{groups: map[*group]*groupChecker{}}
+	c := &invariantChecker{invariants: invariants, groups: map[*group]*groupChecker{}}
 	for _, g := range w.groups {
 		c.groups[g] = &groupChecker{parent: c, w: w, g: g}
 	}
@@ -169,9 +177,9 @@ func (c *invariantChecker) checkGroup(checker *groupChecker, e *event) {
 		checker.revision = checker.g.revision
 	}
 	checker.update(e)
-	for i := range invariants {
-		if details := invariants[i].check(checker, e); details != "" {
-			c.violation = &violation{checker.w.now, checker.g.config.Name, invariants[i].name, details}
+	for _, rule := range c.invariants {
+		if details := rule.check(checker, e); details != "" {
+			c.violation = &violation{checker.w.now, checker.g.config.Name, rule.name, details}
 			return
 		}
 	}

@@ -12,8 +12,9 @@ import (
 )
 
 var (
-	oneSeed  = flag.Uint64("seed", 0, "run this seed only")
-	allSeeds = flag.Uint64("seeds", 25, "run the seeds up to this one")
+	oneSeed   = flag.Uint64("seed", 0, "run this seed only")
+	allSeeds  = flag.Uint64("seeds", 25, "run the seeds up to this one")
+	resizings = flag.Uint64("resizings", 200, "run the seeds of TestInvariantsHoldWhileResizing up to this one")
 )
 
 // TestMain makes garbage collection less frequent, because a run allocates only small, short-lived
@@ -24,32 +25,41 @@ func TestMain(m *testing.M) {
 }
 
 // TestInvariantsHoldInEveryWeek runs 25 random weeks by default. "make simulate" runs 100.
-func TestInvariantsHoldInEveryWeek(t *testing.T) {
-	first, last := uint64(1), *allSeeds
+func TestInvariantsHoldInEveryWeek(t *testing.T) { checkSeeds(t, randomWeek, invariants, *allSeeds) }
+
+// TestInvariantsHoldWhileResizing runs 200 seeds by default. "make simulate" runs 10,000.
+func TestInvariantsHoldWhileResizing(t *testing.T) {
+	checkSeeds(t, randomResizing, removalInvariants, *resizings)
+}
+
+func checkSeeds(t *testing.T, scenario func(seed uint64) *Scenario, rules []invariant, last uint64) {
+	t.Helper()
+	first, test := uint64(1), t.Name()
 	if *oneSeed != 0 {
 		first, last = *oneSeed, *oneSeed
 	}
 	for seed := first; seed <= last; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
-			violated := firstViolation(randomWeek(seed))
+			violated := firstViolation(scenario(seed), rules)
 			if violated == nil {
 				return
 			}
 			log := newEventLog()
-			w := New(randomWeek(seed))
+			w := New(scenario(seed))
 			w.addObservers(log)
 			w.runUntil(violated.at, never)
-			t.Fatalf("%s\n%s\nrun it again: go test ./internal/simulator -run TestInvariantsHoldInEveryWeek -seed %d",
-				violated, log.tail(violated.at, 20*time.Minute, 100), seed)
+			t.Fatalf("%s\n%s\nrun it again: go test ./internal/simulator -run %s -seed %d",
+				violated, log.tail(violated.at, 20*time.Minute, 100), test, seed)
 		})
 	}
 }
 
 // firstViolation runs a scenario and returns its first violation, or nil.
-func firstViolation(s *Scenario) *violation {
+func firstViolation(s *Scenario, rules []invariant) *violation {
 	w := New(s)
 	c := newInvariantChecker(w)
+	c.invariants = rules
 	w.addObservers(c)
 	w.runUntil(s.End, func() bool { return c.violation != nil })
 	if c.violation == nil {

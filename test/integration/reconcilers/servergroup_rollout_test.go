@@ -18,8 +18,8 @@ import (
 
 var _ = Describe("A ServerGroup rollout", Label("servergroup", "rollout"), func() {
 	It("replaces occupied servers one at a time after an image change", func() {
-		names := f.startHub(newEphemeralGroup(), 20, 7)
-		players := map[string]int32{names[0]: 20, names[1]: 7}
+		names := f.startHub(newEphemeralGroup(), 7, 20)
+		players := map[string]int32{names[0]: 7, names[1]: 20}
 		f.takeEvents()
 		edit("hub", func(g *v1alpha1.ServerGroup) { g.Spec.Image = newImage })
 		f.reconcile(serverGroupKind, "hub")
@@ -40,7 +40,7 @@ var _ = Describe("A ServerGroup rollout", Label("servergroup", "rollout"), func(
 		third := f.startReplacement(names...)
 		players[third] = 0
 		Expect(gameImage(third)).To(Equal(newImage))
-		Expect(f.get.retireReason(names[0])).To(Equal(v1alpha1.RetireChangeover), "servers of the same age retire in the order of their names")
+		Expect(f.get.retireReason(names[0])).To(Equal(v1alpha1.RetireChangeover), "the emptiest server retires first")
 		Expect(f.get.retireReason(names[1])).To(BeEmpty(), "servers retire one at a time")
 		Expect(f.takeEvents()).To(ContainSubstring("Normal ServerRetired " + names[0] + " has an old spec"))
 		Expect(f.get.groupCondition("hub", "Progressing")).To(Equal(
@@ -108,8 +108,8 @@ var _ = Describe("A ServerGroup rollout", Label("servergroup", "rollout"), func(
 	It("retires only empty servers with strategy WhenEmpty", func() {
 		group := newEphemeralGroup()
 		group.Spec.Update.Strategy = v1alpha1.UpdateWhenEmpty
-		names := f.startHub(group, 20, 7)
-		players := map[string]int32{names[0]: 20, names[1]: 7}
+		names := f.startHub(group, 7, 20)
+		players := map[string]int32{names[0]: 7, names[1]: 20}
 		setHubImage(newImage)
 		players[f.startReplacement(names...)] = 0
 		f.advanceHub(time.Hour, players)
@@ -126,7 +126,7 @@ var _ = Describe("A ServerGroup rollout", Label("servergroup", "rollout"), func(
 	It("creates another server first to keep minAvailable", func() {
 		group := newEphemeralGroup()
 		group.Spec.Update = v1alpha1.ServerUpdate{MinAvailable: 2, MaxUnavailable: 4}
-		names := f.startHub(group, 20, 7)
+		names := f.startHub(group, 7, 20)
 		setHubImage(newImage)
 		third := f.startReplacement(names...)
 		Expect(f.get.retireReason(names[0])).To(Equal(v1alpha1.RetireChangeover), "two other servers accept players")
@@ -152,8 +152,8 @@ var _ = Describe("A ServerGroup rollout", Label("servergroup", "rollout"), func(
 	It("waits while maxReplicas leaves no room for a new server", func() {
 		group := newEphemeralGroup()
 		group.Spec.Scaling.MaxReplicas = 2
-		names := f.startHub(group, 20, 7)
-		players := map[string]int32{names[0]: 20, names[1]: 7}
+		names := f.startHub(group, 7, 20)
+		players := map[string]int32{names[0]: 7, names[1]: 20}
 		f.takeEvents()
 		setHubImage(newImage)
 		f.advanceHub(time.Hour, players)
@@ -172,7 +172,7 @@ var _ = Describe("A ServerGroup rollout", Label("servergroup", "rollout"), func(
 	})
 
 	It("waits while a pin leaves no room for a new server", func() {
-		names := f.startHub(newEphemeralGroup(), 20, 7)
+		names := f.startHub(newEphemeralGroup(), 7, 20)
 		f.boostHub("event", v1alpha1.BoostExact, 2, 0)
 		setHubImage(newImage)
 		Expect(f.get.groupCondition("hub", "ScalingLimited")).To(Equal("True Pinned: the rollout needs 3 servers, " +
@@ -216,8 +216,8 @@ var _ = Describe("A ServerGroup rollout", Label("servergroup", "rollout"), func(
 	})
 
 	It("unretires servers when the edit is reverted", func() {
-		names := f.startHub(newEphemeralGroup(), 20, 7)
-		players := map[string]int32{names[0]: 20, names[1]: 7}
+		names := f.startHub(newEphemeralGroup(), 7, 20)
+		players := map[string]int32{names[0]: 7, names[1]: 20}
 		setHubImage(newImage)
 		third := f.startReplacement(names...)
 		players[third] = 0
@@ -235,7 +235,7 @@ var _ = Describe("A ServerGroup rollout", Label("servergroup", "rollout"), func(
 	})
 
 	It("respects maxUnavailable while the cache is stale", func() {
-		names := f.startHub(newEphemeralGroup(), 20, 7)
+		names := f.startHub(newEphemeralGroup(), 7, 20)
 		setHubImage(newImage)
 		replacement := f.get.activeServersExcept(names...)[0]
 		f.runServerPod(replacement)
@@ -252,7 +252,7 @@ var _ = Describe("A ServerGroup rollout", Label("servergroup", "rollout"), func(
 	})
 
 	It("retires no server until the agents report to a new leader", func() {
-		names := f.startHub(newEphemeralGroup(), 20, 7)
+		names := f.startHub(newEphemeralGroup(), 7, 20)
 		setHubImage(newImage)
 		replacement := f.get.activeServersExcept(names...)[0]
 		f.runServerPod(replacement)
@@ -262,7 +262,7 @@ var _ = Describe("A ServerGroup rollout", Label("servergroup", "rollout"), func(
 		f.reconcileUntilStable(serverGroupKind, "hub")
 		Expect(f.get.groupCondition("hub", "Progressing")).To(HaveSuffix("waiting for the servers to report to a new leader"))
 		Expect(f.get.retireReason(names[0])).To(BeEmpty())
-		f.advanceHub(time.Second, map[string]int32{names[0]: 20, names[1]: 7, replacement: 0})
+		f.advanceHub(time.Second, map[string]int32{names[0]: 7, names[1]: 20, replacement: 0})
 		Expect(f.get.retireReason(names[0])).To(Equal(v1alpha1.RetireChangeover))
 	})
 
@@ -278,8 +278,8 @@ var _ = Describe("A ServerGroup rollout", Label("servergroup", "rollout"), func(
 	})
 
 	It("pauses without a Network", func() {
-		names := f.startHub(newEphemeralGroup(), 20, 7)
-		players := map[string]int32{names[0]: 20, names[1]: 7}
+		names := f.startHub(newEphemeralGroup(), 7, 20)
+		players := map[string]int32{names[0]: 7, names[1]: 20}
 		setHubImage(newImage)
 		players[f.startReplacement(names...)] = 0
 		f.advanceHub(5*time.Second, players)

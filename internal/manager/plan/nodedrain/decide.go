@@ -133,8 +133,8 @@ func tooLateToUnretire(s *model.Server) bool {
 	return s.Deletion == model.DeletionRequested
 }
 
-// nextToMove returns the occupied server to move next, or nil. It prefers a server that is already
-// leaving, then the server with the fewest players.
+// nextToMove returns the occupied server to move next, or nil. A server whose removal has begun stays
+// the next one.
 func nextToMove(servers []model.Server, now time.Time) *model.Server {
 	var occupied []*model.Server
 	for i := range servers {
@@ -146,7 +146,7 @@ func nextToMove(servers []model.Server, now time.Time) *model.Server {
 		return nil
 	}
 	return slices.MinFunc(occupied, func(a, b *model.Server) int {
-		return cmp.Or(removalRank(a)-removalRank(b), seatsNeeded(a)-seatsNeeded(b), a.CreatedAt.Compare(b.CreatedAt), cmp.Compare(a.Name, b.Name))
+		return cmp.Or(removalRank(a)-removalRank(b), model.RemovalOrder{Now: now}.Compare(a, b))
 	})
 }
 

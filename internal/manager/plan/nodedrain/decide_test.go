@@ -121,7 +121,7 @@ func TestDecide(t *testing.T) {
 		"does not count the seats behind a closed door":           {group(servers{onLeavingNode("a", 5), serving("b", 0, closed)}), actionNames{}, "a is waiting for free seats on other nodes: 0 of 5 required seats are free"},
 		"does not count a deleted server":                         {group(servers{onLeavingNode("a", 5), serving("b", 0, deleted)}), actionNames{}, "a is waiting for ready servers on other nodes: 0 of 1 required servers are ready"},
 		"moves the server with the fewest players first":          {group(servers{onLeavingNode("a", 9), onLeavingNode("b", 5), onLeavingNode("c", 7), serving("d", 0)}), actionNames{Removed: []string{"b"}}, ""},
-		"breaks ties by age":                                      {group(servers{onLeavingNode("a", 5), onLeavingNode("b", 5, aged(2*time.Hour)), serving("d", 0)}), actionNames{Removed: []string{"b"}}, ""},
+		"moves the younger of two equal servers":                  {group(servers{onLeavingNode("a", 5, aged(2*time.Hour)), onLeavingNode("b", 5), serving("d", 0)}), actionNames{Removed: []string{"b"}}, ""},
 		"breaks remaining ties by name":                           {group(servers{onLeavingNode("b", 5), onLeavingNode("a", 5), serving("d", 0)}), actionNames{Removed: []string{"a"}}, ""},
 		"waits while another server drains":                       {group(servers{onLeavingNode("a", 5), onLeavingNode("b", 9, deleted), serving("c", 0)}), actionNames{}, ""},
 		"prefers the server that it has retired":                  {group(servers{onLeavingNode("a", 5), onLeavingNode("b", 9, retired(v1alpha1.RetireNodeDraining)), serving("c", 0)}), actionNames{Removed: []string{"b"}}, ""},

@@ -3,7 +3,6 @@
 package nodedrain
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -41,7 +40,7 @@ func removeEmpty(in *Input) ([]model.Action, []string) {
 	return actions, kept
 }
 
-// emptyServers returns the empty servers that must move, those with the fewest free seats first.
+// emptyServers returns the empty servers that must move, in the order of their removal.
 func emptyServers(in *Input) []*model.Server {
 	var empty []*model.Server
 	for i := range in.Servers {
@@ -50,9 +49,7 @@ func emptyServers(in *Input) []*model.Server {
 			empty = append(empty, s)
 		}
 	}
-	slices.SortFunc(empty, func(a, b *model.Server) int {
-		return cmp.Or(a.FreeSeats()-b.FreeSeats(), cmp.Compare(a.Name, b.Name))
-	})
+	slices.SortFunc(empty, model.RemovalOrder{Now: in.Now}.Compare)
 	return empty
 }
 

@@ -69,7 +69,8 @@ func TestRetirementOfOldServers(t *testing.T) {
 		surge int
 		note  string
 	}{
-		"retires the oldest server":                                      {group(servers{spare, oldServer("a", 5), oldServer("b", 5, aged(2*time.Hour))}), []string{"b"}, 0, "1 server is being removed, and maxUnavailable does not allow more"},
+		"retires the youngest server":                                    {group(servers{spare, oldServer("a", 5, aged(2*time.Hour)), oldServer("b", 5)}), []string{"b"}, 0, "1 server is being removed, and maxUnavailable does not allow more"},
+		"retires the emptiest server":                                    {group(servers{spare, oldServer("a", 9, aged(time.Minute)), oldServer("b", 5)}), []string{"b"}, 0, ""},
 		"breaks ties by name":                                            {group(servers{spare, oldServer("b", 5), oldServer("a", 5)}), []string{"a"}, 0, ""},
 		"prefers an empty server":                                        {group(servers{spare, oldServer("a", 5, aged(2*time.Hour)), oldServer("b", 0)}), []string{"b"}, 0, ""},
 		"a server with a connecting player is not empty":                 {group(servers{spare, oldServer("a", 0, aged(2*time.Hour), playerConnecting), oldServer("b", 0)}), []string{"b"}, 0, ""},
@@ -100,7 +101,7 @@ func TestRetirementOfOldServers(t *testing.T) {
 		"retires if exactly the spare seats remain":                      {group(servers{serving("new", 20), oldServer("a", 5)}), []string{"a"}, 0, ""},
 		"requests a surge if one seat is missing":                        {group(servers{serving("new", 21), oldServer("a", 5)}), nil, 1, ""},
 		"does not count a reserved seat as free":                         {group(servers{serving("new", 20, seated(21)), oldServer("a", 5)}), nil, 1, ""},
-		"counts the seats of old servers":                                {group(servers{serving("new", 50), oldServer("a", 50), oldServer("b", 20, aged(time.Minute))}), []string{"a"}, 0, ""},
+		"counts the seats of old servers":                                {group(servers{serving("new", 50), oldServer("a", 20, aged(time.Minute)), oldServer("b", 20)}), []string{"a"}, 0, ""},
 		"does not count the seats of Retiring servers":                   {group(servers{serving("new", 50), oldServer("a", 50), oldServer("b", 0, retiring())}, maxUnavailable(2)), nil, 1, ""},
 		"does not count the seats behind a closed door":                  {group(servers{serving("new", 0, closed), oldServer("a", 50)}), nil, 1, ""},
 		"checks the spare seats for all retirements together":            {group(servers{serving("new", 21), oldServer("a", 10), oldServer("b", 10)}, maxUnavailable(2)), []string{"a"}, 1, "before retiring b"},

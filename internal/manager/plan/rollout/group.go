@@ -3,7 +3,6 @@
 package rollout
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -94,24 +93,19 @@ func (g *group) hasStartingNewServer() bool {
 		slices.ContainsFunc(g.current, func(s *model.Server) bool { return s.FirstStart() })
 }
 
-// unstarted returns the old servers that were never Ready, youngest first.
+// unstarted returns the old servers that were never Ready, in the order of their removal.
 func (g *group) unstarted() []*model.Server {
 	found := slices.DeleteFunc(slices.Clone(g.old), func(s *model.Server) bool { return !s.FirstStart() })
-	slices.SortFunc(found, func(a, b *model.Server) int {
-		return cmp.Or(b.CreatedAt.Compare(a.CreatedAt), cmp.Compare(a.Name, b.Name))
-	})
+	slices.SortFunc(found, model.RemovalOrder{Now: g.Now}.Compare)
 	return found
 }
 
-// candidates returns the old servers that may be retired. Empty servers come first, then older
-// servers before younger ones.
+// candidates returns the old servers that may be retired, in the order of their removal.
 func (g *group) candidates() []*model.Server {
 	found := slices.DeleteFunc(slices.Clone(g.old), func(s *model.Server) bool {
 		return s.FirstStart() || (g.Update.Strategy == v1alpha1.UpdateWhenEmpty && s.MayHavePlayers(g.Now))
 	})
-	slices.SortFunc(found, func(a, b *model.Server) int {
-		return cmp.Or(model.FalseFirst(a.MayHavePlayers(g.Now), b.MayHavePlayers(g.Now)), a.CreatedAt.Compare(b.CreatedAt), cmp.Compare(a.Name, b.Name))
-	})
+	slices.SortFunc(found, model.RemovalOrder{Now: g.Now}.Compare)
 	return found
 }
 

@@ -3,54 +3,61 @@
 package scaling
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 )
 
-// SelectDeletionCandidates returns the servers that may be deleted, best candidate first. It
-// excludes servers that may have players. Servers that never had a player come first, then younger
-// servers before older ones.
-func SelectDeletionCandidates(servers []*model.Server, now time.Time) []*model.Server {
-	empty := slices.DeleteFunc(slices.Clone(servers), func(s *model.Server) bool { return s.MayHavePlayers(now) })
-	slices.SortFunc(empty, func(a, b *model.Server) int {
-		return cmp.Or(model.FalseFirst(!a.ServedAt.IsZero(), !b.ServedAt.IsZero()), b.CreatedAt.Compare(a.CreatedAt), cmp.Compare(a.Name, b.Name))
+func (g *group) order() model.RemovalOrder { return model.RemovalOrder{Now: g.Now, KeepOld: g.KeepOld} }
+
+// candidates returns the servers that may be deleted, best candidate first. It excludes servers
+// that may have players.
+func (g *group) candidates() []*model.Server {
+	empty := slices.DeleteFunc(slices.Clone(g.alive), func(s *model.Server) bool {
+		return s.MayHavePlayers(g.Now) || slices.Contains(g.unretired, s)
 	})
+	slices.SortFunc(empty, g.order().Compare)
 	return empty
 }
 
-// candidates returns the group's deletion candidates. Servers with an old spec come first. If a
-// server with the new spec were deleted instead, the rollout would have to create it again.
-func (g *group) candidates() []*model.Server {
-	candidates := SelectDeletionCandidates(g.alive, g.Now)
-	slices.SortStableFunc(candidates, func(a, b *model.Server) int { return int(b.Spec) - int(a.Spec) })
-	return candidates
-}
+// surplus returns the number of servers in the cache that exceed the ceiling. Created Servers that the
+// cache does not show yet have never been Ready, so no other server goes in their place. They are
+// deleted when they appear.
+func (g *group) surplus() int { return max(0, len(g.alive)-g.ceiling) }
 
 // removeAboveCeiling deletes the empty servers that exceed a lowered ceiling or a pin. It deletes
 // all of them at once, even if the group lacks free seats.
 func (g *group) removeAboveCeiling() []model.Action {
-	surplus := g.count - g.ceiling
 	allowed := fmt.Sprintf("maxReplicas allows %d", g.ceiling)
 	if pin := g.Boosts.Pin; pin.Active() {
 		allowed = fmt.Sprintf("boost %s pins it to %d", pin.Name, g.ceiling)
 	}
 	var removals []model.Action
 	for _, s := range g.candidates() {
-		if len(removals) == surplus {
+		if len(removals) == g.surplus() {
 			break
-		}
-		if slices.Contains(g.unretired, s) {
-			continue
 		}
 		removals = append(removals, model.Action{Name: s.Name, Note: fmt.Sprintf(
 			"%s is empty, and the group has %s but %s", s.Name, formatServers(g.count), allowed)})
 	}
 	return removals
+}
+
+// shrinkForLowDemand deletes or retires at most one server. A backoff lets the group shrink while a
+// server is still starting. That server then goes first, and the next resync decides again.
+func (g *group) shrinkForLowDemand(plan *Plan) {
+	if plan.Removals = g.removeForLowDemand(); len(plan.Removals) == 0 {
+		plan.Retirements = g.consolidate(plan.ConsolidationTimers)
+	}
+	if len(plan.Removals)+len(plan.Retirements) == 0 {
+		return
+	}
+	if candidates := g.candidates(); len(candidates) > 0 && candidates[0].FirstStart() {
+		name := candidates[0].Name
+		plan.Removals, plan.Retirements = []model.Action{{Name: name, Note: name + " has never been Ready, and the group needs fewer servers"}}, nil
+	}
 }
 
 // removeForLowDemand deletes at most one server that has been empty for the stabilization time and
@@ -59,7 +66,7 @@ func (g *group) removeAboveCeiling() []model.Action {
 func (g *group) removeForLowDemand() []model.Action {
 	for _, s := range g.candidates() {
 		reason, until := g.keep(s, nil)
-		if reason == v1alpha1.KeepStabilizing && !until.IsZero() && !g.Now.Before(until) && !slices.Contains(g.unretired, s) {
+		if reason == v1alpha1.KeepStabilizing && !until.IsZero() && !g.Now.Before(until) {
 			return []model.Action{{Name: s.Name, Note: fmt.Sprintf("%s has been empty since %s, and %d free seats remain without this server",
 				s.Name, model.FormatTime(s.EmptySince), g.available-availableSeats(s))}}
 		}

@@ -78,7 +78,7 @@ func (g *group) consolidate(timers ConsolidationTimers) []model.Action {
 	if len(due) == 0 {
 		return nil
 	}
-	s := slices.MinFunc(due, compareEmptiest)
+	s := slices.MinFunc(due, g.order().Compare)
 	left := freeSeatsWithout(s, g.uncommittedSeats())
 	return []model.Action{{Name: s.Name, Reason: v1alpha1.RetireConsolidation, Note: fmt.Sprintf(
 		"%s has %s; the other servers have had room for these players since %s, and %d free seats will remain",

@@ -51,9 +51,7 @@ func (g *group) shrink(missing int, plan *Plan) {
 		plan.Removals = g.removeAboveCeiling()
 		plan.Retirements = g.retireAbovePin(len(plan.Removals))
 	case all == "" && g.Trigger == OnResync:
-		if plan.Removals = g.removeForLowDemand(); len(plan.Removals) == 0 {
-			plan.Retirements = g.consolidate(plan.ConsolidationTimers)
-		}
+		g.shrinkForLowDemand(plan)
 	}
 	plan.Kept = g.kept(all, plan)
 }
@@ -108,7 +106,7 @@ func (g *group) recheck(timers ConsolidationTimers) time.Time {
 		}
 	}
 	for i := range g.Servers {
-		if s := &g.Servers[i]; s.Phase == v1alpha1.ServerRetiring {
+		if s := &g.Servers[i]; s.Phase == v1alpha1.ServerRetiring || s.Retire != v1alpha1.RetireNone {
 			consider(s.ClearsAt(g.Now))
 		}
 	}

@@ -201,12 +201,8 @@ func (g *group) createdSince(since time.Time) int {
 	return created
 }
 
-// hasStartingServers reports whether a server is being created or started. It is false during a
-// backoff, so that a crash-looping server cannot block scale-down.
+// hasStartingServers reports whether a server is being created or started. A starting server does not
+// count during a backoff, so that it cannot block scale-down.
 func (g *group) hasStartingServers() bool {
-	if g.Gate.State() != model.GateOpen {
-		return false
-	}
-	return g.PendingCreates > 0 ||
-		slices.ContainsFunc(g.alive, func(s *model.Server) bool { return s.FirstStart() })
+	return g.PendingCreates > 0 || g.Gate.State() == model.GateOpen && slices.ContainsFunc(g.alive, (*model.Server).FirstStart)
 }

@@ -3,7 +3,6 @@
 package scaling
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -13,18 +12,17 @@ import (
 )
 
 // retireAbovePin retires the occupied servers that exceed the pinned size, starting with the
-// emptiest. Created Servers that the cache does not show yet are not counted as surplus. Once they
-// appear, they can be deleted without affecting players.
+// emptiest.
 func (g *group) retireAbovePin(removed int) []model.Action {
 	if !g.Boosts.Pin.Active() {
 		return nil
 	}
-	surplus := g.count - g.ceiling - removed - g.PendingCreates
+	surplus := g.surplus() - removed
 	if surplus <= 0 {
 		return nil
 	}
 	occupied := slices.DeleteFunc(slices.Clone(g.alive), func(s *model.Server) bool { return !s.MayHavePlayers(g.Now) })
-	slices.SortFunc(occupied, compareEmptiest)
+	slices.SortFunc(occupied, g.order().Compare)
 	var retirements []model.Action
 	for _, s := range occupied[:min(surplus, len(occupied))] {
 		retirements = append(retirements, model.Action{Name: s.Name, Reason: v1alpha1.RetirePin, Note: fmt.Sprintf(
@@ -32,18 +30,6 @@ func (g *group) retireAbovePin(removed int) []model.Action {
 			s.Name, describePlayers(s), g.Boosts.Pin.Name, formatServers(g.ceiling), g.count)})
 	}
 	return retirements
-}
-
-// compareEmptiest orders servers by player count, with unknown counts last. If the counts are
-// equal, a server with an old spec comes first, and then the younger server.
-func compareEmptiest(a, b *model.Server) int {
-	return cmp.Or(
-		model.FalseFirst(a.Counts.State() != model.CountsFresh, b.Counts.State() != model.CountsFresh),
-		a.Counts.Players()-b.Counts.Players(),
-		int(b.Spec)-int(a.Spec),
-		b.CreatedAt.Compare(a.CreatedAt),
-		cmp.Compare(a.Name, b.Name),
-	)
 }
 
 // selectUnretired selects the servers to unretire and counts them as alive again. If the pin has
@@ -57,7 +43,7 @@ func (g *group) selectUnretired() {
 			retired = append(retired, s)
 		}
 	}
-	slices.SortFunc(retired, func(a, b *model.Server) int { return compareEmptiest(b, a) })
+	slices.SortFunc(retired, func(a, b *model.Server) int { return g.order().Compare(b, a) })
 	for _, s := range retired {
 		if g.Boosts.Pin.Active() && (g.count >= g.ceiling || s.Node == model.NodeDeparting) {
 			continue

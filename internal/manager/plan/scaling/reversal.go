@@ -36,6 +36,6 @@ func (g *group) reversible() []*model.Server {
 			found = append(found, s)
 		}
 	}
-	slices.SortFunc(found, func(a, b *model.Server) int { return compareEmptiest(b, a) })
+	slices.SortFunc(found, func(a, b *model.Server) int { return g.order().Compare(b, a) })
 	return found
 }

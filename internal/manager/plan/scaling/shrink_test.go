@@ -39,9 +39,11 @@ func TestScaleDownForLowDemand(t *testing.T) {
 		"respects a boosted floor":                                   {group(with(serving("c", 0, emptyFor(long))), boosted(1)), nil},
 		"waits for a Pending server":                                 {group(with(serving("c", 0, emptyFor(long)), pendingServer("d"))), nil},
 		"waits for a pending create":                                 {group(with(serving("c", 0, emptyFor(long))), onePendingCreate), nil},
-		"does not wait for a Pending server during a backoff":        {group(with(serving("c", 0, emptyFor(long)), pendingServer("d")), gated(model.WaitUntil(now.Add(time.Minute)))), []string{"c"}},
+		"deletes a Pending server first during a backoff":            {group(with(serving("c", 0, emptyFor(long)), pendingServer("d")), gated(model.WaitUntil(now.Add(time.Minute)))), []string{"d"}},
+		"waits for a pending create during a backoff":                {group(with(serving("c", 0, emptyFor(long))), onePendingCreate, gated(model.GivenUp())), nil},
+		"scales down during a backoff":                               {group(with(serving("c", 0, emptyFor(long))), gated(model.GivenUp())), []string{"c"}},
 		"does not wait for a Failed server":                          {group(with(serving("c", 0, emptyFor(long)), pendingServer("d", inPhase(v1alpha1.ServerFailed)))), []string{"c"}},
-		"does not wait for a Pending server after giving up":         {group(with(serving("c", 0, emptyFor(long)), pendingServer("d")), gated(model.GivenUp())), []string{"c"}},
+		"deletes a Pending server first after giving up":             {group(with(serving("c", 0, emptyFor(long)), pendingServer("d")), gated(model.GivenUp())), []string{"d"}},
 		"does not count the seats of a Pending server":               {group([]model.Server{serving("c", 0, emptyFor(long)), serving("a", 45), pendingServer("d")}, gated(model.GivenUp())), nil},
 		"keeps a server with a player":                               {group(with(serving("c", 1, func(s *model.Server) { s.EmptySince = ago(time.Hour) }))), nil},
 		"keeps a server with a connecting player":                    {group(with(serving("c", 0, emptyFor(long), func(s *model.Server) { s.Roster = model.OccupiedRoster() }))), nil},
@@ -87,16 +89,21 @@ func TestScaleDownToLoweredCeiling(t *testing.T) {
 		in   scaling.Input
 		want []string
 	}{
-		"deletes several empty servers at once":         {group([]model.Server{serving("a", 1), serving("b", 0), serving("c", 0), serving("d", 0)}, lowered(2)), []string{"b", "c"}},
-		"deletes only the surplus":                      {group([]model.Server{serving("a", 0), serving("b", 0), serving("c", 0)}, lowered(2)), []string{"a"}},
-		"deletes a Pending server before a used server": {group([]model.Server{serving("a", 0), serving("b", 0), pendingServer("c")}, lowered(2)), []string{"c"}},
-		"keeps occupied servers":                        {group([]model.Server{serving("a", 1), serving("b", 1), serving("c", 1)}, lowered(1)), nil},
-		"deletes while seats are missing":               {group([]model.Server{serving("a", 50), serving("b", 50), serving("c", 0, round)}, lowered(2)), []string{"c"}},
-		"deletes on an event":                           {group([]model.Server{serving("a", 1), serving("b", 0)}, lowered(1), onEvent), []string{"b"}},
-		"deletes during a backoff":                      {group([]model.Server{serving("a", 1), serving("b", 0)}, lowered(1), gated(model.GivenUp())), []string{"b"}},
-		"counts a pending create":                       {group([]model.Server{serving("a", 1), serving("b", 0)}, lowered(2), onePendingCreate), []string{"b"}},
-		"keeps a server with a stale count":             {group([]model.Server{serving("a", 1), serving("b", 0, staleCount)}, lowered(1)), nil},
-		"waits while a new leader is syncing":           {group([]model.Server{serving("a", 0, unknownCount), serving("b", 0)}, lowered(1), func(in *scaling.Input) { in.LeaderSince = now }), nil},
+		"deletes several empty servers at once":                   {group([]model.Server{serving("a", 1), serving("b", 0), serving("c", 0), serving("d", 0)}, lowered(2)), []string{"b", "c"}},
+		"deletes only the surplus":                                {group([]model.Server{serving("a", 0), serving("b", 0), serving("c", 0)}, lowered(2)), []string{"a"}},
+		"deletes a Pending server before a used server":           {group([]model.Server{serving("a", 0), serving("b", 0), pendingServer("c")}, lowered(2)), []string{"c"}},
+		"keeps occupied servers":                                  {group([]model.Server{serving("a", 1), serving("b", 1), serving("c", 1)}, lowered(1)), nil},
+		"deletes while seats are missing":                         {group([]model.Server{serving("a", 50), serving("b", 50), serving("c", 0, round)}, lowered(2)), []string{"c"}},
+		"deletes on an event":                                     {group([]model.Server{serving("a", 1), serving("b", 0)}, lowered(1), onEvent), []string{"b"}},
+		"deletes during a backoff":                                {group([]model.Server{serving("a", 1), serving("b", 0)}, lowered(1), gated(model.GivenUp())), []string{"b"}},
+		"deletes no Ready server in place of a pending create":    {group([]model.Server{serving("a", 1), serving("b", 0)}, lowered(2), onePendingCreate), nil},
+		"deletes the rest of the surplus during a pending create": {group([]model.Server{serving("a", 1), serving("b", 0)}, lowered(1), onePendingCreate), []string{"b"}},
+		"deletes a Pending server before an old one":              {group([]model.Server{serving("a", 0, old), serving("b", 0, old), pendingServer("c")}, lowered(2)), []string{"c"}},
+		"deletes a new server on trial before an old one": {
+			group([]model.Server{serving("a", 0, old, neverServed), serving("b", 0)}, lowered(1), func(in *scaling.Input) { in.KeepOld = true }), []string{"b"},
+		},
+		"keeps a server with a stale count":   {group([]model.Server{serving("a", 1), serving("b", 0, staleCount)}, lowered(1)), nil},
+		"waits while a new leader is syncing": {group([]model.Server{serving("a", 0, unknownCount), serving("b", 0)}, lowered(1), func(in *scaling.Input) { in.LeaderSince = now }), nil},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -139,4 +146,10 @@ func TestRecheckWhenRostersConfirmSurplusServerIsEmpty(t *testing.T) {
 	if got := removed(scaling.Decide(in)); len(got) != 1 || got[0] != "b" {
 		t.Errorf("removals at the recheck = %v, want b", got)
 	}
+}
+
+func TestConsolidationDeletesStartingServerFirst(t *testing.T) {
+	in := consolidating([]model.Server{serving("a", 1), serving("b", 2), serving("c", 3)}, time.Hour)
+	in.Servers, in.Gate = append(in.Servers, pendingServer("d")), model.GivenUp()
+	checkActions(t, in, actionNames{Removed: []string{"d"}})
 }
