@@ -51,6 +51,7 @@ const (
 // Sessions is the part of the session store that this controller uses.
 type Sessions interface {
 	observe.Reports
+	doors
 	// CountPlayers counts each player who has a seat in a group, or waits for one, exactly once.
 	// The pods map contains the pod UID for each server name.
 	CountPlayers(group types.NamespacedName, pods map[string]types.UID) sessions.PlayerCounts

@@ -26,7 +26,7 @@ func decidePossible(in plan.Input, observed observation) plan.Plan {
 	decided := plan.Decide(in)
 	switch {
 	case observed.Network == nil:
-		decided.Create, decided.Remove, decided.Retire, decided.Unretire = nil, nil, nil, nil
+		decided.Create, decided.Remove, decided.Retire, decided.Unretire, decided.Closed = nil, nil, nil, nil, nil
 		decided.Overrule("no servers are created or deleted while " + stopcheck.NetworkProblem(in.Group, observed.GroupNetwork).Note)
 	case observed.holds.group.Refusal != "" && !in.Group.IsEphemeral():
 		// The conflicting field may be the one that would stop a world, such as replicas or privateWorlds.

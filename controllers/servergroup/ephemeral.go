@@ -45,6 +45,7 @@ func (e *ephemeral) act(ctx context.Context, decided *plan.Plan) result.Outcome 
 	} else {
 		e.r.consolidation.Set(e.group.UID, decided.ConsolidationTimers)
 	}
+	e.closeServers(decided.Closed)
 	return e.actOnServers(ctx, *decided, e.create)
 }
 

@@ -54,7 +54,7 @@ type state struct {
 	standing pluginapi.Standing
 	// privateWorld comes from the manager's latest settings. It is nil unless the world is private.
 	privateWorld *agentv1alpha1.PrivateWorld
-	// closing is not 0 while the world is about to fall asleep. The report repeats it, which tells the
+	// closing is not 0 while the server must admit no new player. The report repeats it, which tells the
 	// manager that no seat can follow those in the report.
 	closing int64
 	// stopsAt is the next stop of which the agent warns the players. It is zero if there is none.
@@ -121,7 +121,7 @@ func (s *state) door() (occupancy.Door, string) {
 	case agentv1alpha1.GameState_GAME_STATE_READY,
 		agentv1alpha1.GameState_GAME_STATE_NOT_ANSWERING:
 		if s.closing != 0 {
-			return occupancy.Shut, "the world is falling asleep"
+			return occupancy.Shut, "the server is about to stop"
 		}
 		if s.overrides.Door() == pluginapi.Closed {
 			return occupancy.ByName, "a plugin has temporarily closed this server to new players"

@@ -3073,8 +3073,8 @@ type ServerSettings struct {
 	// Set if the server's world is private. The agent then grants seats only to its members. A world
 	// without a valid assignment has none.
 	PrivateWorld *PrivateWorld `protobuf:"bytes,140,opt,name=private_world,json=privateWorld,proto3" json:"private_world,omitempty"`
-	// If not 0, the world is about to fall asleep, and the agent grants no new seat. Each attempt to
-	// fall asleep has another number.
+	// If not 0, the server stops if it is empty, and the agent grants no new seat. Each attempt to
+	// close the server has another number.
 	Closing int64 `protobuf:"varint,110,opt,name=closing,proto3" json:"closing,omitempty"`
 	// The time at which the server stops, even if it still has players. Like restart_time, it is set only
 	// for a game that logs its players in, whose agent warns them.

@@ -112,12 +112,35 @@ const (
 // Ever reports whether the server is or was in the directory.
 func (r Registration) Ever() bool { return r != NeverRegistered }
 
+// Admission says whether a server's agent grants new seats. A count of zero is final only with
+// AdmissionClosed, because a player can otherwise join after the report.
+type Admission uint8
+
+const (
+	// AdmissionUnknown means that the agent cannot be asked to close the server, because it is
+	// unreachable or has no current count.
+	AdmissionUnknown Admission = iota
+	// AdmissionOpen means that the agent was not asked to close the server.
+	AdmissionOpen
+	// AdmissionClosing means that it was asked, and has not confirmed yet.
+	AdmissionClosing
+	// AdmissionClosed means that the agent had stopped granting seats when it took the count.
+	AdmissionClosed
+)
+
+// AwaitsClosing reports whether an empty server must still be closed, or confirm that it is.
+func (a Admission) AwaitsClosing() bool { return a == AdmissionOpen || a == AdmissionClosing }
+
+// ClosingBegun reports whether the agent was asked to close the server.
+func (a Admission) ClosingBegun() bool { return a == AdmissionClosing || a == AdmissionClosed }
+
 // Presence combines what is known about a server's players: its registration, its player count and
 // the proxies' rosters.
 type Presence struct {
 	Registration Registration
 	Counts       Counts
 	Roster       Roster
+	Admission    Admission
 }
 
 // Occupied reports whether the server has players or may have some. A server without a fresh count

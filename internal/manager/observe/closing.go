@@ -16,12 +16,12 @@ import (
 // in which the proxies learn that the server has left the directory.
 const closingDelay = 3 * time.Second
 
-// Closing returns the number with which the agent is told to grant no more seats, or 0 if the world is
-// not falling asleep. The generation changes with each retirement, so a late report of an earlier
+// Closing returns the number with which the agent is told to grant no more seats, or 0 unless the server
+// is retired and has left the directory. The generation changes with each retirement, so a late report of an earlier
 // attempt confirms nothing.
 func Closing(server *v1alpha1.Server) int64 {
 	leftDirectory := server.Status.Phase == v1alpha1.ServerRetiring || server.Status.Phase == v1alpha1.ServerTerminating
-	if server.Spec.RetireReason != v1alpha1.RetireSleep || !leftDirectory {
+	if server.Spec.RetireReason == v1alpha1.RetireNone || !leftDirectory {
 		return 0
 	}
 	return server.Generation
@@ -30,10 +30,16 @@ func Closing(server *v1alpha1.Server) int64 {
 // stopOf says when a server stops if it is Retiring.
 func (l *Lifecycle) stopOf(server *v1alpha1.Server) phase.Stop {
 	unretired := server.Spec.Ordinal != nil && server.Spec.RetireReason == v1alpha1.RetireNone
-	if unretired || (server.Spec.RetireReason == v1alpha1.RetireSleep && !l.mayFallAsleep(server)) {
+	if unretired || (server.Spec.RetireReason == v1alpha1.RetireSleep && !l.mayFallAsleep(server)) || l.awaitsClosing(server) {
 		return phase.StopAfterClosing
 	}
 	return phase.StopWhenEmpty
+}
+
+// awaitsClosing reports whether a retired server looks empty, but a proxy that has not learned of the
+// retirement could still get a seat on it. Without a group, no settings reach the agent.
+func (l *Lifecycle) awaitsClosing(server *v1alpha1.Server) bool {
+	return l.Group != nil && server.Spec.RetireReason != v1alpha1.RetireNone && l.Presence.Admission.AwaitsClosing() && !l.Presence.Occupied(l.Now)
 }
 
 // mayFallAsleep reports whether one fresh report shows a closed door, and nothing that needs the world.

@@ -184,3 +184,32 @@ func TestLoginRacesAgainstSleep(t *testing.T) {
 		t.Errorf("the door opened again in %d races, and %d got the next pod; want at least 50 of each", reopened, restarted)
 	}
 }
+
+func TestRetiredServerStopsOnlyOnceItIsClosed(t *testing.T) {
+	now := time.Date(2026, 9, 18, 20, 0, 0, 0, time.UTC)
+	server := &v1alpha1.Server{Spec: v1alpha1.ServerSpec{RetireReason: v1alpha1.RetirePin}}
+	server.Generation, server.Status = 2, v1alpha1.ServerStatus{Phase: v1alpha1.ServerRetiring, WasRegistered: new(true)}
+	if got := observe.Closing(server); got != 2 {
+		t.Errorf("Closing() = %d, want the generation", got)
+	}
+	for name, tt := range map[string]struct {
+		admission model.Admission
+		seats     int32
+		want      v1alpha1.ServerPhase
+	}{
+		"before the agent is asked":       {model.AdmissionOpen, 0, v1alpha1.ServerRetiring},
+		"before the agent confirms":       {model.AdmissionClosing, 0, v1alpha1.ServerRetiring},
+		"with a seat from just before":    {model.AdmissionClosed, 1, v1alpha1.ServerRetiring},
+		"closed and empty":                {model.AdmissionClosed, 0, v1alpha1.ServerTerminating},
+		"with an agent that cannot close": {model.AdmissionUnknown, 0, v1alpha1.ServerTerminating},
+	} {
+		life := &observe.Lifecycle{Now: now, Group: &v1alpha1.ServerGroup{}, Pod: phase.PodReady, Agent: sessions.ServerState{
+			Connected: true, Freshness: sessions.Fresh, SampledAt: now, Admission: tt.admission,
+			Report: &agentv1alpha1.ServerReport{GameState: agentv1alpha1.GameState_GAME_STATE_READY, SeatsPending: tt.seats},
+		}}
+		life.Presence = observe.PresenceOf(server, agentOnly{life.Agent}, nil)
+		if got := phase.Decide(life.Input(server)); got.Next != tt.want || got.Effects.Has(phase.MovePlayers) {
+			t.Errorf("%s: phase %s with effects %q, want %s and no move", name, got.Next, got.Effects, tt.want)
+		}
+	}
+}

@@ -51,6 +51,7 @@ func PresenceOf(server *v1alpha1.Server, reports Reports, proxies []types.UID) m
 	presence := model.Presence{
 		Registration: registration(server),
 		Counts:       counts(agent, proxied),
+		Admission:    agent.Admission,
 	}
 	// A reserved seat means that a player is connecting, even if no proxy has reported it yet.
 	if proxied.Online+proxied.Incoming > 0 || agent.Report.GetSeatsPending() > 0 {

@@ -228,7 +228,7 @@ func retireRequested(f *facts) bool {
 	return true
 }
 
-// mayStayAwake reports whether a Retiring world must not stop although it is empty. Either its door is
+// mayStayAwake reports whether a Retiring server must not stop although it is empty. Either its door is
 // not known to be closed, or it was unretired and can accept players again.
 func mayStayAwake(f *facts) bool {
 	return f.Stop == StopAfterClosing && (retireRequested(f) || podAndAgentReady(f))

@@ -140,8 +140,8 @@ type Stop uint8
 const (
 	// StopWhenEmpty means that the server stops as soon as it has no players.
 	StopWhenEmpty Stop = iota
-	// StopAfterClosing means that the server runs a world whose door is not known to be closed. A player
-	// may be on the way, and no other server could take that player.
+	// StopAfterClosing means that the server's door is not known to be closed, so a player may be on
+	// the way.
 	StopAfterClosing
 )
 

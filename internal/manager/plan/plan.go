@@ -83,8 +83,10 @@ type Plan struct {
 	Remove     []model.Action
 	Retire     []model.Action
 	Unretire   []model.Action
-	Failures   backoff.Decision
-	Crashes    backoff.Crashes
+	// Closed names the servers of an ephemeral group whose agents must grant no seat. All others are reopened.
+	Closed   []string
+	Failures backoff.Decision
+	Crashes  backoff.Crashes
 	// ShortRuns has the worst entry first.
 	ShortRuns []backoff.ShortRuns
 	// Gate says whether failed starts or crashes block the creation of servers.
@@ -134,6 +136,7 @@ func Decide(in Input) Plan {
 	result.planCrashes(in)
 	if in.Group.IsEphemeral() {
 		result.planWithStandby(in)
+		result.closeFirst(in)
 	} else {
 		result.planPersistent(in)
 	}

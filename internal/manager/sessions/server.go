@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/shorten"
 	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
@@ -41,6 +42,8 @@ type ServerState struct {
 	UpgradeProgressAt time.Time
 	// SavedQuickly is true if the game has confirmed the save order within quickSave.
 	SavedQuickly bool
+	// Admission says whether the agent granted seats when it made Report.
+	Admission model.Admission
 	// Report is the latest report without its lists of players, or nil. Callers must not modify it.
 	Report *agentv1alpha1.ServerReport
 }
@@ -60,6 +63,7 @@ type server struct {
 	awakeUntil time.Time
 	upgradedAt time.Time
 	settings   *agentv1alpha1.ServerSettings
+	closure    closure
 	save       *saveOrder
 	// subscriptions counts how often the agent has subscribed to the network view.
 	subscriptions int
@@ -366,7 +370,7 @@ func (s *Store) Server(uid types.UID) ServerState {
 		Version: srv.version, Capabilities: srv.capabilities,
 		Freshness: freshness(srv.sampledAt, s.clock.Now()), SampledAt: srv.sampledAt,
 		GameStateSince: srv.stateSince, AwakeUntil: srv.awakeUntil, UpgradeProgressAt: srv.upgradedAt, Report: srv.report,
-		SavedQuickly: srv.save != nil && srv.save.quick,
+		SavedQuickly: srv.save != nil && srv.save.quick, Admission: srv.admission(s.clock.Now()),
 	}
 }
 
@@ -376,8 +380,6 @@ func (s *Store) SetServerSettings(uid types.UID, settings *agentv1alpha1.ServerS
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	srv := s.getOrCreateServer(uid)
-	if !proto.Equal(srv.settings, settings) {
-		srv.settings = settings
-		srv.notify()
-	}
+	srv.closure.base = settings
+	srv.updateSettings()
 }

@@ -60,6 +60,19 @@ func (g *group) shrinkForLowDemand(plan *Plan) {
 	}
 }
 
+// continueRemoval repeats the decision of a resync that has closed a server. That server is then deleted
+// as soon as its agent confirms, and not one resync later.
+func (g *group) continueRemoval(plan *Plan) {
+	closing := slices.IndexFunc(g.alive, func(s *model.Server) bool { return s.Admission.ClosingBegun() })
+	if closing < 0 {
+		return
+	}
+	again := Plan{ConsolidationTimers: plan.ConsolidationTimers}
+	if g.shrinkForLowDemand(&again); model.HasAction(again.Removals, g.alive[closing].Name) {
+		plan.Removals = again.Removals
+	}
+}
+
 // removeForLowDemand deletes at most one server that has been empty for the stabilization time and
 // whose seats are not needed. It tests every candidate, so a server that must stay does not prevent
 // the deletion of another server.

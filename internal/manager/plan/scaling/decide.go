@@ -52,6 +52,8 @@ func (g *group) shrink(missing int, plan *Plan) {
 		plan.Retirements = g.retireAbovePin(len(plan.Removals))
 	case all == "" && g.Trigger == OnResync:
 		g.shrinkForLowDemand(plan)
+	case all == "":
+		g.continueRemoval(plan)
 	}
 	plan.Kept = g.kept(all, plan)
 }
