@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/dustin/go-humanize/english"
@@ -14,10 +15,9 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
+	"github.com/spawnery/spawnery-operator/internal/manager/boosteffect"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe"
-	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
@@ -41,11 +41,16 @@ type boostsByCreator struct {
 	byStaff []v1alpha1.ScaleBoost
 	// byUsers are all other boosts, such as those that a user created with kubectl.
 	byUsers []v1alpha1.ScaleBoost
+	// effect describes a change of these boosts.
+	effect boosteffect.Group
 }
 
 func (h *Handler) readBoostsByCreator(ctx context.Context, group *v1alpha1.ServerGroup) (boostsByCreator, error) {
 	current, err := h.readBoosts(ctx, group)
-	sorted := boostsByCreator{groupBoosts: current}
+	if err != nil {
+		return boostsByCreator{}, err
+	}
+	sorted := boostsByCreator{groupBoosts: current, effect: boosteffect.Group{Now: h.Clock.Now(), Object: group, FormatTime: formatEnd}}
 	for _, boost := range current.all {
 		switch {
 		case boost.Labels[naming.LabelManagedBy] != naming.ManagedBy || !podspec.BoostBelongsTo(&boost, group):
@@ -56,7 +61,25 @@ func (h *Handler) readBoostsByCreator(ctx context.Context, group *v1alpha1.Serve
 		}
 		sorted.byOperator = append(sorted.byOperator, boost)
 	}
+	err = sorted.effect.ReadServers(ctx, h.Client)
 	return sorted, err
+}
+
+// formatEnd formats a time like the lines that a proxy adds to the answer.
+func formatEnd(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 MST") }
+
+// without returns the group's boosts, except for the given ones.
+func (b *boostsByCreator) without(excluded ...v1alpha1.ScaleBoost) []v1alpha1.ScaleBoost {
+	return slices.DeleteFunc(slices.Clone(b.all), func(boost v1alpha1.ScaleBoost) bool {
+		return slices.ContainsFunc(excluded, func(other v1alpha1.ScaleBoost) bool { return other.Name == boost.Name })
+	})
+}
+
+// createdResponse returns the response to the request that has created a boost.
+func (b *boostsByCreator) createdResponse(boost *v1alpha1.ScaleBoost) *agentv1alpha1.CloudAnswer {
+	response := cloudBoostsResponse([]v1alpha1.ScaleBoost{*boost})
+	response.Detail = strings.Join(b.effect.Created(boost, b.without(*boost)), " ")
+	return response
 }
 
 // boostForStaff creates a ScaleBoost of the given mode for a /cloud request. Its name is derived
@@ -74,7 +97,7 @@ func (h *Handler) boostForStaff(
 	}
 	name := boostName(group, string(sender.Proxy.UID), sender.Cloud.GetId())
 	if at := slices.IndexFunc(current.byOperator, func(boost v1alpha1.ScaleBoost) bool { return boost.Name == name }); at >= 0 {
-		return cloudBoostsResponse(current.byOperator[at : at+1]), nil
+		return current.createdResponse(&current.byOperator[at]), nil
 	}
 	limits := current.limitsOf(group)
 	limits.CreatedByStaff = len(current.byStaff)
@@ -88,9 +111,7 @@ func (h *Handler) boostForStaff(
 	if err := h.createBoost(ctx, group, boost, note); err != nil {
 		return nil, err
 	}
-	response := cloudBoostsResponse([]v1alpha1.ScaleBoost{*boost})
-	response.Detail = pausedBy(current.all, mode, h.Clock.Now())
-	return response, nil
+	return current.createdResponse(boost), nil
 }
 
 // admit checks a boost against the limits. It returns a description of the request, the boost's
@@ -105,16 +126,6 @@ func admit(body *agentv1alpha1.ScaleGroup, mode v1alpha1.BoostMode, group reques
 	}
 	until, denial := requestrules.Boost{Replicas: replicas, Duration: duration}.Admit(group, now)
 	return moreServers(replicas), until, denial
-}
-
-// pausedBy returns a message if a new boost of mode Add has no effect because a pin (a boost of
-// mode Exact) is active. The message names the pin. Otherwise it returns "".
-func pausedBy(all []v1alpha1.ScaleBoost, mode v1alpha1.BoostMode, now time.Time) string {
-	pin := boosts.EffectAt(now, v1alpha1.GroupEphemeral, observe.BoostsOf(all)).Pin
-	if mode == v1alpha1.BoostExact || !pin.Active() {
-		return ""
-	}
-	return fmt.Sprintf("this boost has no effect while boost %s pins the group at %d", pin.Name, pin.Replicas)
 }
 
 // endBoostsForStaff deletes the group's boosts that the operator created. An empty mode matches both
@@ -138,6 +149,9 @@ func (h *Handler) endBoostsForStaff(ctx context.Context, sender staffRequest, na
 		boostEndedEvent.Record(ctx, h.Events, group, &toDelete[i], sender.displayName()+" ended this boost in the game")
 	}
 	response := cloudBoostsResponse(toDelete)
+	if group.IsEphemeral() {
+		response.Detail = strings.Join(current.effect.Ended(current.without(toDelete...)), " ")
+	}
 	for _, boost := range slices.DeleteFunc(current.byUsers, otherMode) {
 		response.ByHand = append(response.ByHand, boost.Name)
 	}

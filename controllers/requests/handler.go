@@ -90,7 +90,7 @@ type Handler struct {
 }
 
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=joinrules;scaleboosts,verbs=get;list;create;delete
-// +kubebuilder:rbac:groups=spawnery.cloud,resources=servers,verbs=get;patch
+// +kubebuilder:rbac:groups=spawnery.cloud,resources=servers,verbs=get;list;patch
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=servergroups,verbs=get
 
 // NeedLeaderElection returns true, because only the leader has sessions.

@@ -107,7 +107,7 @@ func editScaling(rng *rand.Rand, groups, _ int) func(*World) {
 			case 0:
 				scaling.SpareSlots = new(max(0, *scaling.SpareSlots+delta*spec.MaxPlayers/4))
 			case 1:
-				scaling.MaxReplicas = max(1, *scaling.MinReplicas, scaling.MaxReplicas+delta)
+				scaling.MaxReplicas = max(spec.Update.MinAvailable+1, *scaling.MinReplicas, scaling.MaxReplicas+delta)
 			default:
 				scaling.MinReplicas = new(min(max(0, *scaling.MinReplicas+delta), scaling.MaxReplicas))
 			}

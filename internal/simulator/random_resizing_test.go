@@ -3,7 +3,6 @@
 package simulator
 
 import (
-	"fmt"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -48,12 +47,13 @@ func randomFaultsOf(rng *rand.Rand, kinds []faultGenerator, from, to time.Time, 
 }
 
 // setSizes sets minReplicas and maxReplicas to small values, which are often below the group's size.
+// The API requires maxReplicas to exceed minAvailable.
 func setSizes(rng *rand.Rand, groups, _ int) func(*World) {
 	group, maxReplicas := rng.IntN(groups), 1+rng.Int32N(6)
 	minReplicas := rng.Int32N(maxReplicas + 1)
 	return func(w *World) {
-		w.Edit(group, fmt.Sprintf("the user sets the size to between %d and %d", minReplicas, maxReplicas), func(spec *v1alpha1.ServerGroupSpec) {
-			spec.Scaling.MinReplicas, spec.Scaling.MaxReplicas = &minReplicas, maxReplicas
+		w.Edit(group, "the user sets minReplicas and maxReplicas", func(spec *v1alpha1.ServerGroupSpec) {
+			spec.Scaling.MinReplicas, spec.Scaling.MaxReplicas = &minReplicas, max(maxReplicas, spec.Update.MinAvailable+1)
 		})
 	}
 }

@@ -50,8 +50,8 @@ type State struct {
 	// Refusals must be passed to the next reconcile, because they delay its writes.
 	Refusals Refusals
 	statuses []v1alpha1.BoostScheduleStatus
-	// invalid and refused hold the messages for the condition.
-	invalid, refused []string
+	// invalid, refused and limited hold the messages for the condition.
+	invalid, refused, limited []string
 }
 
 // Refusals holds the failed writes of a group's boosts, by the name of the boost.
@@ -103,6 +103,11 @@ func (r Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ServerGroup, 
 			w.delete(ctx, entry.Create.Replaces, "boost "+entry.Create.Name+" replaces this boost")
 		}
 		w.statuses = append(w.statuses, entry.Status)
+	}
+	for _, entry := range group.Spec.Scaling.Schedules {
+		if limit := plan.ScheduleLimit(group, entry); limit != "" {
+			w.limited = append(w.limited, fmt.Sprintf("; schedule %s asks for +%d, but %s", entry.Name, entry.Replicas, limit))
+		}
 	}
 	w.Effect = boosts.EffectAt(now, group.Spec.Type, w.active)
 	return w.State, nil
@@ -210,6 +215,6 @@ func (s *State) Report(conditions *status.Conditions, built *v1alpha1.ServerGrou
 			return model.FromAPITime(a.NextScheduleTime).Compare(model.FromAPITime(b.NextScheduleTime))
 		})
 		conditions.True(v1alpha1.ConditionBoostsScheduled, v1alpha1.ReasonScheduled,
-			fmt.Sprintf("the next window opens at %s, for schedule %s", model.FormatTime(model.FromAPITime(next.NextScheduleTime)), next.Name))
+			fmt.Sprintf("the next window opens at %s, for schedule %s%s", model.FormatTime(model.FromAPITime(next.NextScheduleTime)), next.Name, strings.Join(s.limited, "")))
 	}
 }

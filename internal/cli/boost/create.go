@@ -41,9 +41,10 @@ type createOptions struct {
 func NewBoostCommand(connection *cluster.Connection) *cobra.Command {
 	return newCreateCommand(connection, v1alpha1.BoostAdd, &cobra.Command{
 		Use:   "boost GROUP SERVERS [--for DURATION]",
-		Short: "Temporarily add servers to a group",
+		Short: "Temporarily raise the minimum size of a group",
 		Long: "Raises the minimum size of an Ephemeral group with a ScaleBoost. Boosts add up, and\n" +
-			"cannot exceed maxReplicas. The group's spec is not changed.",
+			"cannot exceed maxReplicas. Servers that already run count towards the minimum, so the command\n" +
+			"prints the size that follows. The group's spec is not changed.",
 		Example: "  kubectl spawnery boost hub 2 --for 3h",
 	})
 }
@@ -133,6 +134,9 @@ func (r *request) create(ctx context.Context, c *cluster.Client, writer client.W
 	}
 	boost, err := r.build()
 	if err != nil {
+		return nil, err
+	}
+	if r.effect, err = readEffect(ctx, c, r.group, r.now); err != nil {
 		return nil, err
 	}
 	if err := writer.Create(ctx, boost); err != nil {

@@ -3,9 +3,11 @@
 package boost
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/dustin/go-humanize/english"
@@ -15,8 +17,8 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/manager/boosteffect"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
-	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
@@ -29,6 +31,7 @@ type request struct {
 	now    time.Time
 	group  *v1alpha1.ServerGroup
 	active []v1alpha1.ScaleBoost
+	effect *boosteffect.Group
 }
 
 // facts returns what the limits of /cloud need to know about the group.
@@ -76,32 +79,24 @@ func (r *request) build() (*v1alpha1.ScaleBoost, error) {
 // describe returns the effect of the boost, in lines.
 func (r *request) describe(boost *v1alpha1.ScaleBoost) string {
 	facts, until := r.facts(), formatTime(boost.Spec.ExpiresAt.Time)
-	pin := effectOf(r.active, r.now).Pin
-	if r.mode == v1alpha1.BoostAdd {
-		floor := facts.Min + facts.Boosted
-		text := fmt.Sprintf("The minimum size of %s rises from %d to %d until %s.\n", facts.Name, floor, floor+r.replicas, until)
-		if pin.Active() {
-			text += fmt.Sprintf("This has no effect while boost %s pins the group to %s.\n", pin.Name, servers(pin.Replicas))
-		}
-		return text
+	floor := facts.Min + facts.Boosted
+	text := fmt.Sprintf("The minimum size of %s rises from %d to %d until %s.\n", facts.Name, floor, floor+r.replicas, until)
+	if r.mode == v1alpha1.BoostExact {
+		text = fmt.Sprintf("%s is pinned to %s until %s.\n", facts.Name, servers(r.replicas), until)
 	}
-	text := fmt.Sprintf("%s is pinned to %s until %s.\n", facts.Name, servers(r.replicas), until)
-	if int(ptr.Deref(r.group.Status.Replicas, 0)) > r.replicas {
-		text += "Empty servers above the pinned size are deleted, and occupied ones are retired.\n"
-	}
-	if r.replicas == 0 {
+	if r.mode == v1alpha1.BoostExact && r.replicas == 0 {
 		text += "No new player can join the group. If the group is the only fallback group, no player can join the network.\n"
 	}
-	if len(r.active) > 0 {
-		text += "The group's other boosts and pins have no effect until this pin ends.\n"
-	}
-	return text
+	return text + lines(r.effect.Created(boost, r.active))
 }
 
-// effectOf returns the combined effect of boosts on an Ephemeral group.
-func effectOf(list []v1alpha1.ScaleBoost, now time.Time) boosts.Effect {
-	return boosts.EffectAt(now, v1alpha1.GroupEphemeral, observe.BoostsOf(list))
+// readEffect reads what is needed to describe a change of a group's boosts.
+func readEffect(ctx context.Context, c *cluster.Client, group *v1alpha1.ServerGroup, now time.Time) (*boosteffect.Group, error) {
+	effect := &boosteffect.Group{Now: now, Object: group, FormatTime: formatTime}
+	return effect, cluster.NameRole(effect.ReadServers(ctx, c), "spawnery-booster")
 }
+
+func lines(sentences []string) string { return strings.Join(sentences, "\n") + "\n" }
 
 func servers(n int) string { return english.Plural(n, "server", "") }
 

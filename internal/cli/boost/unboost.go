@@ -17,6 +17,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/await"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+	"github.com/spawnery/spawnery-operator/internal/manager/boosteffect"
 	"github.com/spawnery/spawnery-operator/internal/objects/gitops"
 )
 
@@ -36,6 +37,8 @@ type unboosted struct {
 	DryRun bool     `json:"dryRun,omitempty"`
 
 	remaining []v1alpha1.ScaleBoost
+	// effect is nil unless the group exists and is Ephemeral.
+	effect *boosteffect.Group
 }
 
 // NewUnboostCommand returns the unboost command.
@@ -63,23 +66,12 @@ func (o *unboostOptions) run(cmd *cobra.Command, connection *cluster.Connection,
 	if err := o.Connect(connection); err != nil {
 		return err
 	}
-	ctx, c, now := cmd.Context(), o.Client, time.Now()
-	object, err := c.Find(ctx, args[0], cluster.ServerGroup, cluster.ScaleBoost)
+	ctx, c := cmd.Context(), o.Client
+	result, selected, err := selectBoosts(ctx, c, args[0])
 	if err != nil {
 		return err
 	}
-	result := unboosted{Group: object.GetName(), Ended: []string{}, Kept: []string{}, DryRun: o.dryRun}
-	single, isBoost := object.(*v1alpha1.ScaleBoost)
-	if isBoost {
-		result.Group = single.Spec.GroupRef.Name
-	}
-	if result.remaining, err = listActive(ctx, c, result.Group, now); err != nil {
-		return err
-	}
-	selected := slices.Clone(result.remaining)
-	if isBoost {
-		selected = []v1alpha1.ScaleBoost{*single}
-	}
+	result.DryRun = o.dryRun
 	err = o.end(ctx, c, selected, &result)
 	if err != nil && len(result.Ended) == 0 {
 		return err
@@ -89,7 +81,43 @@ func (o *unboostOptions) run(cmd *cobra.Command, connection *cluster.Connection,
 			return errors.Join(err, unconfirmed)
 		}
 	}
-	return errors.Join(err, o.format.Print(cmd.OutOrStdout(), result, func() string { return result.describe(now) }))
+	return errors.Join(err, o.format.Print(cmd.OutOrStdout(), result, result.describe))
+}
+
+// selectBoosts returns the state before the command, and the boosts that name stands for.
+func selectBoosts(ctx context.Context, c *cluster.Client, name string) (unboosted, []v1alpha1.ScaleBoost, error) {
+	object, err := c.Find(ctx, name, cluster.ServerGroup, cluster.ScaleBoost)
+	if err != nil {
+		return unboosted{}, nil, err
+	}
+	result, now := unboosted{Group: object.GetName(), Ended: []string{}, Kept: []string{}}, time.Now()
+	single, isBoost := object.(*v1alpha1.ScaleBoost)
+	if isBoost {
+		result.Group = single.Spec.GroupRef.Name
+	}
+	if result.remaining, err = listActive(ctx, c, result.Group, now); err != nil {
+		return result, nil, err
+	}
+	var group v1alpha1.ServerGroup
+	if c.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: result.Group}, &group) == nil && group.IsEphemeral() {
+		result.effect, err = readEffect(ctx, c, &group, now)
+	}
+	if isBoost {
+		return result, []v1alpha1.ScaleBoost{*single}, err
+	}
+	return result, slices.Clone(result.remaining), err
+}
+
+// PreviewEnd returns the effect of unboost in lines, and changes nothing.
+func PreviewEnd(ctx context.Context, c *cluster.Client, name string) (string, error) {
+	result, selected, err := selectBoosts(ctx, c, name)
+	if err == nil {
+		err = (&unboostOptions{dryRun: true}).end(ctx, c, selected, &result)
+	}
+	if err != nil {
+		return "", err
+	}
+	return result.describeEffect(), nil
 }
 
 // end deletes the selected boosts and records them in the result.
@@ -113,22 +141,21 @@ func (o *unboostOptions) end(ctx context.Context, c *cluster.Client, selected []
 	return nil
 }
 
-func (u unboosted) describe(now time.Time) string {
-	group := terminal.Clean(u.Group)
+func (u unboosted) describe() string {
 	var text strings.Builder
 	for _, name := range u.Ended {
 		fmt.Fprintf(&text, "Ended boost %s.\n", name)
 	}
-	switch effect := effectOf(u.remaining, now); {
-	case effect.Pin.Active():
-		fmt.Fprintf(&text, "%s is still pinned to %s by boost %s.\n", group, servers(effect.Pin.Replicas), effect.Pin.Name)
-	case effect.Added > 0:
-		fmt.Fprintf(&text, "%s is still boosted by %s.\n", group, servers(effect.Added))
-	default:
-		fmt.Fprintf(&text, "%s has no active boost, so its spec determines its size.\n", group)
-	}
+	text.WriteString(u.describeEffect())
 	if u.DryRun {
 		text.WriteString("This was a dry run. No boost was deleted.\n")
 	}
 	return text.String()
+}
+
+func (u unboosted) describeEffect() string {
+	if u.effect == nil {
+		return "No Ephemeral group named " + terminal.Clean(u.Group) + " was found, so no size changes.\n"
+	}
+	return lines(u.effect.Ended(u.remaining))
 }

@@ -24,13 +24,18 @@ type Schedule struct {
 	// Boost names the boost of the open window. It is empty if that boost was ended early.
 	Boost            string       `json:"boost,omitempty"`
 	NextScheduleTime *metav1.Time `json:"nextScheduleTime"`
+	// Limit says how maxReplicas limits the entry. It is empty if the entry fits.
+	Limit string `json:"limit,omitempty"`
 }
 
 func schedulesOf(group *v1alpha1.ServerGroup) []Schedule {
 	schedules := make([]Schedule, 0, len(group.Spec.Scaling.Schedules))
 	for _, spec := range group.Spec.Scaling.Schedules {
 		status := plan.BoostStatus(group, spec.Name)
-		schedules = append(schedules, Schedule{BoostSchedule: spec, OpenUntil: status.OpenUntil, Boost: status.BoostName, NextScheduleTime: status.NextScheduleTime})
+		schedules = append(schedules, Schedule{
+			BoostSchedule: spec, OpenUntil: status.OpenUntil, Boost: status.BoostName, NextScheduleTime: status.NextScheduleTime,
+			Limit: plan.ScheduleLimit(group, spec),
+		})
 	}
 	return schedules
 }
@@ -38,7 +43,7 @@ func schedulesOf(group *v1alpha1.ServerGroup) []Schedule {
 // DescribeSpec returns what the entry asks for, and when.
 func (s *Schedule) DescribeSpec() string {
 	return fmt.Sprintf("+%s for %s at %q (%s)", english.Plural(int(s.Replicas), "server", ""),
-		describeLength(time.Duration(s.DurationSeconds)*time.Second), s.Schedule, cmp.Or(s.TimeZone, "UTC"))
+		describeLength(time.Duration(s.DurationSeconds)*time.Second), s.Schedule, cmp.Or(s.TimeZone, "UTC")) + when(s.Limit != "", ", but "+s.Limit)
 }
 
 // Describe returns the entry with its open window and its next one.

@@ -22,7 +22,7 @@ func TestSchedules(t *testing.T) {
 		"":                             "not scheduled",
 	} {
 		text := printer{}.text(network(t, func(o *overview.Objects) {
-			group := `{spec: {scaling: {schedules: [{name: evening, schedule: "0 17 * * *", durationSeconds: 5400, replicas: 1}]}},
+			group := `{spec: {scaling: {maxReplicas: 4, schedules: [{name: evening, schedule: "0 17 * * *", durationSeconds: 5400, replicas: 1}]}},
 				status: {boostSchedules: [{name: evening, ` + status + `}]}}`
 			if err := yaml.UnmarshalStrict([]byte(group), &o.ServerGroups.Items[0]); err != nil {
 				t.Fatal(err)
@@ -31,6 +31,18 @@ func TestSchedules(t *testing.T) {
 		if want := `schedule evening: +1 server for 1h30m at "0 17 * * *" (UTC), ` + want + "\n"; !strings.Contains(text, want) {
 			t.Errorf("%q is missing in:\n%s", want, text)
 		}
+	}
+}
+
+func TestScheduleAboveMaxReplicas(t *testing.T) {
+	text := printer{}.text(network(t, func(o *overview.Objects) {
+		group := `{spec: {scaling: {minReplicas: 1, maxReplicas: 4, schedules: [{name: event, schedule: "0 17 * * *", durationSeconds: 3600, replicas: 9}]}}}`
+		if err := yaml.UnmarshalStrict([]byte(group), &o.ServerGroups.Items[0]); err != nil {
+			t.Fatal(err)
+		}
+	}))
+	if want := `+9 servers for 1h at "0 17 * * *" (UTC), but maxReplicas 4 limits it to +3`; !strings.Contains(text, want) {
+		t.Errorf("%q is missing in:\n%s", want, text)
 	}
 }
 

@@ -106,8 +106,8 @@ const movedUnlessPermitted = "The players are moved to a fallback group, unless 
 
 var actions = map[string]action{
 	"boost": {
-		Label: "Boost", Help: "Adds servers to the group for a while.", command: boost.NewBoostCommand, words: "boost", needs: mayBoost, preview: previewBoost(v1alpha1.BoostAdd),
-		Fields: []field{{Name: "servers", Label: "Servers to add", Default: "1", Type: "number"}, lasting},
+		Label: "Boost", Help: "Raises the group's minimum size for a while.", command: boost.NewBoostCommand, words: "boost", needs: mayBoost, preview: previewBoost(v1alpha1.BoostAdd),
+		Fields: []field{{Name: "servers", Label: "Raise the minimum by", Default: "1", Type: "number"}, lasting},
 	},
 	"pin": {
 		Label: "Pin", Help: "Holds the group at an exact size for a while.", command: boost.NewPinCommand, words: "pin", needs: mayBoost, preview: previewBoost(v1alpha1.BoostExact),
@@ -115,8 +115,8 @@ var actions = map[string]action{
 		effect: "The players stay connected. If the group has more servers than the pinned size, the extra servers do not accept new players.",
 	},
 	"unboost": {
-		Label: "End", Help: "Ends the boost or pin. The group then scales as usual.",
-		command: boost.NewUnboostCommand, words: "unboost", needs: []permission{may("delete", "scaleboosts")},
+		Label: "End", Help: "Ends the boost or pin.",
+		command: boost.NewUnboostCommand, words: "unboost", needs: []permission{may("delete", "scaleboosts")}, preview: previewUnboost,
 	},
 	"retire": {
 		Label: "Retire", Help: "Closes the server to new players, and stops it when it is empty.",

@@ -82,6 +82,10 @@ func previewBoost(mode v1alpha1.BoostMode) func(context.Context, *cluster.Client
 	}
 }
 
+func previewUnboost(ctx context.Context, api *cluster.Client, r request) (string, error) {
+	return boost.PreviewEnd(ctx, api, r.Target.qualified())
+}
+
 // message is a part of a command's output. The last one has End.
 type message struct {
 	Text string `json:"text"`

@@ -63,6 +63,15 @@ func PresenceOf(server *v1alpha1.Server, reports Reports, proxies []types.UID) m
 	return presence
 }
 
+// StoredPresence returns what a Server's status says about its players, for a caller without reports.
+func StoredPresence(server *v1alpha1.Server, now time.Time) model.Presence {
+	presence := model.Presence{Registration: registration(server)}
+	if players := server.Status.Players; players != nil {
+		presence.Counts = model.Fresh(int(*players), now)
+	}
+	return presence
+}
+
 // Players returns the higher of the game's player count and the proxies' count.
 func Players(agent sessions.ServerState, proxied sessions.Presence) int {
 	return max(int(agent.Report.GetOnline()), proxied.Online)

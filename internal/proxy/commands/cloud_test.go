@@ -93,6 +93,11 @@ func TestStaffCommandsSendRequestsToManager(t *testing.T) {
 				"It adds nothing while boost friday holds the group at 1.",
 			},
 		},
+		"stop with its effect": {
+			"cloud stop lobby", &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_StopBoosts{StopBoosts: group("lobby")}},
+			boostResponse("The group has 2 servers, and no server starts."),
+			[]string{"Ended boost lobby-x of lobby.", "The group has 2 servers, and no server starts."},
+		},
 		"stop without boosts": {
 			"cloud stop lobby", &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_StopBoosts{StopBoosts: group("lobby")}},
 			&agentv1alpha1.CloudAnswer{Verdict: done},

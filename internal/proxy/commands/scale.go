@@ -100,10 +100,15 @@ func formatCreatedBoost(key messages.Key, spec *agentv1alpha1.ScaleGroup, respon
 		messages.Text(key, protocol.Plain(spec.GetGroup()), number(int(spec.GetReplicas())), formatTime(boost.GetExpiresAt().AsTime())),
 		messages.Text(messages.CommandBoostCreated, protocol.Plain(boost.GetName()), clickable(undoCommand)),
 	}
-	if response.GetDetail() != "" {
-		lines = append(lines, protocol.Plain(sentence(response.GetDetail())))
+	return appendEffect(lines, response)
+}
+
+// appendEffect adds the manager's description of what a change of boosts does to the group.
+func appendEffect(lines []protocol.Text, response *agentv1alpha1.CloudAnswer) []protocol.Text {
+	if response.GetDetail() == "" {
+		return lines
 	}
-	return lines
+	return append(lines, protocol.Plain(sentence(response.GetDetail())))
 }
 
 // formatEndedBoosts returns a formatter that lists the deleted and the kept boosts of a group.
@@ -119,7 +124,7 @@ func formatEndedBoosts(group string) func(*agentv1alpha1.CloudAnswer) []protocol
 		for _, name := range response.GetByHand() {
 			lines = append(lines, messages.Text(messages.CommandBoostManual, protocol.Plain(name), clickable("kubectl delete scaleboost "+name)))
 		}
-		return lines
+		return appendEffect(lines, response)
 	}
 }
 

@@ -128,7 +128,7 @@ var _ = Describe("boost, pin and unboost", func() {
 	BeforeEach(func(ctx SpecContext) { n = newActionNetwork(ctx, env.Namespace(GinkgoTB())) })
 
 	It("create and end boosts with the role spawnery-booster", func(ctx SpecContext) {
-		Expect(n.as(ctx, "booster", "boost", "hub", "2", "--dry-run")).To(ContainSubstring("rises from 2 to 4"))
+		Expect(n.as(ctx, "booster", "boost", "hub", "2", "--dry-run")).To(And(ContainSubstring("rises from 2 to 4"), ContainSubstring("and grows to 4.")))
 		Expect(n.boosts(ctx)).To(BeEmpty())
 
 		start := time.Now().Truncate(time.Second)
@@ -142,6 +142,7 @@ var _ = Describe("boost, pin and unboost", func() {
 
 		Expect(n.as(ctx, "booster", "pin", "hub", "5", "-o", "yaml")).To(And(ContainSubstring("kind: ScaleBoost"), ContainSubstring("mode: Exact")))
 		Expect(n.as(ctx, "booster", "pin", "hub", "0")).To(ContainSubstring("No new player can join"))
+		Expect(n.as(ctx, "booster", "pin", "hub", "1", "--for", "10s", "--dry-run")).To(MatchRegexp(`After this pin ends, boost hub-\w+ pins the group to 0 servers until `))
 		Expect(n.as(ctx, "booster", "boost", "hub", "1")).To(ContainSubstring("pins the group to 0 servers"), "the newer pin applies")
 		Expect(n.as(ctx, "booster", "unboost", boost.Name)).To(ContainSubstring("hub is still pinned to 0 servers"))
 		Expect(n.as(ctx, "booster", "unboost", "hub", "--dry-run")).To(ContainSubstring("dry run"))

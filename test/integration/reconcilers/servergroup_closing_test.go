@@ -36,9 +36,9 @@ var _ = Describe("An empty server", Label("servergroup", "scaling"), func() {
 		}
 		isDeletedAfter := func(closing int64, seats int32) bool {
 			GinkgoHelper()
-			report := emptyGame()
-			report.Closing, report.SeatsPending = closing, seats
-			f.agents.send(empty, report)
+			f.agents.send(empty, &agentv1alpha1.ServerReport{
+				GameState: agentv1alpha1.GameState_GAME_STATE_READY, Slots: 50, JoinsOpen: true, Closing: closing, SeatsPending: seats,
+			})
 			f.reconcileUntilStable(serverGroupKind, "hub")
 			return get[v1alpha1.Server](empty).DeletionTimestamp != nil
 		}

@@ -40,11 +40,8 @@ func newGroup(in *Input) *group {
 	g := &group{
 		Input:   in,
 		alive:   make([]*model.Server, 0, len(in.Servers)),
-		floor:   in.Sizes.MinReplicas + in.Boosts.Added,
+		floor:   in.Sizes.Floor(in.Boosts),
 		ceiling: in.Sizes.Ceiling(in.Boosts.Pin),
-	}
-	if in.Boosts.Pin.Active() {
-		g.floor = g.ceiling
 	}
 	for i := range in.Servers {
 		s := &in.Servers[i]

@@ -92,6 +92,15 @@ func (s Sizes) Ceiling(pin model.Pin) int {
 	return s.MaxReplicas
 }
 
+// Floor returns the minimum number of servers under the given boosts. Boosts of mode Add can raise it
+// above the ceiling.
+func (s Sizes) Floor(boosts Boosts) int {
+	if boosts.Pin.Active() {
+		return s.Ceiling(boosts.Pin)
+	}
+	return s.MinReplicas + boosts.Added
+}
+
 // SeatsToKeepFree returns the number of seats that must stay free when a server is removed. This is
 // the sum of the spare seats and the waiting players. The waiting players are capped at the
 // capacity of one server, because a large number of them may be an attack.
