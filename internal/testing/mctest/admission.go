@@ -4,7 +4,6 @@ package mctest
 
 import (
 	"net/netip"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -17,7 +16,7 @@ import (
 // ServerConnectionListener and PlayerList.
 type Admission struct {
 	// Whitelist is the path of the file that lists who may join, in addition to operators. If it is
-	// empty, the whitelist is off.
+	// empty, the whitelist is off at the start.
 	Whitelist string
 	// Throttle is the minimum time between two logins from one address.
 	Throttle time.Duration
@@ -62,17 +61,14 @@ func (s *Server) checkHandshake(remote string, handshake protocol.Handshake) err
 	return nil
 }
 
-// checkWhitelist applies the whitelist. Its entries have the same format as ops.json.
-func (s *Server) checkWhitelist(profile protocol.Profile) error {
-	path := s.settings.Admission.Whitelist
-	if path == "" || s.operators.has(profile.ID) {
-		return nil
+// checkLists applies the bans, and then the whitelist.
+func (s *Server) checkLists(profile protocol.Profile) error {
+	if ban, banned := s.bans.find(profile.ID); banned {
+		return &refusalError{reason: protocol.Text{
+			Translate: "multiplayer.disconnect.banned.reason", Fallback: "You are banned from this server.\nReason: %s", With: []protocol.Text{protocol.Plain(ban.Reason)},
+		}}
 	}
-	listed, err := readOperators(path)
-	if err != nil {
-		return err
-	}
-	if slices.ContainsFunc(listed.list, func(entry operator) bool { return entry.UUID == profile.ID }) {
+	if _, listed := s.whitelist.find(profile.ID); listed || !s.whitelistOn.Load() || s.operators.has(profile.ID) {
 		return nil
 	}
 	return &refusalError{reason: protocol.Text{Translate: "multiplayer.disconnect.not_whitelisted", Fallback: "You are not whitelisted on this server!"}}

@@ -2,11 +2,7 @@
 
 package mctest
 
-import (
-	"strings"
-
-	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-)
+import "strings"
 
 // Console runs one console command, and logs its answer.
 func (s *Server) Console(line string) {
@@ -28,16 +24,15 @@ func (s *Server) runConsoleCommand(line string) string {
 	if answer, ok := s.runSaveCommand(strings.TrimPrefix(command, "/")); ok {
 		return answer
 	}
+	if answer, ok := s.runModeration(strings.TrimPrefix(command, "/"), rest); ok {
+		return answer
+	}
 	switch strings.TrimPrefix(command, "/") {
 	case "":
 	case "stop":
 		return s.runStop()
 	case "say":
 		s.Broadcast("[Server] " + rest)
-	case "kick":
-		if err := s.Kick(rest, protocol.Text{Translate: "multiplayer.disconnect.kicked", Fallback: "Kicked by an operator"}); err != nil {
-			return err.Error()
-		}
 	case "op":
 		if err := s.makeOperator(rest); err != nil {
 			return err.Error()
@@ -65,7 +60,7 @@ const unknownCommand = "Unknown or incomplete command, see below for error: "
 func (s *Server) answerCommand(command, rest string) string {
 	switch strings.TrimPrefix(command, "/") {
 	case "list":
-		return s.formatPlayerList()
+		return s.formatPlayerList(rest)
 	case "seed":
 		return "Seed: [" + s.settings.Seed + "]"
 	case "scoreboard":
@@ -77,7 +72,7 @@ func (s *Server) answerCommand(command, rest string) string {
 	case "lag":
 		return s.runLag(rest)
 	case "help":
-		return "stop, list, save-all, save-off, save-on, autosave, say, kick, op, hang, seed, scoreboard, time, tick, lag"
+		return "stop, list, save-all, save-off, save-on, autosave, say, tellraw, kick, ban, pardon, banlist, whitelist, op, hang, seed, scoreboard, time, tick, lag"
 	}
 	return unknownCommand + command
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/magiconair/properties"
 	"sigs.k8s.io/yaml"
 
+	"github.com/spawnery/spawnery-operator/internal/itzg"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/management"
 )
 
@@ -31,6 +32,7 @@ const (
 	propertiesFile = "server.properties"
 	eulaFile       = "eula.txt"
 	operatorsFile  = "ops.json"
+	bansFile       = "banned-players.json"
 	whitelistFile  = "whitelist.json"
 	paperFile      = "config/paper-global.yml"
 	spigotFile     = "spigot.yml"
@@ -83,7 +85,7 @@ func ReadSettings(directory string, getenv func(string) string) (Settings, error
 	settings.ForwardingSecret = paper.forwardingSecret(getenv)
 	settings.Admission = paper.admission(settings.ForwardingSecret)
 	// The whitelist is on by default since 26.3 (PaperMC/Paper de813c9, DedicatedServerProperties).
-	if props.boolean("white-list", true) {
+	if props.boolean("white-list", !itzg.IsBefore(getenv("VERSION"), "26.3")) {
 		settings.Admission.Whitelist = filepath.Join(directory, whitelistFile)
 	}
 	return settings, props.store()

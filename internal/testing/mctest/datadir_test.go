@@ -197,7 +197,7 @@ func TestConsoleRunsCommands(t *testing.T) {
 	s.Console("stop")
 	<-s.Done()
 	for _, want := range []string{
-		"There are 1 of a max of 20 players online: player", "player nobody is not online", "Unknown or incomplete command",
+		"There are 1 of a max of 20 players online: player", noPlayerFound, "Unknown or incomplete command",
 		"stop, list", "Saved the game", "player left the game", "Stopping the server",
 	} {
 		if !strings.Contains(log.String(), want) {

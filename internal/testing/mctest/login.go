@@ -44,7 +44,7 @@ func (p *session) login(ctx context.Context) error {
 		return err
 	}
 	p.server.hang.waitForRecovery()
-	if err := errors.Join(p.server.refusal(AtLogin), p.server.checkWhitelist(p.profile), p.server.checkCapacity(p.profile)); err != nil {
+	if err := errors.Join(p.server.refusal(AtLogin), p.server.checkLists(p.profile), p.server.checkCapacity(p.profile)); err != nil {
 		return err
 	}
 	if err := p.server.evictDuplicate(p.profile.Name); err != nil {
@@ -145,13 +145,16 @@ func (p *session) authenticate(ctx context.Context) error {
 
 // hasJoined asks the session server for the profile of the player who joined with this hash.
 func (s *Server) hasJoined(ctx context.Context, name, hash string) (protocol.Profile, error) {
+	return s.askSessionServer(ctx, hasJoinedPath, url.Values{"username": {name}, "serverId": {hash}})
+}
+
+func (s *Server) askSessionServer(ctx context.Context, path string, query url.Values) (protocol.Profile, error) {
 	if s.settings.SessionServer == "" {
 		return protocol.Profile{}, errors.New("no session server is configured")
 	}
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
-	query := url.Values{"username": {name}, "serverId": {hash}}
-	address := s.settings.SessionServer + hasJoinedPath + "?" + query.Encode()
+	address := s.settings.SessionServer + path + "?" + query.Encode()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, address, http.NoBody)
 	if err != nil {
 		return protocol.Profile{}, err

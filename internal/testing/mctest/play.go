@@ -121,7 +121,7 @@ func (p *session) handleCommand(payload []byte) error {
 	switch name, _, _ := strings.Cut(line, " "); {
 	case !slices.Contains(p.commands(), name):
 	case name == "list":
-		response = p.server.formatPlayerList()
+		response = p.server.formatPlayerList("")
 	case name == "help":
 		response = "/" + strings.Join(p.commands(), ", /")
 	case name == "stop":
@@ -145,9 +145,12 @@ func (p *session) sendChat(line string) error {
 	return ignoreDropped(p.send(protocol.StatePlay, p.version.PlayClient.SystemChat, payload))
 }
 
-func (s *Server) formatPlayerList() string {
+func (s *Server) formatPlayerList(argument string) string {
 	var names []string
 	for _, profile := range s.Players() {
+		if argument == "uuids" {
+			profile.Name += " (" + profile.ID.String() + ")"
+		}
 		names = append(names, profile.Name)
 	}
 	return fmt.Sprintf("There are %d of a max of %d players online: %s", len(names), s.settings.MaxPlayers, strings.Join(names, ", "))

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"maps"
 	"net"
+	"net/url"
 	"os"
 	"slices"
 	"strings"
@@ -25,12 +26,13 @@ import (
 type Server struct {
 	playerList
 	lifecycle
+	moderation
 
 	settings         Settings
 	protocols        *protocol.Table
 	listener         net.Listener
 	world            *world
-	operators        *operators
+	operators        *userList
 	managementServer *managementServer // nil without the management protocol
 	rconAddress      string
 	key              *rsa.PrivateKey
@@ -90,6 +92,9 @@ func Start(ctx context.Context, settings Settings) (*Server, error) {
 		refusals:   make(map[Stage]protocol.Text),
 		world:      &world{},
 	}
+	s.findAccount = func(name string) (protocol.Profile, error) {
+		return s.askSessionServer(ctx, lookUpPath, url.Values{"username": {name}})
+	}
 	s.ticks = tickLoop{clock: s.settings.Clock, target: normalTickRate, tickTime: idleTickTime, pauses: 1}
 	if s.settings.Paper != nil {
 		if err := s.startPaper(ctx); err != nil {
@@ -118,7 +123,10 @@ func (s *Server) prepare() error {
 	if s.protocols, err = tableWith(s.settings.ExtraVersions); err != nil {
 		return err
 	}
-	if s.operators, err = readOperators(s.settings.Operators); err != nil {
+	if s.operators, err = readUserList(s.settings.Operators); err != nil {
+		return err
+	}
+	if err := s.readLists(); err != nil {
 		return err
 	}
 	if s.settings.Authentication == Online {
@@ -363,6 +371,7 @@ func (s *Server) addPlayer(player *session) (int, error) {
 	if !s.add(player) {
 		return 0, &refusalError{reason: duplicateLogin()}
 	}
+	s.profiles.Store(strings.ToLower(player.profile.Name), player.profile)
 	if onJoin := s.onJoin.Load(); onJoin != nil {
 		(*onJoin)()
 	}

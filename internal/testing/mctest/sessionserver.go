@@ -22,6 +22,8 @@ import (
 const (
 	joinPath      = "/session/minecraft/join"
 	hasJoinedPath = "/session/minecraft/hasJoined"
+	// lookUpPath stands for Mojang's lookup of a name, which is another service. Only the double uses it.
+	lookUpPath = "/double/profile"
 )
 
 // SessionServer is a fake of Mojang's session server, which authenticates players in online mode.
@@ -135,6 +137,8 @@ func (s *SessionServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		s.handleHasJoined(w, r)
 	case strings.HasSuffix(r.URL.Path, "/join") && r.Method == http.MethodPost:
 		s.handleJoin(w, r)
+	case strings.HasSuffix(r.URL.Path, lookUpPath):
+		s.handleLookUp(w, r)
 	default:
 		w.WriteHeader(http.StatusNotFound)
 	}
@@ -149,6 +153,16 @@ func (s *SessionServer) countRequest(isHasJoined bool) http.HandlerFunc {
 		s.hasJoinedRequests++
 	}
 	return s.override
+}
+
+func (s *SessionServer) handleLookUp(w http.ResponseWriter, r *http.Request) {
+	for _, profile := range s.accounts {
+		if strings.EqualFold(profile.Name, r.URL.Query().Get("username")) {
+			_ = json.NewEncoder(w).Encode(sessionProfile{ID: undashed(profile.ID), Name: profile.Name})
+			return
+		}
+	}
+	w.WriteHeader(http.StatusNotFound)
 }
 
 func (s *SessionServer) handleJoin(w http.ResponseWriter, r *http.Request) {

@@ -42,7 +42,7 @@ type Settings struct {
 	Name       string // shown in the welcome message; "double" if empty
 	Address    string // host:port to listen on
 	Directory  string // world directory; the world is not stored if empty
-	Operators  string // path of ops.json; operators are not stored if empty
+	Operators  string // path of ops.json, beside which the other lists are stored; none is stored if empty
 	MaxPlayers int    // 20 if 0
 	Seed       string // the answer to the command seed
 
