@@ -38,6 +38,8 @@ type gateway struct {
 	players map[string][]admin.Player
 	// notices holds the kicks and announcements that the proxies have got.
 	notices []admin.Request
+	// answers holds what a game says to a command each time. It repeats the last answer.
+	answers map[string][]string
 	log     []string
 	// logStart is the first line of the game's current run.
 	logStart int
@@ -100,6 +102,11 @@ func (g *gateway) exec(w http.ResponseWriter, r *http.Request) {
 	command, parts := r.URL.Query()["command"], strings.Split(r.URL.Path, "/")
 	last := command[len(command)-1]
 	response := admin.Response{Answer: "The game ran: " + last}
+	g.change(func() {
+		if next := g.answers[last]; len(next) > 0 {
+			response.Answer, g.answers[last] = next[0], next[min(1, len(next)-1):]
+		}
+	})
 	var request admin.Request
 	if text, isProxy := strings.CutPrefix(last, "--"+admin.ProxyFlag+"="); isProxy && json.Unmarshal([]byte(text), &request) == nil {
 		g.change(func() { response = g.askProxy(parts[len(parts)-2], request) })

@@ -56,26 +56,36 @@ func worksWithoutProxy(s scene) {
 	s.open(c.url + "world?name=survival-0")
 	s.see("#problems", "A sidecar has crashed.")
 
+	c.change(func() {
+		c.answers = map[string][]string{
+			"minecraft:list uuids": {"There are 1 of a max of 20 players online: Ben"},
+			"minecraft:ban Ada":    {"Banned Ada: Banned by an operator.", "Nothing changed. The player is already banned"},
+			"minecraft:pardon Ada": {"Unbanned Ada", "Nothing changed. The player isn't banned"},
+		}
+	})
 	s.open(c.url + "players")
 	s.see("#direct-survival-0", "1 online")
-	s.see("#direct-survival-0", "The game ran: list")
+	s.see("#direct-survival-0", "Ben")
 	s.seeNo("main", "prox")
 	s.inspect("one-server-players")
-	for label, command := range map[string]string{"Ban a player": "ban Ada", "Unban a player": "pardon Ada"} {
+	for label, result := range map[string]string{"Ban a player": "Banned Ada on survival-0.", "Unban a player": "Unbanned Ada on survival-0."} {
 		s.press("#direct-survival-0", label)
-		s.fill("dialog[open] [name=player]", "Ada")
-		s.confirm(label, "The game ran: "+command)
+		s.fill("dialog[open] [name=name]", "Ada")
+		s.confirm(label, result)
 	}
 
 	s.open(c.url + "rules")
 	s.see("#unenforced", "no effect")
-	s.press("#bans", "Ban a player")
+	s.see("#lists-survival-0", "The game ran: banlist players")
+	s.see("#lists-survival-0", "The game ran: whitelist list")
+	s.inspect("one-server-lists")
+	s.press("#bans", "Ban an address")
 	s.see("#preview", "No player is affected")
 	s.seeNo("#preview", "disconnected")
 
 	s.create("ProxyGroup", "edge", inProduction+"expose: {type: LoadBalancer}, routing: {fallbackGroups: [survival]}", "")
 	s.waitFor("!document.querySelector('#unenforced')")
-	s.fill("dialog[open] [name=name]", "Ada")
+	s.fill("dialog[open] [name=name]", "203.0.113.7")
 	s.see("#preview", "only to players who came through a proxy")
 }
 

@@ -24,8 +24,8 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
-// add gives the subject a rule with the terms of the flags.
-func (r *ruleChange) add(ctx context.Context) error {
+// addRule gives the subject a rule with the terms of the flags.
+func (r *ruleChange) addRule(ctx context.Context) error {
 	length, ok := requestrules.ParseDuration(r.duration)
 	if !ok && r.duration != "" {
 		return fmt.Errorf("--for is %q; use a duration such as 90m, 3h or 7d", r.duration)
@@ -36,12 +36,10 @@ func (r *ruleChange) add(ctx context.Context) error {
 	if err := joinrules.CheckTerms(wanted.Reason, wanted.Seconds); err != nil {
 		return err
 	}
-	var err error
-	if r.current, err = readNetwork(ctx, r.Client, r.network); err == nil && r.Kind == v1alpha1.JoinRuleBanAddress {
-		err = r.current.readForwarders(ctx, r.Client)
-	}
-	if err != nil {
-		return err
+	if r.Kind == v1alpha1.JoinRuleBanAddress {
+		if err := r.current.readForwarders(ctx, r.Client); err != nil {
+			return err
+		}
 	}
 	plan := r.current.PlanAddition(wanted)
 	r.current.warn(r.Cmd, plan.Warnings)
@@ -61,12 +59,8 @@ func (r *ruleChange) add(ctx context.Context) error {
 	return nil
 }
 
-// remove deletes the subject's rules. It fails if another rule still applies to the subject.
-func (r *ruleChange) remove(ctx context.Context) error {
-	var err error
-	if r.current, err = readNetwork(ctx, r.Client, r.network); err != nil {
-		return err
-	}
+// removeRules deletes the subject's rules. It fails if another rule still applies to the subject.
+func (r *ruleChange) removeRules(ctx context.Context) error {
 	plan := r.current.PlanRemoval(r.Subject)
 	if err := r.carryOut(ctx, plan); err != nil {
 		return err

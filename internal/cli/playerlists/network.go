@@ -17,6 +17,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/iprange"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/cli/direct"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe/nodes"
 	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
 	"github.com/spawnery/spawnery-operator/internal/objects/joinrules"
@@ -33,6 +34,8 @@ type network struct {
 	warnings []string
 	// flags select the Network in a suggested command, if the namespace has several.
 	flags []string
+	// worlds have games that authenticate players. It is empty if the groups were not read.
+	worlds []direct.World
 }
 
 // readNetwork reads a Network and its rules. Without a name, it takes the only one in the namespace.
@@ -113,6 +116,9 @@ func (n *network) readReach(ctx context.Context, c *cluster.Client, object *v1al
 		}
 	}
 	n.Reach = joinrules.ReachOf(object, groups.Items, proxies.Items)
+	if n.warnings == nil {
+		n.worlds = slices.DeleteFunc(direct.WorldsOf(groups.Items, proxies.Items), func(w direct.World) bool { return w.Group.Spec.NetworkRef.Name != object.Name })
+	}
 	return nil
 }
 

@@ -21,7 +21,7 @@ import (
 // ruleChange adds or removes the rule about a player, an address, a group or a network, as /cloud does.
 type ruleChange struct {
 	joinrules.Subject
-	network, duration, reason, uuid string
+	network, duration, reason, uuid, world string
 
 	await.Command
 	current *network
@@ -34,25 +34,25 @@ func NewBanCommand(connection *cluster.Connection) *cobra.Command {
 		Use:   "ban PLAYER [--for DURATION] [--reason TEXT]",
 		Short: "Ban a player from the network",
 		Long: "Creates a JoinRule that disconnects a player and refuses their logins. PLAYER is a name or a\n" +
-			"UUID. The ban replaces an earlier ban from a command, unless the earlier ban lasts longer.",
+			"UUID. The ban replaces an earlier ban from a command, unless the earlier ban lasts longer.\n\n" + bansInGames,
 		Example: "  kubectl spawnery ban Mallory --for 7d --reason 'Griefing the spawn'",
 		Args:    cluster.Arguments("PLAYER"),
 	})
 	cmd.Flags().StringVar(&r.uuid, "uuid", "", "also ban this UUID, so that the ban still applies after a name change")
-	return r.addTerms(cmd)
+	return r.addTerms(r.addWorldFlag(connection, cmd))
 }
 
 // NewUnbanCommand returns the unban command.
 func NewUnbanCommand(connection *cluster.Connection) *cobra.Command {
 	r := &ruleChange{Subject: joinrules.Subject{Kind: v1alpha1.JoinRuleBan}}
-	return r.bind(connection, r.unban, &cobra.Command{
+	return r.addWorldFlag(connection, r.bind(connection, r.unban, &cobra.Command{
 		Use:   "unban PLAYER",
 		Short: "Lift the ban of a player",
 		Long: "Deletes the bans of a name or a UUID that a command or an import created. A rule from a\n" +
-			"manifest is not deleted; the command reports it and fails.",
+			"manifest is not deleted; the command reports it and fails.\n\n" + bansInGames,
 		Example: "  kubectl spawnery unban Mallory",
 		Args:    cluster.Arguments("PLAYER"),
-	})
+	}))
 }
 
 // NewMaintenanceCommand returns the maintenance command.

@@ -5,7 +5,6 @@ package players
 import (
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -44,9 +43,10 @@ func NewAnnounceCommand(connection *cluster.Connection) *cobra.Command {
 	var format terminal.Format
 	cmd := &cobra.Command{
 		Use:   "announce MESSAGE...",
-		Short: "Show a message to the players of all proxies",
+		Short: "Show a message to all players",
 		Long: `Show a message in the chat of all players. It is plain text of at most 256 characters.
 A player who waits at a proxy gets it in the chat after joining a server.
+A server that authenticates players itself shows it through RCON.
 
 Each proxy logs the message with your Kubernetes user name. The command counts the players
 who were reached. If there are others, it names them, and exits with code 1.`,
@@ -60,7 +60,7 @@ who were reached. If there are others, it names them, and exits with code 1.`,
 			if _, err := notices.Announcement(text); err != nil {
 				return err
 			}
-			found, err := findProxies(ctx, c, nil)
+			found, err := findNetwork(ctx, c, nil)
 			if err != nil {
 				return err
 			}
@@ -68,19 +68,22 @@ who were reached. If there are others, it names them, and exits with code 1.`,
 			var servers v1alpha1.ServerList
 			_ = c.List(ctx, &servers, client.InNamespace(c.Namespace))
 			result := found.announce(ctx, admin.Request{Verb: admin.Announce, Text: text, By: author(ctx, c)}, servers.Items)
-			return errors.Join(format.Print(cmd.OutOrStdout(), result, result.text), result.check())
+			if err = result.check(); err == nil && result.Reached == 0 && len(found.names) == 0 {
+				err = errors.New("no player is online, so the announcement was not shown")
+			}
+			return errors.Join(format.Print(cmd.OutOrStdout(), result, result.text), err)
 		}),
 	}
 	format.AddFlag(cmd)
 	return cmd
 }
 
-// announce sends the request to each proxy once. The servers show who has joined a game without a proxy.
-func (p proxies) announce(ctx context.Context, request admin.Request, servers []v1alpha1.Server) announced {
-	answers := p.askAll(ctx, request)
+// announce sends the request to each proxy and game once. The servers count the players of a game that does not answer.
+func (n network) announce(ctx context.Context, request admin.Request, servers []v1alpha1.Server) announced {
+	answers := n.askAll(ctx, request)
 	var result announced
 	missed := map[string]unreached{}
-	for _, one := range append(answers.Players, p.playersBehind(ctx, answers.Unreachable, missed)...) {
+	for _, one := range append(answers.Players, n.playersBehind(ctx, answers.Unreachable, missed)...) {
 		if one.Problem == "" {
 			result.Reached++
 			continue
@@ -94,6 +97,7 @@ func (p proxies) announce(ctx context.Context, request admin.Request, servers []
 			missed[cause] = unreached{Players: players, Names: missed[cause].Names}
 		}
 	}
+	result.Reached += n.announceInGames(ctx, request.Text, missed)
 	for _, cause := range slices.Sorted(maps.Keys(missed)) {
 		result.Unreached = append(result.Unreached, unreached{missed[cause].Players, missed[cause].Names, cause})
 	}
@@ -105,7 +109,7 @@ func (p proxies) announce(ctx context.Context, request admin.Request, servers []
 func (p proxies) playersBehind(ctx context.Context, failures []failure, missed map[string]unreached) []player {
 	causes := map[string]string{}
 	for _, failed := range failures {
-		causes[failed.Proxy] = fmt.Sprintf("proxy %s: %s", failed.Proxy, failed.Error)
+		causes[failed.Proxy] = failed.String()
 	}
 	ctx, cancel := context.WithTimeout(ctx, namingTimeout)
 	defer cancel()

@@ -29,7 +29,8 @@ func NewKickCommand(connection *cluster.Connection) *cobra.Command {
 		Long: `Disconnect a player who plays, waits at a proxy, or waits in a queue. PLAYER is a name or a UUID.
 The player can join again. To prevent that, use ban.
 
-The player's proxy logs the kick with your Kubernetes user name. If the player
+The player's proxy logs the kick with your Kubernetes user name. If the player's server authenticates
+players itself, the command runs the game's own kick through RCON. If the player
 cannot be reached, the command says why, and exits with code 1.`,
 		Example: "  kubectl spawnery kick Mallory --reason 'Stop spamming.'",
 		Args:    cluster.Arguments("PLAYER"),
@@ -43,7 +44,7 @@ cannot be reached, the command says why, and exits with code 1.`,
 			if _, err := notices.Kick(request.Text); err != nil {
 				return err
 			}
-			found, err := findProxies(cmd.Context(), c, nil)
+			found, err := findNetwork(cmd.Context(), c, nil)
 			if err != nil {
 				return err
 			}
@@ -70,33 +71,35 @@ func author(ctx context.Context, c *cluster.Client) string {
 }
 
 // kick disconnects a player, and returns where the player was. During a transfer, two proxies know the
-// player, and both are asked.
-func (p proxies) kick(ctx context.Context, request admin.Request) (player, error) {
-	found, err := p.find(ctx, request.Player)
+// player, and both are asked. A player can also be in several games at once, and must leave each.
+func (n network) kick(ctx context.Context, request admin.Request) (player, error) {
+	found, err := findIn(ctx, n.list, request.Player)
 	if err != nil {
 		return player{}, err
 	}
 	var kicked *player
 	var failures []error
+	remains := false
 	for _, session := range slices.Backward(found) {
-		if err := p.kickSession(ctx, session, request); err != nil {
+		if err := n.kickSession(ctx, session, request); err != nil {
 			failures = append(failures, errors.New(terminal.Clean(fmt.Sprintf("could not reach %s: %v", session.Name, err))))
+			remains = remains || session.inGame()
 		} else if kicked == nil {
 			kicked = &session
 		}
 	}
-	if kicked == nil {
+	if kicked == nil || remains {
 		return player{}, errors.Join(failures...)
 	}
 	return *kicked, nil
 }
 
-func (p proxies) kickSession(ctx context.Context, session player, request admin.Request) error {
-	if session.Passed {
-		return fmt.Errorf("%s; run: kubectl spawnery exec %s -- kick %s", notices.GameAuthenticates(session.Server), session.Server, terminal.Shell(session.Name))
+func (n network) kickSession(ctx context.Context, session player, request admin.Request) error {
+	if session.inGame() {
+		return n.kickInGame(ctx, session, request.Text)
 	}
 	request.Player = session.UUID
-	if _, err := p.run.AskProxy(ctx, session.Proxy, request); err != nil {
+	if _, err := n.run.AskProxy(ctx, session.Proxy, request); err != nil {
 		return fmt.Errorf("proxy %s: %w", session.Proxy, err)
 	}
 	return nil

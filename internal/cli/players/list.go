@@ -29,19 +29,31 @@ type player struct {
 	admin.Player
 
 	Proxy string `json:"proxy"`
+	// Direct is set if the player has joined a game without a proxy.
+	Direct bool `json:"direct,omitempty"`
 }
 
 // list is the output of the command players.
 type list struct {
 	Players []player `json:"players"`
-	// Unreachable names the proxies whose players are missing.
+	// Unreachable names the proxies and games whose players are missing.
 	Unreachable []failure `json:"unreachable,omitempty"`
 }
 
 type failure struct {
-	Proxy string `json:"proxy"`
-	Error string `json:"error"`
+	Proxy  string `json:"proxy,omitempty"`
+	Server string `json:"server,omitempty"`
+	Error  string `json:"error"`
 }
+
+func (f failure) String() string {
+	if f.Server != "" {
+		return "server " + f.Server + ": " + f.Error
+	}
+	return "proxy " + f.Proxy + ": " + f.Error
+}
+
+var errNoProxy = errors.New("found no running proxy")
 
 // proxies are the pods to ask.
 type proxies struct {
@@ -70,8 +82,7 @@ func findProxies(ctx context.Context, c *cluster.Client, scope client.Object) (p
 		}
 	}
 	if len(found.names) == 0 {
-		return proxies{}, fmt.Errorf("found no running proxy in namespace %s; check kubectl spawnery status, or select another namespace with -n. "+
-			"For a world without a proxy, run kubectl spawnery exec GROUP -- list", c.Namespace)
+		return proxies{}, fmt.Errorf("%w in namespace %s; check kubectl spawnery status, or select another namespace with -n", errNoProxy, c.Namespace)
 	}
 	return found, nil
 }
@@ -85,10 +96,14 @@ func (p proxies) list(ctx context.Context, request admin.Request) list {
 // find returns the sessions of one player. During a transfer, two proxies know the player. The session
 // without a server sorts first.
 func (p proxies) find(ctx context.Context, name string) ([]player, error) {
+	return findIn(ctx, p.list, name)
+}
+
+func findIn(ctx context.Context, ask func(context.Context, admin.Request) list, name string) ([]player, error) {
 	if name == "" {
 		return nil, errors.New("PLAYER is empty; use a name or a UUID")
 	}
-	found := p.list(ctx, admin.Request{Player: name})
+	found := ask(ctx, admin.Request{Player: name})
 	return found.Players, found.check(name)
 }
 
@@ -112,10 +127,14 @@ func (p proxies) askAll(ctx context.Context, request admin.Request) list {
 			result.Players = append(result.Players, player{Player: found, Proxy: name})
 		}
 	}
-	slices.SortStableFunc(result.Players, func(a, b player) int {
+	result.sort()
+	return result
+}
+
+func (l *list) sort() {
+	slices.SortStableFunc(l.Players, func(a, b player) int {
 		return cmp.Or(strings.Compare(a.Server, b.Server), strings.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)))
 	})
-	return result
 }
 
 // keep limits the list to the players of one group or server, including those who wait for it
@@ -135,18 +154,22 @@ func (l *list) keep(scope client.Object) {
 // check returns an error if the list may be incomplete, or lacks the player who was asked for.
 func (l *list) check(name string) error {
 	var lines []string
+	silent := "proxy"
 	for _, failed := range l.Unreachable {
-		lines = append(lines, terminal.Clean(fmt.Sprintf("proxy %s: %s", failed.Proxy, failed.Error)))
+		lines = append(lines, terminal.Clean(failed.String()))
+		if failed.Server != "" {
+			silent = "server"
+		}
 	}
 	switch {
 	case name != "" && len(l.Players) > 0:
 		return nil
 	case name != "" && len(lines) > 0:
-		return fmt.Errorf("player %q was not found, but may be on a proxy that did not answer\n%s", name, strings.Join(lines, "\n"))
+		return fmt.Errorf("player %q was not found, but may be on a %s that did not answer\n%s", name, silent, strings.Join(lines, "\n"))
 	case name != "":
 		return fmt.Errorf("player %q was not found; to list the online players, run: kubectl spawnery players", name)
 	case len(lines) > 0:
-		return errors.New("the list is incomplete, because not every proxy answered\n" + strings.Join(lines, "\n"))
+		return errors.New("the list is incomplete, because not every " + silent + " answered\n" + strings.Join(lines, "\n"))
 	}
 	return nil
 }

@@ -51,7 +51,7 @@ func TestKickReportsOutcome(t *testing.T) {
 		"Zed":   "player \"Zed\" was not found, but may be on a proxy that did not answer\nproxy dead: no route to host",
 		"":      "PLAYER is empty; use a name or a UUID",
 	} {
-		kicked, err := mixedProxies().kick(t.Context(), admin.Request{Verb: admin.KickPlayer, Player: name})
+		kicked, err := network{proxies: mixedProxies()}.kick(t.Context(), admin.Request{Verb: admin.KickPlayer, Player: name})
 		got := kicked.Name + " on " + kicked.Proxy
 		if err != nil {
 			got = err.Error()
@@ -66,7 +66,7 @@ func TestAnnouncementNamesWhoWasNotReached(t *testing.T) {
 	server := func(name string, players int32, mode v1alpha1.Authentication) v1alpha1.Server {
 		return v1alpha1.Server{ObjectMeta: metav1.ObjectMeta{Name: name}, Status: v1alpha1.ServerStatus{Players: &players, Authentication: mode}}
 	}
-	result := mixedProxies().announce(t.Context(), admin.Request{Verb: admin.Announce, Text: "hello"}, []v1alpha1.Server{
+	result := network{proxies: mixedProxies()}.announce(t.Context(), admin.Request{Verb: admin.Announce, Text: "hello"}, []v1alpha1.Server{
 		server("hub-a", 3, v1alpha1.AuthenticationProxy), server("world-0", 3, v1alpha1.AuthenticationGame),
 		server("direct-0", 1, v1alpha1.AuthenticationGame), server("empty-0", 0, v1alpha1.AuthenticationGame),
 	})

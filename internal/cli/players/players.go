@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package players has the commands that list, move and kick players, and that make announcements.
-// They ask the proxies, so only the move of a party needs the manager.
+// They ask the proxies, and the games that authenticate players, so only the move of a party
+// needs the manager.
 package players
 
 import (
+	"errors"
+
 	"github.com/spf13/cobra"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -24,8 +27,9 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 		Long: `List the players of the network, of a ServerGroup, a Server, an ExternalServer or a ProxyGroup.
 The list of a ServerGroup includes the players who wait for a seat in it.
 
-The command asks every running proxy through pods/exec. If a proxy does not answer,
-the command prints the players of the others, names that proxy, and exits with code 1.`,
+The command asks every running proxy through pods/exec, and each game that players join directly
+through RCON. If one does not answer, the command prints the players of the others, names it, and
+exits with code 1. A game does not report addresses.`,
 		Example: `  # List all players.
   kubectl spawnery players
 
@@ -47,9 +51,12 @@ the command prints the players of the others, names that proxy, and exits with c
 					return err
 				}
 			}
-			found, err := findProxies(cmd.Context(), c, scope)
+			found, err := findNetwork(cmd.Context(), c, scope)
 			if err != nil {
 				return err
+			}
+			if request.Addresses && len(found.names) == 0 {
+				return errors.New("only a proxy reports addresses, and none is running; omit --show-addresses, or read the game's log with kubectl spawnery logs")
 			}
 			result := found.list(cmd.Context(), request)
 			result.keep(scope)

@@ -177,9 +177,9 @@ func completePlayers(connection *cluster.Connection) cobra.CompletionFunc {
 		defer cancel()
 		// Discovery does not use the context.
 		_ = cmd.Flags().Set("request-timeout", completionTimeout.String())
-		var found proxies
+		var found network
 		if c, err := connection.Connect(); err == nil {
-			found, _ = findProxies(ctx, c, nil)
+			found, _ = findNetwork(ctx, c, nil)
 		}
 		return completions(found.list(ctx, admin.Request{}).Players, prefix), cobra.ShellCompDirectiveNoFileComp
 	}

@@ -88,6 +88,7 @@ var (
 		{Name: "--reason", Label: "Reason", Hint: "Refused players see it."},
 	}
 	ofNetwork = field{Name: "--network", Type: "hidden"}
+	ofWorld   = field{Name: "--world", Type: "hidden"}
 
 	mayBoost      = []permission{may("create", "scaleboosts")}
 	mayEditGroups = []permission{may("patch", "servergroups")}
@@ -96,11 +97,6 @@ var (
 	mayRestore    = []permission{may("create", "restores")}
 	mayAskPods    = []permission{mayExec, mayListPods}
 )
-
-// gameCommand returns the fields of a game command that takes a player.
-func gameCommand(verb string) []field {
-	return []field{{Name: "verb", Default: verb, Type: "hidden"}, {Name: "player", Label: "Player", Hint: "The name in the game."}}
-}
 
 const movedUnlessPermitted = "The players are moved to a fallback group, unless they have the bypass permission."
 
@@ -173,7 +169,7 @@ var actions = map[string]action{
 		Fields: []field{{Name: "--reason", Label: "Reason", Hint: "The player sees it as plain text."}}, effect: "The player is disconnected, and can join again.",
 	},
 	"announce": {
-		Label: "Announce", title: "Announce to all players", Help: "Shows a message in the chat of the players of all proxies.",
+		Label: "Announce", title: "Announce to all players", Help: "Shows a message in the chat of all players.",
 		command: players.NewAnnounceCommand, words: "announce", needs: mayAskPods,
 		Fields: []field{{Name: "message", Label: "Message", Hint: "Plain text of at most 256 characters."}},
 	},
@@ -230,12 +226,20 @@ var actions = map[string]action{
 		command: playerlists.NewMaintenanceCommand, words: "maintenance off", needs: mayEndRules, Fields: []field{ofNetwork},
 	},
 	"game-ban": {
-		Label: "Ban a player", title: "Ban a player in the game", Help: "Runs the game's own ban command. The reply shows whether it worked.", Disrupts: true,
-		command: gameconsole.NewExecCommand, words: "exec", needs: mayAskPods, Fields: gameCommand("ban"),
+		Label: "Ban a player", Help: "Adds the player to the game's own ban list.", Disrupts: true, title: "Ban a player in the game",
+		command: playerlists.NewBanCommand, words: "ban", needs: mayAskPods, Fields: []field{ofWorld, ofNetwork, terms[1]}, effect: "If online, the player is disconnected.",
 	},
 	"game-unban": {
-		Label: "Unban a player", title: "Unban a player in the game", Help: "Runs the game's own pardon command. The reply shows whether it worked.",
-		command: gameconsole.NewExecCommand, words: "exec", needs: mayAskPods, Fields: gameCommand("pardon"),
+		Label: "Unban a player", title: "Unban a player in the game", Help: "Removes the player from the game's own ban list.",
+		command: playerlists.NewUnbanCommand, words: "unban", needs: mayAskPods, Fields: []field{ofWorld, ofNetwork},
+	},
+	"game-allow": {
+		Label: "Add a player", title: "Add a player to the whitelist", Help: "Adds the player to the game's own whitelist.",
+		command: playerlists.NewAllowlistCommand, words: "allowlist add", needs: mayAskPods, Fields: []field{ofWorld, ofNetwork},
+	},
+	"game-disallow": {
+		Label: "Remove a player", title: "Remove a player from the whitelist", Help: "Removes the player from the game's own whitelist.",
+		command: playerlists.NewAllowlistCommand, words: "allowlist remove", needs: mayAskPods, Fields: []field{ofWorld, ofNetwork},
 	},
 	"exec": {
 		Label: "Run", command: gameconsole.NewExecCommand, words: "exec", needs: mayAskPods, Fields: []field{{Name: "command", Label: "Command"}},
@@ -315,10 +319,15 @@ func (r request) effectIn(s *snapshot) string {
 		return "They are " + authentication.DrainEffect(mode) + "."
 	case r.rule == v1alpha1.JoinRuleMaintenance && mode == v1alpha1.AuthenticationGame:
 		return "Players who came through a proxy are disconnected, unless they have the bypass permission."
-	case r.effect != "" && r.editsRules() && len(exposedGroups(s.view.Networks...)) > 0:
+	case r.effect != "" && r.editsRules() && r.rule != v1alpha1.JoinRuleBan && len(exposedGroups(s.view.Networks...)) > 0:
 		return r.effect + " This applies only to players who came through a proxy."
 	}
 	return r.effect
+}
+
+// hasGameCommand reports whether the command changes the games' own lists if the network has no proxy.
+func (a action) hasGameCommand() bool {
+	return a.words == "ban" || a.words == "unban" || strings.HasPrefix(a.words, "allowlist ")
 }
 
 func (a action) editsRules() bool {
@@ -332,6 +341,8 @@ func (r request) affected(s *snapshot) string {
 	switch {
 	case r.effect == "":
 		return ""
+	case r.editsRules() && s.onlyDirect() && r.hasGameCommand():
+		return "This changes the game's own list, because the network has no proxy."
 	case r.editsRules() && s.onlyDirect():
 		return "No player is affected, because only proxies enforce this rule, and the network has none."
 	case r.Target.Kind == kindPlayer:

@@ -18,6 +18,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/players"
 	"github.com/spawnery/spawnery-operator/internal/cli/usage"
 	"github.com/spawnery/spawnery-operator/internal/cli/why"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/moderation"
 )
 
 const (
@@ -57,8 +58,9 @@ type console struct {
 	usages  *polled[string, usage.Usage]
 	online  *polled[struct{}, []players.Player]
 
-	containers *polled[target, []string]
-	gameLists  *polled[gameList, string]
+	containers  *polled[target, []string]
+	gamePlayers *polled[gamePlayers, []moderation.Player]
+	gameLists   *polled[gameList, string]
 
 	mu     sync.Mutex
 	latest *snapshot
@@ -95,6 +97,7 @@ func startConsole(ctx context.Context, api *cluster.Client, hints cluster.Hints,
 	c.usages = newPolled[string, usage.Usage](ctx, 15*time.Second, c.notify)
 	c.online = newPolled[struct{}, []players.Player](ctx, 5*time.Second, c.notify)
 	c.containers = newPolled[target, []string](ctx, 10*time.Second, c.notify)
+	c.gamePlayers = newPolled[gamePlayers, []moderation.Player](ctx, 30*time.Second, c.notify)
 	c.gameLists = newPolled[gameList, string](ctx, 30*time.Second, c.notify)
 	c.reviewPermissions()
 	go c.heartbeat.run(ctx, func(ctx context.Context) { api.Kube.Discovery().RESTClient().Get().AbsPath("/version").Do(ctx) })

@@ -54,7 +54,7 @@ func (q *queue) Head() []players.Player { return q.Waiting[:min(len(q.Waiting), 
 func (c *console) playersPage(s *snapshot, query url.Values) page {
 	data := playersData{Access: c.check("", mayAskPods...), Search: query.Get("q"), Server: query.Get("server"), Queue: query.Get("queue")}
 	if data.OnlyDirect = s.onlyDirect(); data.Queue == "" {
-		data.Direct = c.directWorlds(s, data.Server)
+		data.Direct = c.directPlayers(s, data.Server)
 	}
 	var online answer[[]players.Player]
 	if data.Access.Granted() && !data.OnlyDirect {

@@ -21,6 +21,7 @@ type rulesData struct {
 	Search        string
 	AllowlistOnly bool
 	OnlyDirect    bool
+	Direct        []directWorld
 	Bypassed      []string
 	Bans, Allowed ruleList
 }
@@ -50,7 +51,7 @@ func (r *ruleRow) texts() []string {
 }
 
 func (c *console) rulesPage(s *snapshot, query url.Values) page {
-	data := rulesData{Search: query.Get("q"), OnlyDirect: s.onlyDirect()}
+	data := rulesData{Search: query.Get("q"), OnlyDirect: s.onlyDirect(), Direct: c.directLists(s)}
 	if err := c.mirror.Omitted(overview.KindJoinRule); err != nil {
 		data.Omitted = c.explain(err.Error())
 	}
@@ -89,7 +90,7 @@ func (c *console) rulesPage(s *snapshot, query url.Values) page {
 // previewRule adds the warnings or the refusal of an action that creates a rule.
 func (d *dialog) previewRule(s *snapshot, hints cluster.Hints) {
 	network := named(s.objects.Networks.Items, cmp.Or(d.Value(ofNetwork), s.acceptedNetwork()))
-	if d.rule == "" || network == nil {
+	if d.rule == "" || network == nil || s.onlyDirect() && d.hasGameCommand() {
 		return
 	}
 	subject := joinrules.Subject{Kind: d.rule}

@@ -63,11 +63,11 @@ func (p *polled[K, V]) get(key K, request func(context.Context) (V, error)) answ
 	return entry.answer
 }
 
-// expire makes the next get of a key repeat its request.
-func (p *polled[K, V]) expire(key K) {
+// expire makes the next get of each key repeat its request.
+func (p *polled[K, V]) expire() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if entry := p.entries[key]; entry != nil {
+	for _, entry := range p.entries {
 		entry.ended = time.Now().Add(-p.interval)
 	}
 }

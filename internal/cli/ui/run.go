@@ -113,8 +113,10 @@ func (c *console) serveRun(w http.ResponseWriter, r *http.Request, wanted reques
 		edit = terminal.CleanLines
 	}
 	err := c.execute(ctx, wanted.command, wanted.arguments(s), output(func(text string) { events.send(message{Text: edit(text)}) }))
-	// The action may have moved players, and no watch reports that.
-	c.online.expire(struct{}{})
+	// The action may have moved or banned players, and no watch reports that.
+	c.online.expire()
+	c.gamePlayers.expire()
+	c.gameLists.expire()
 	c.notify()
 	if risk, asks := errors.AsType[*lifecycle.RiskError](err); asks {
 		events.send(message{terminal.Clean(risk.Risk), "risk"})

@@ -285,7 +285,7 @@ func TestPagesShareOneRequest(t *testing.T) {
 		if old, fresh := get(), get(); old.Value != 1 || fresh.Value != 2 {
 			t.Errorf("after an hour, got %v and %v", old, fresh)
 		}
-		p.expire("key")
+		p.expire()
 		if old, fresh := get(), get(); old.Value != 2 || fresh.Value != 3 {
 			t.Errorf("after expire, got %v and %v", old, fresh)
 		}

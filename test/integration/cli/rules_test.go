@@ -51,7 +51,9 @@ var _ = Describe("the commands for JoinRules", func() {
 	It("says first that a rule misses the direct players of a world, and never closes it to them", func(ctx SpecContext) {
 		const warning = "Warning: the players who join survival through spec.expose bypass all JoinRules"
 		n.patchSurvival(ctx, `{"spec":{"replicas":1,"server":{"authentication":"Game"},"expose":{"type":"NodePort"}}}`)
-		Expect(n.as(ctx, "admin", "ban", "Mallory")).To(HavePrefix(warning))
+		out, err := n.as(ctx, "admin", "ban", "Mallory")
+		Expect(out).To(HavePrefix(warning))
+		Expect(err).To(MatchError(ContainSubstring("ban on survival-0 failed: survival-0 has no running game")))
 		bans, whitelist := filepath.Join(GinkgoT().TempDir(), "banned-players.txt"), filepath.Join(GinkgoT().TempDir(), "white-list.txt")
 		Expect(os.WriteFile(bans, []byte("Eve\n"), 0o600)).To(Succeed())
 		Expect(os.WriteFile(whitelist, []byte("Ada\n"), 0o600)).To(Succeed())
