@@ -65,6 +65,20 @@ func TestInitWritesOneServer(t *testing.T) {
 	}
 }
 
+func TestInitSaysHowAPlayerIsAdmitted(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for flags, want := range map[string][2]bool{
+		"--authentication game": {true, false}, "--version latest -f new.yaml": {true, false},
+		"--version 1.20.1 -f old.yaml": {true, true}, "-f network.yaml": {false, false},
+	} {
+		printed, err := runCommand(t, "init --accept-eula "+flags, "")
+		got := [2]bool{strings.Contains(printed, "spawnery allowlist add NAME -n minecraft"), strings.Contains(printed, "spawnery allowlist on -n minecraft")}
+		if err != nil || got != want {
+			t.Errorf("%s: prints allowlist add and allowlist on: %v, want %v; error = %v\n%s", flags, got, want, err, printed)
+		}
+	}
+}
+
 func TestInitRefusesInvalidFlags(t *testing.T) {
 	for name, row := range map[string]struct{ flags, want string }{
 		"no EULA":                 {"--accept-eula=false", "read https://aka.ms/MinecraftEULA, then add --accept-eula"},

@@ -54,14 +54,18 @@ func mergeServerProperties(spec serverspec.Spec, secrets Secrets, existing []byt
 
 // defaultProperties returns the values for keys that the user has not set.
 func defaultProperties(spec serverspec.Spec) []setting {
-	return []setting{
+	defaults := []setting{
 		{"motd", spec.Server},
 		// Unauthenticated players cannot sign their chat messages.
 		{"enforce-secure-profile", strconv.FormatBool(spec.OnlineMode)},
-		// The game's default is true since 26.3 (PaperMC/Paper de813c9), and an
-		// empty whitelist refuses every player.
-		{"white-list", "false"},
 	}
+	if spec.Forwarding == serverspec.ForwardingGame {
+		// The game chooses white-list, because players may reach it without a proxy. itzg's image turns the
+		// whitelist off only in a file that it creates (itzg/docker-minecraft-server f61f721, start-setupServerProperties).
+		return defaults
+	}
+	// The game's default is true since 26.3 (PaperMC/Paper de813c9), and an empty whitelist refuses every player.
+	return append(defaults, setting{"white-list", "false"})
 }
 
 // fixedProperties returns the values that the network needs in order to work.

@@ -88,6 +88,43 @@ var _ = Describe("A world whose game logs its players in", Label("authentication
 		Expect(identityIn(ctx, mctest.BotSettings{Address: addresses[1], Protocol: framework.MinestomVersion.Protocol, Account: &account})).To(HaveField("ID", ada.ID))
 	})
 
+	It("admits, lists, addresses, kicks and bans its direct players with the plugin", Label("cli"), func(ctx SpecContext) {
+		sessions := listenAsSessionServer(ctx)
+		address := createExposedWorld(ctx, `
+  image: spawnery.test/double:paper
+  server: {acceptEula: true, authentication: Game}
+  env: [{name: `+mctest.SessionServerVariable+`, value: "`+sessions.URL()+`"}]`)[1]
+		ada := mctest.BotSettings{Address: address, Account: sessions.AccountOf("Ada")}
+		run := func(args ...string) (string, error) { return spawnery(ctx, append(args, "-n", ownLogin)...) }
+		refusal := func() error { return errorOf(identityIn(ctx, ada)) }
+
+		By("admitting a player to the new world, beside a proxy")
+		Eventually(ctx, refusal).Should(MatchError(ContainSubstring("not whitelisted")))
+		Expect(run("why", "world")).To(ContainSubstring("allowlist add NAME --world world"))
+		Expect(run("allowlist", "add", "Ada", "--world", "world")).To(ContainSubstring("Added Ada"))
+		Expect(refusal()).To(Succeed())
+		Expect(run("ban", "Ada")).To(ContainSubstring("Banned Ada on world-0"))
+		Expect(refusal()).To(MatchError(ContainSubstring("banned")))
+
+		By("removing the proxies and the lobby")
+		kubectl(ctx, "delete", "proxygroup/edge", "servergroup/hub", "-n", ownLogin, "--cascade=foreground", timeoutArg)
+		Expect(run("unban", "Ada")).To(And(ContainSubstring("Deleted JoinRule"), ContainSubstring("Unbanned Ada on world-0")))
+		Expect(errorOf(run("unban", "Ada"))).To(HaveOccurred())
+		bot, err := mctest.Join(ctx, ada)
+		Expect(err).NotTo(HaveOccurred())
+		defer bot.Leave()
+		Expect(errorOf(bot.WaitServer(ctx))).To(Succeed())
+		Expect(run("players")).To(MatchRegexp(`Ada +world-0`))
+		Expect(run("announce", "Hello @a")).To(ContainSubstring("reached 1 player"))
+		Eventually(ctx, bot.Lines).Should(ContainElement("[Announcement] Hello @a"))
+		Expect(run("kick", "Ada", "--reason", "Bye")).To(ContainSubstring("Kicked 1 player"))
+		Eventually(ctx, bot.Err).Should(MatchError(ContainSubstring("Bye")))
+		Expect(run("allowlist", "remove", "Ada")).To(ContainSubstring("Removed Ada"))
+		Expect(refusal()).To(MatchError(ContainSubstring("not whitelisted")))
+		Expect(run("allowlist", "off")).To(ContainSubstring("Turned off"))
+		Expect(refusal()).To(Succeed())
+	})
+
 	// In the mode Proxy, this game lets in everybody who reaches it.
 	It("lets no bot without a session in while its mode changes in both directions", Label(smokeLabel), func(ctx SpecContext) {
 		addresses := createExposedWorld(ctx, `
@@ -177,7 +214,7 @@ var _ = Describe("A world whose game logs its players in", Label("authentication
 		})
 		network := startWorldNetwork(ctx, group, map[string]string{group: oneWorld + sleepsAtOnce + `
   image: spawnery.test/double:paper
-  server: {acceptEula: true, authentication: Game}
+  server: {acceptEula: true, authentication: Game, properties: {white-list: "false"}}
   backup: {repository: ` + string(repository) + `}`})
 		// visit returns the number of joins that the world has stored, with this one.
 		visit := func(name string, during func()) int {

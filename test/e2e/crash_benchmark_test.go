@@ -135,7 +135,7 @@ func startFragileServers(ctx context.Context) [][4]fragileServer {
 	GinkgoHelper()
 	specs := map[string]string{}
 	for i := range incidents {
-		specs[fmt.Sprint("direct", i)] = fmt.Sprintf(fragileWorld, fragileGame, "server: {acceptEula: true, authentication: Game}\n  expose: {type: ClusterIP, confirmBypass: true}")
+		specs[fmt.Sprint("direct", i)] = fmt.Sprintf(fragileWorld, fragileGame, "server: {acceptEula: true, authentication: Game, properties: {white-list: 'false'}}\n  expose: {type: ClusterIP, confirmBypass: true}")
 		specs[fmt.Sprint("proxied", i)] = fmt.Sprintf(fragileWorld, fragileGame, "server: {acceptEula: true}")
 	}
 	network := startWorldNetwork(ctx, foyer, specs)

@@ -47,7 +47,7 @@ func startSingleNode(ctx context.Context) *singleNode {
 	network := startWorldNetwork(ctx, foyer, map[string]string{
 		sleepingWorld: game + sleepsAtOnce + "\n  server: {acceptEula: true}",
 		exposedWorld: game + `
-  server: {acceptEula: true, authentication: Game}
+  server: {acceptEula: true, authentication: Game, properties: {white-list: "false"}}
   expose: {type: ClusterIP, confirmBypass: true}
   backup: {repository: ` + string(repository) + "}",
 	})

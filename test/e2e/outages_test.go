@@ -52,7 +52,7 @@ const (
   server: {acceptEula: true}
   sleep: {afterSeconds: 30}`
 	trialWorld = oneWorld + `
-  server: {acceptEula: true, authentication: Game}
+  server: {acceptEula: true, authentication: Game, properties: {white-list: "false"}}
   envFrom: [{secretRef: {name: settings}}]
   expose: {type: NodePort, nodePort: $PORT, confirmBypass: true}`
 	// A round begins with the first player, and ends a few seconds later.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/itzg"
 )
 
 // chooseAuthentication decides between a network and one server. flag is the value of --authentication. If
@@ -37,4 +38,18 @@ func (n *network) chooseAuthentication(flag string) (string, error) {
 		n.OneServer, note = true, "the manifest has one server that authenticates players itself, and no proxy, because "+obstacle
 	}
 	return note, nil
+}
+
+// whitelistSteps says how players are admitted to one server. It is empty for a network.
+func (n *network) whitelistSteps() string {
+	add := "  kubectl spawnery allowlist add NAME -n " + n.Namespace + "\n"
+	switch {
+	case !n.OneServer:
+		return ""
+	// The game's default is true since 26.3 (PaperMC/Paper de813c9).
+	case itzg.IsBefore(n.Version, "26.3"):
+		return "Before Minecraft 26.3, the game's whitelist is off by default, so any account can join. When the server is Ready, admit each player, and turn it on:\n\n" +
+			add + "  kubectl spawnery allowlist on -n " + n.Namespace + "\n"
+	}
+	return "The game's whitelist is on by default, so nobody can join at first. When the server is Ready, admit each player:\n\n" + add
 }

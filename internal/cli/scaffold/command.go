@@ -106,7 +106,9 @@ func (o *options) run(cmd *cobra.Command) error {
 	for _, warning := range o.warnings() {
 		cmd.PrintErrln("warning:", warning)
 	}
+	hints := cluster.HintsOf(cmd.Flags())
 	if o.file == "" || o.file == "-" {
+		cmd.PrintErr(hints.Complete(o.whitelistSteps()))
 		_, err = io.WriteString(cmd.OutOrStdout(), manifest)
 		return err
 	}
@@ -121,8 +123,9 @@ func (o *options) run(cmd *cobra.Command) error {
 `, o.file, o.Namespace, naming.LabelPodSecurity)
 	if o.OneServer {
 		steps += fmt.Sprintf("\nPlayers join through this Service:\n\n  kubectl get service %s -n %s\n", naming.ExposedName("survival"), o.Namespace)
+		steps += "\n" + o.whitelistSteps()
 	}
-	_, err = io.WriteString(cmd.OutOrStdout(), cluster.HintsOf(cmd.Flags()).Complete(steps))
+	_, err = io.WriteString(cmd.OutOrStdout(), hints.Complete(steps))
 	return err
 }
 

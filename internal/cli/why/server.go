@@ -172,6 +172,7 @@ func (s serverExplainer) explainReady() {
 		s.suggest("If you retire the server, it accepts no new players, and its current players can stay.", "spawnery retire "+s.Name)
 	}
 	s.suggestDrain()
+	s.suggestWhitelist(s.group)
 }
 
 func (s serverExplainer) suggestDrain() {

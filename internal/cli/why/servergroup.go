@@ -52,6 +52,7 @@ func (e *explainer) explainServerGroup(object *v1alpha1.ServerGroup) {
 		e.change("If a node is uncordoned and loses its drain taints, the servers that still run on it can stay.")
 	}
 	g.suggestServer()
+	e.suggestWhitelist(object)
 }
 
 func (g groupExplainer) explainDecision() {

@@ -183,11 +183,15 @@ func TestServerGroup(t *testing.T) {
 		},
 		"a world whose game logs players in": {
 			group: `spec: {type: Persistent, replicas: 1, server: {authentication: Game}}`,
-			want:  []string{"Lower spec.replicas"}, wantNot: []string{"Raise spec.replicas"},
+			want:  []string{"Lower spec.replicas", "spawnery allowlist add NAME --world hub"}, wantNot: []string{"Raise spec.replicas"},
+		},
+		"a world whose spec turns the whitelist off": {
+			group: `spec: {type: Persistent, replicas: 1, server: {authentication: Game, properties: {white-list: "false"}}}`,
+			want:  []string{"authenticates players itself"}, wantNot: []string{"allowlist"},
 		},
 		"a held change to Game": {
 			group: `spec: {type: Persistent, replicas: 1, server: {authentication: Game}}, status: {identitySource: Name, firstRegisteredAt: "2026-01-01T00:00:00Z"}`,
-			want:  []string{"Raise spec.replicas"}, wantNot: []string{"authenticates players itself"},
+			want:  []string{"Raise spec.replicas"}, wantNot: []string{"authenticates players itself", "allowlist"},
 		},
 		"a held change from Game": {
 			group: `spec: {type: Persistent, replicas: 1, server: {forwarding: None}}, status: {identitySource: Game, firstRegisteredAt: "2026-01-01T00:00:00Z"}`,

@@ -16,7 +16,7 @@ import (
 var tutorialStep = regexp.MustCompile("(?s)(?:Save this as|at the end of) `([a-z.]+)`:\n\n```yaml\n(.*?)```|```sh\n(.*?)```|```text\n.*?```")
 
 // needsContainer matches the commands that cannot work here, because no container runs.
-var needsContainer = regexp.MustCompile(`(?s)kubectl spawnery (console|backup) .*`)
+var needsContainer = regexp.MustCompile(`(?s)kubectl spawnery (allowlist|backup) .*`)
 
 // followTutorial runs the steps of a page up to a heading.
 func followTutorial(path, end string) *cluster {

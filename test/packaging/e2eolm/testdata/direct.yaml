@@ -9,5 +9,5 @@ spec:
   maxPlayers: 20
   replicas: 1
   storage: {size: 16Mi}
-  server: {acceptEula: true, authentication: Game}
+  server: {acceptEula: true, authentication: Game, properties: {white-list: "false"}}
   expose: {type: NodePort, nodePort: 30566, confirmBypass: true}
