@@ -66,7 +66,7 @@ REST_PARTS = compile \
 	--lane test-env \
 	--lane test-java \
 	--then test-race test-peers test-crowd tools \
-	--lane test-soak test-worlds test-compat test-install test-restic \
+	--lane soak test-worlds test-compat test-install test-restic \
 	--lane olm-tools test-olm test-browser \
 	--lane idle:{lint,test-imports,test-tiers,test-crd-upgrade,lint-scripts,verify,site,bundle-validate,scorecard-local,catalog,operatorhub,test-released,test-mkimage,image-check}
 
@@ -79,10 +79,6 @@ test: ## Run the unit tests, and the core rules on one API server. It needs no r
 .PHONY: test-all
 test-all: ## Run make test, the other suites, the race detector and all checks. It needs root.
 	@hack/stages.sh $(TEST_PARTS) --then $(REST_PARTS)
-
-.PHONY: test-rest
-test-rest: ## Run the parts of make test-all that make test leaves out.
-	@hack/stages.sh $(REST_PARTS)
 
 .PHONY: test-ci
 test-ci: ## Run what CI runs after make test. It needs root.
@@ -177,14 +173,9 @@ REPOSITORIES ?= 40
 test-retention: test-tools ## Run random trials in which an owner uses restic between backups (REPOSITORIES=40, SEED=…).
 	@REPOSITORIES=$(REPOSITORIES) SEED=$(SEED) hack/run-tests.sh retention
 
-# The long form, make soak, takes TIME.
-.PHONY: test-soak
-test-soak: test-tools ## Check the proxy for leaks while 200 players join and leave for a minute (SEED=…).
-	@TIME=60s SEED=$(SEED) hack/run-tests.sh soak
-
 .PHONY: soak
-soak: TIME ?= 10m
-soak: test-tools ## Run the soak test for ten minutes, before a release (TIME=10m, SEED=…).
+soak: TIME ?= 60s
+soak: test-tools ## Check the proxy for leaks while 200 players join and leave (TIME=60s, SEED=…).
 	@TIME=$(TIME) SEED=$(SEED) hack/run-tests.sh soak
 
 .PHONY: test-java
@@ -245,7 +236,7 @@ bench-agent: ## Measure the agent's memory, idle and with 100 players (ARGS=-hel
 ##@ Generated code
 
 .PHONY: generate
-generate: tools protoc ## Generate deep copies, apply configurations, the channel's code and the Java API's version.
+generate: tools protoc ## Generate deep copies, the channel's code and the Java API's version.
 	@hack/generate.sh code java plugin
 
 .PHONY: manifests

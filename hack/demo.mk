@@ -120,10 +120,6 @@ e2e: cluster-programs newest-containerd test-images restic-image ## Run the end-
 e2e-smoke:
 	@$(MAKE) --no-print-directory e2e RUN=smoke
 
-.PHONY: e2e-backup
-e2e-backup: ## Run all end-to-end tests of backups, with restic and an S3 server. It needs root and micromamba.
-	@$(MAKE) --no-print-directory e2e RUN='Backups of worlds|ServiceAccount'
-
 .PHONY: e2e-policies
 e2e-policies: ## Test a network on a cluster in which kube-router enforces NetworkPolicies (RUN=…: other specs). It needs root.
 	@hack/debian-packages.sh ipset

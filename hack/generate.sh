@@ -3,7 +3,7 @@
 #
 # Generates what is generated.
 #
-#   hack/generate.sh code       deep copies, apply configurations, the channel
+#   hack/generate.sh code       deep copies, the channel
 #   hack/generate.sh manifests  CRDs, roles and dashboards
 #   hack/generate.sh docs       docs/reference, and the version in the examples of the manual
 #   hack/generate.sh java       the version of the Java API in pom.xml files
@@ -17,7 +17,6 @@ bin=$PWD/${BIN:-bin}
 
 code() {
 	"$bin/controller-gen" object:headerFile=hack/boilerplate.go.txt paths=./api/v1alpha1
-	"$bin/controller-gen" applyconfiguration:headerFile=hack/boilerplate.go.txt paths=./api/v1alpha1
 
 	local generated=(api/agent/v1alpha1/*.pb.go)
 	PATH=$bin:$PATH protoc --go_out=. --go_opt=paths=source_relative \

@@ -26,10 +26,6 @@ olm-tools: ## Build operator-sdk, its scorecard and opm. The first build takes a
 bundle: tools olm-tools ## Generate the bundle and bundle.Dockerfile.
 	@hack/generate.sh manifests bundle
 
-.PHONY: verify-bundle
-verify-bundle: tools olm-tools ## Check that the bundle is up to date.
-	@hack/verify.sh bundle
-
 .PHONY: bundle-validate
 bundle-validate: olm-tools ## Validate the bundle with every suite. A warning is a failure.
 	@BIN=$(BIN) hack/bundle-validate.sh bundle
@@ -123,7 +119,7 @@ test-released: tools ## Rebuild the last stored version and compare it with the 
 	@hack/run-tests.sh released
 
 .PHONY: test-compat
-test-compat: tools ## Check that nothing from a release was removed or changed.
+test-compat: tools ## Check that nothing that the last release documented was removed or changed.
 	@hack/debian-packages.sh default-jdk-headless
 	@hack/run-tests.sh compat
 

@@ -13,13 +13,13 @@ go run ./hack/release check "$version"
 go run ./hack/release cut "$version" "$(date -u +%F)"
 hack/generate.sh manifests code java plugin bundle docs
 go run ./hack/release channel "$version"
-go run ./hack/release baseline "$version" .
+go run ./hack/release baseline .
 cat <<END
 
 The tree is that of $version. Look at it, then commit it and put the commit on main:
 
     git diff
-    git add api/agent/v1alpha1/released hack/release/baselines
+    git add api/agent/v1alpha1/released hack/release/baseline
     git commit -am 'Release $version'
 
 Then, at that commit: make release-bundle

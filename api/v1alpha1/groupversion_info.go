@@ -4,8 +4,6 @@
 // the conditions and events that the operator reports.
 //
 // +kubebuilder:object:generate=true
-// +kubebuilder:ac:generate=true
-// +kubebuilder:ac:output:package="applyconfiguration"
 // +groupName=spawnery.cloud
 package v1alpha1
 

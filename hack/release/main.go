@@ -6,7 +6,7 @@
 //	release check VERSION                  check that VERSION can be released from this tree
 //	release cut VERSION DATE               update the files VERSION and CHANGELOG.md for a release
 //	release channel VERSION                store this tree's channel protocol for VERSION
-//	release baseline VERSION TREE          store the surface of TREE as the baseline of VERSION
+//	release baseline TREE                  replace the baseline with the surface of TREE
 //	release check-commit VERSION COMMIT    check that the bundle of COMMIT can be stored as VERSION
 //	release store VERSION COMMIT GO BUILT  store the folder BUILT that hack/rebuild.sh built from COMMIT
 //	release unpack ARCHIVE ARCH FOLDER     write the programs of an image for ARCH into FOLDER
@@ -17,7 +17,6 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -61,7 +60,7 @@ func run(ctx context.Context, args []string) error {
 		"check":        {1, func(a []string) error { return checkRelease(ctx, a[0]) }},
 		"cut":          {2, func(a []string) error { return cutRelease(a[0], a[1]) }},
 		"channel":      {1, func(a []string) error { return storeChannel(a[0]) }},
-		"baseline":     {2, func(a []string) error { return storeBaseline(ctx, a[0], a[1]) }},
+		"baseline":     {1, func(a []string) error { return storeBaseline(ctx, a[0]) }},
 		"check-commit": {2, func(a []string) error { return checkCommit(ctx, a[0], a[1]) }},
 		"store":        {4, func(a []string) error { return storeRelease(a[0], a[1], a[2], a[3]) }},
 		"unpack":       {3, func(a []string) error { return unpack(a[0], a[1], a[2]) }},
@@ -130,38 +129,26 @@ func cutRelease(version, date string) error {
 }
 
 // storeChannel saves the current gRPC protocol of the manager, agents and proxies under version, so
-// that later versions can be tested against it. If an earlier version has the same protocol, it
-// saves an alias.
+// that later versions can be tested against it.
 func storeChannel(version string) error {
 	content, err := channels.Encode(agentv1alpha1.File_api_agent_v1alpha1_channel_proto)
 	if err != nil {
 		return err
 	}
-	// channels.FileName would follow an alias, to the file of another version.
-	file, alias := filepath.Join(channelFolder, version+".json"), filepath.Join(channelFolder, version+".alias")
-	if err := errors.Join(os.RemoveAll(file), os.RemoveAll(alias)); err != nil {
-		return err
-	}
-	others, err := filepath.Glob(filepath.Join(channelFolder, "*.json"))
-	if err != nil {
-		return err
-	}
-	for _, other := range others {
-		if stored, err := os.ReadFile(other); err == nil && bytes.Equal(stored, content) {
-			return os.WriteFile(alias, []byte(strings.TrimSuffix(filepath.Base(other), ".json")+"\n"), 0o644)
-		}
-	}
-	return os.WriteFile(file, content, 0o644)
+	return os.WriteFile(filepath.Join(channelFolder, channels.FileName(version)), content, 0o644)
 }
 
-// storeBaseline saves the public interfaces of a source tree under version, so that later versions
+// storeBaseline saves the public interfaces of a source tree, so that later versions
 // can be checked for breaking changes.
-func storeBaseline(ctx context.Context, version, tree string) error {
+func storeBaseline(ctx context.Context, tree string) error {
 	surface, err := compat.Read(ctx, tree)
 	if err != nil {
 		return err
 	}
-	return surface.Store(filepath.Join(compat.Baselines, version))
+	if err := surface.KeepDocumented(tree); err != nil {
+		return err
+	}
+	return surface.Store(compat.Baseline)
 }
 
 // checkCommit returns an error if the bundle of commit cannot be stored as version.

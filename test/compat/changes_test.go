@@ -28,14 +28,6 @@ var breaking = map[string]change{
 	"a removed enum value":   {crdFile, "Fast, Slow", "Fast", `.mode: the value "Slow" was removed`},
 	"a lower maximum":        {crdFile, "maximum: 9", "maximum: 8", ".size: maximum changed from 9 to 8"},
 	"a stricter rule":        {crdFile, "size > 0", "size > 1", `the rule "self.size > 1" is new`},
-	"a renamed Go function":  {goFile, "Old", "New", "go api/v1 func Old()"},
-	"a removed Go variable":  {goFile, "var Version", "var version", "go api/v1 var Version string"},
-	"a changed reason":       {goFile, `"Ready"`, `"Up"`, `go api/v1 const ReasonReady untyped string = "Ready"`},
-	"a removed Go field":     {goFile, "Color string", "", "go api/v1 field Thing.Color string"},
-	"a changed Go field":     {goFile, "int32", "int64", "go api/v1 field Thing.Size int32"},
-	"a changed Go signature": {goFile, "text string", "text []byte", "go api/v1 func Parse(string) *Thing"},
-	"a pointer receiver":     {goFile, "(t Thing)", "(t *Thing)", "go api/v1 method (Thing) Empty() bool"},
-	"a changed Go interface": {goFile, "Close", "Stop", "go api/v1 method (Client) Close() error"},
 
 	"another plugin port":        {openAPIFile, "9358", "9359", "route server http://127.0.0.1:9358"},
 	"a removed route":            {openAPIFile, "/v1/retire: {post: {}}", "", "route POST /v1/retire"},
@@ -70,11 +62,6 @@ var compatible = map[string]change{
 	"a higher maximum":         {file: crdFile, old: "maximum: 9", new: "maximum: 10"},
 	"a new description":        {file: crdFile, old: "A thing.", new: "One thing."},
 	"a new rule message":       {file: crdFile, old: "too small", new: "must be positive"},
-	"a new Go name":            {file: goFile, old: "func Old", new: "func New() {}\nfunc Old"},
-	"a new Go field":           {file: goFile, old: "cache []byte", new: "Shape string"},
-	"a renamed Go parameter":   {file: goFile, old: "text string", new: "input string"},
-	"a value receiver":         {file: goFile, old: "(t *Thing)", new: "(t Thing)"},
-	"a renamed internal name":  {file: "api/v1/internal/hidden.go", old: "Hidden", new: "Private"},
 	"a new route":              {file: openAPIFile, old: "{post: {}}", new: "{post: {}, delete: {}}"},
 	"a new request field":      {file: openAPIFile, old: "note:", new: "why: {type: string}, note:"},
 	"a wider request field":    {file: openAPIFile, old: "maximum: 99", new: "maximum: 100"},
@@ -153,9 +140,9 @@ func TestEditedOrIncompleteBaselineIsRejected(t *testing.T) {
 }
 
 func TestReadFailsOnCompileError(t *testing.T) {
-	files := applyChanges(t, map[string]change{"a syntax error": {file: goFile, old: "func Old", new: "fun Old"}})
-	if _, err := compat.Read(t.Context(), write(t, files)); err == nil || !strings.Contains(err.Error(), goFile) {
-		t.Errorf("Read() = %v, want an error that names %s", err, goFile)
+	files := applyChanges(t, map[string]change{"a syntax error": {file: managerFile, old: "func main", new: "fun main"}})
+	if _, err := compat.Read(t.Context(), write(t, files)); err == nil || !strings.Contains(err.Error(), managerFile) {
+		t.Errorf("Read() = %v, want an error that names %s", err, managerFile)
 	}
 }
 

@@ -7,7 +7,6 @@ package compat_test
 // The files of the sample project.
 const (
 	crdFile      = "config/crd/bases/things.yaml"
-	goFile       = "api/v1/types.go"
 	openAPIFile  = "docs/reference/plugin-api.yaml"
 	javaFile     = "sdk/java/src/main/java/sample/Api.java"
 	managerFile  = "main.go"
@@ -37,29 +36,6 @@ spec:
           mode: {type: string, enum: [Fast, Slow]}
 `,
 	"config/crd/bases/others.yaml": "metadata: {name: others.example.com}\n",
-	goFile: `package v1
-
-const ReasonReady = "Ready"
-
-var Version = "v1"
-
-type Thing struct {
-	Size  int32
-	Color string
-	cache []byte
-}
-
-func (t Thing) Empty() bool { return false }
-
-func (t *Thing) Reset() {}
-
-func Parse(text string) *Thing { return nil }
-
-func Old() {}
-
-type Client interface{ Close() error }
-`,
-	"api/v1/internal/hidden.go": "package internal\n\nconst Hidden = 1\n",
 	openAPIFile: `
 servers: [{url: "http://127.0.0.1:9358"}]
 paths:

@@ -23,7 +23,7 @@ import (
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
-// backupSpecs starts the text of every backup spec. `make e2e-backup` selects them by it.
+// backupSpecs starts the text of every backup spec.
 const backupSpecs = "Backups of worlds"
 
 var _ = Describe(backupSpecs+" on a claim", Label("backup"), orderBackups, func() {

@@ -30,7 +30,6 @@ func TestKindIsAddedAndRegistered(t *testing.T) {
 		"cat api/v1alpha1/trialpolicy_types.go":     "type TrialPolicy struct",
 		"cat api/v1alpha1/groupversion_info.go":     "&TrialPolicy{}, &TrialPolicyList{},",
 		"cat api/v1alpha1/zz_generated.deepcopy.go": "func (in *TrialPolicy) DeepCopyObject()",
-		"cat api/v1alpha1/applyconfiguration/*.go":  "TrialPolicyApplyConfiguration",
 		"cat controllers/setup.go":                  "s.addTrialPolicy(),",
 		"go list -deps .":                           "/controllers/trialpolicy\n",
 		"bin/kustomize build config/crd":            "name: trialpolicies.spawnery.cloud",

@@ -5,7 +5,6 @@ package crdify_test
 import (
 	"cmp"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -19,20 +18,20 @@ import (
 const root = "../.."
 
 // upgradeWithoutCheck lists the releases from which users must upgrade with the check turned off.
-// No schema can pass from them and still accept what 12d35fd accepts: OLM v1 allows no change of a
+// No schema can pass from them and still accept what 0.3.0 accepts: OLM v1 allows no change of a
 // pattern, and their pattern of a Network's permissions[].players rejects Floodgate's names.
-var upgradeWithoutCheck = []string{"0.1.0", "615ca04", "0.2.0"}
+var upgradeWithoutCheck = []string{"0.1.0", "0.2.0"}
 
 func TestOLMRefusesOnlyReviewedChanges(t *testing.T) {
-	baselines, err := os.ReadDir(filepath.Join(root, "hack/release/baselines"))
-	if err != nil || len(baselines) == 0 {
-		t.Fatalf("found no baseline: %v", err)
+	records, err := filepath.Glob(filepath.Join(root, "bundles/*.json"))
+	if err != nil || len(records) == 0 {
+		t.Fatalf("found no release: %v", err)
 	}
 	current := bundleCRDs(t, filepath.Join(root, "bundle"))
 	used := map[string]bool{}
-	for _, baseline := range baselines {
-		release, refused := baseline.Name(), 0
-		for name, before := range bundleCRDs(t, releasedBundle(t, release)) {
+	for _, record := range records {
+		release, refused := strings.TrimSuffix(filepath.Base(record), ".json"), 0
+		for name, before := range bundleCRDs(t, releasedBundle(release)) {
 			if current[name] == nil {
 				t.Errorf("from %s: the bundle no longer has the CRD %s", release, name)
 				continue
@@ -63,12 +62,12 @@ func TestOLMRefusesEveryWayToAllowFloodgateNames(t *testing.T) {
 		spec := network.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties["spec"]
 		return spec.Properties["permissions"].Items.Schema.Properties["players"].Items.Schema
 	}
-	wider := player(bundleCRDs(t, releasedBundle(t, "12d35fd"))[networks]).Pattern
+	wider := player(bundleCRDs(t, releasedBundle("0.3.0"))[networks]).Pattern
 	if !regexp.MustCompile(wider).MatchString(floodgateName) {
-		t.Fatalf("12d35fd rejects %s", floodgateName)
+		t.Fatalf("0.3.0 rejects %s", floodgateName)
 	}
 	for _, release := range upgradeWithoutCheck {
-		before := bundleCRDs(t, releasedBundle(t, release))[networks]
+		before := bundleCRDs(t, releasedBundle(release))[networks]
 		if regexp.MustCompile(player(before).Pattern).MatchString(floodgateName) {
 			t.Errorf("%s accepts %s", release, floodgateName)
 		}
@@ -133,28 +132,7 @@ func TestRemovedStoredVersionIsRefused(t *testing.T) {
 	}
 }
 
-// releasedBundle returns the folder of a release's bundle. An older baseline without a stored bundle is
-// named after a commit. The baseline's own CRDs lack the rules' messages, which OLM compares too.
-func releasedBundle(t *testing.T, release string) string {
-	t.Helper()
-	stored := filepath.Join(root, "bundles", release)
-	if _, err := os.Stat(stored); err == nil {
-		return stored
-	}
-	// A release commit has its own baseline, and only the next commit stores its bundle.
-	if version, err := os.ReadFile(filepath.Join(root, "VERSION")); err == nil && string(version) == release+"\n" {
-		return filepath.Join(root, "bundle")
-	}
-	folder := t.TempDir()
-	archive := filepath.Join(folder, "bundle.tar")
-	if out, err := exec.CommandContext(t.Context(), "git", "-C", root, "archive", "-o", archive, release, "bundle").CombinedOutput(); err != nil {
-		t.Fatalf("%s is neither in bundles/ nor a commit of this clone. Run make release-bundle or git fetch --unshallow.\n%s", release, out)
-	}
-	if out, err := exec.CommandContext(t.Context(), "tar", "-xf", archive, "-C", folder).CombinedOutput(); err != nil {
-		t.Fatalf("unpacking the bundle of %s: %v\n%s", release, err, out)
-	}
-	return filepath.Join(folder, "bundle")
-}
+func releasedBundle(release string) string { return filepath.Join(root, "bundles", release) }
 
 // bundleCRDs returns the CRDs of a bundle by name.
 func bundleCRDs(t *testing.T, bundle string) map[string]*crd {

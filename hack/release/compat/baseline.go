@@ -3,7 +3,6 @@
 package compat
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"maps"
@@ -16,10 +15,8 @@ import (
 	"github.com/spawnery/spawnery-operator/hack/release/store"
 )
 
-// Baselines is the folder that has one baseline for each release, relative to the project root. A
-// baseline is the stored Surface of a release. It is a folder, or an alias: a file that has the name
-// of an identical baseline.
-const Baselines = "hack/release/baselines"
+// Baseline is the folder with the stored Surface of the last release, relative to the project root.
+const Baseline = "hack/release/baseline"
 
 // The files of a baseline.
 const (
@@ -28,52 +25,8 @@ const (
 	sumsFile    = "sums.yaml"
 )
 
-// Store writes the surface to a folder as a baseline. If an identical baseline is next to that
-// folder, it writes an alias instead.
+// Store writes the surface to a folder as a baseline.
 func (s *Surface) Store(folder string) error {
-	if resolveAlias(folder) != folder {
-		if err := os.Remove(folder); err != nil {
-			return err
-		}
-	}
-	if err := s.write(folder); err != nil {
-		return err
-	}
-	twin, err := findTwin(folder)
-	if err != nil || twin == "" {
-		return err
-	}
-	if err := os.RemoveAll(folder); err != nil {
-		return err
-	}
-	return os.WriteFile(folder, []byte(twin+"\n"), 0o644)
-}
-
-// findTwin returns the name of another baseline that has the same checksums, or "".
-func findTwin(folder string) (string, error) {
-	own := filepath.Join(folder, sumsFile)
-	sums, err := os.ReadFile(own)
-	if err != nil {
-		return "", err
-	}
-	others, err := filepath.Glob(filepath.Join(filepath.Dir(folder), "*", sumsFile))
-	for _, other := range others {
-		if stored, err := os.ReadFile(other); err == nil && other != own && bytes.Equal(stored, sums) {
-			return filepath.Base(filepath.Dir(other)), nil
-		}
-	}
-	return "", err
-}
-
-// resolveAlias returns the folder that holds a baseline.
-func resolveAlias(baseline string) string {
-	if name, err := os.ReadFile(baseline); err == nil {
-		return filepath.Join(filepath.Dir(baseline), strings.TrimSpace(string(name)))
-	}
-	return baseline
-}
-
-func (s *Surface) write(folder string) error {
 	if err := os.MkdirAll(folder, 0o755); err != nil {
 		return err
 	}
@@ -94,8 +47,7 @@ func (s *Surface) write(folder string) error {
 // Load reads a baseline and rejects it if its checksums show that it was edited. Otherwise a
 // search-and-replace in the whole repository could also change the baseline and hide a breaking
 // change.
-func Load(baseline string) (*Surface, error) {
-	folder := resolveAlias(baseline)
+func Load(folder string) (*Surface, error) {
 	var stored map[string]string
 	if err := readYAML(filepath.Join(folder, sumsFile), &stored); err != nil {
 		return nil, err

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package compat finds breaking changes. It reads the public interfaces of a source tree (its
-// "surface"), stores them for each release (a "baseline"), and compares later trees with the
-// baselines.
+// "surface"), stores those of a release (the "baseline"), and compares later trees with it.
 package compat
 
 import (

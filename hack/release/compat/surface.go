@@ -16,7 +16,7 @@ import (
 // Surface describes the interfaces of a source tree that users can rely on.
 type Surface struct {
 	// Lines has one line for each item that must not change, in sorted order. The first word of a
-	// line is its kind: digest, flag, go, java, make, metric or route.
+	// line is its kind: digest, flag, java, make, metric or route.
 	Lines []string `json:"-"`
 	// CRDs are keyed by name and have no descriptions.
 	CRDs map[string]*apiextensionsv1.CustomResourceDefinition `json:"crds"`
@@ -25,7 +25,7 @@ type Surface struct {
 }
 
 // Read returns the surface of the tree at root. It needs Go, make and a JDK. It skips the parts
-// that the tree lacks, so that it can read old releases.
+// that the tree lacks.
 func Read(ctx context.Context, root string) (*Surface, error) {
 	t := tree{root: root, Surface: &Surface{}}
 	for _, part := range []struct {
@@ -33,7 +33,6 @@ func Read(ctx context.Context, root string) (*Surface, error) {
 		read func(context.Context) error
 	}{
 		{"CRDs", t.readCRDs},
-		{"Go API", t.readGo},
 		{"plugin API", t.readPluginAPI},
 		{"Java API", t.readJava},
 		{"flags", t.readFlags},

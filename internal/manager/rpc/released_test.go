@@ -264,7 +264,7 @@ func TestProxiesOfReleasedVersionsAcceptAdaptive(t *testing.T) {
 		proxy := f.dialAsRelease(release, channeltest.ProxySession, "spawnery-proxy/p")
 		proxy.send(`{"hello":{"version":"0.1.0"}}`)
 		strategy := `"strategy":"ROUTING_STRATEGY_ADAPTIVE"`
-		if slices.Contains([]string{"0.1.0", "615ca04", "0.2.0"}, path.Base(t.Name())) {
+		if slices.Contains([]string{"0.1.0", "0.2.0"}, path.Base(t.Name())) {
 			strategy = `"strategy":3`
 		}
 		proxy.expect("settings", `"network":"production"`, strategy)

@@ -9,7 +9,6 @@ import (
 	"embed"
 	"encoding/json"
 	"fmt"
-	"path"
 	"slices"
 	"strings"
 
@@ -22,16 +21,12 @@ import (
 	_ "google.golang.org/protobuf/types/known/timestamppb"
 )
 
-// stored holds one descriptor file per version, or an alias: a file that names an earlier version
-// with the same descriptor. These files must never be edited.
+// stored holds one descriptor file per version. These files must never be edited.
 //
-//go:embed *.json *.alias
+//go:embed *.json
 var stored embed.FS
 
-const (
-	suffix      = ".json"
-	aliasSuffix = ".alias"
-)
+const suffix = ".json"
 
 // Versions returns the stored versions in lexical order.
 func Versions() ([]string, error) {
@@ -41,7 +36,7 @@ func Versions() ([]string, error) {
 	}
 	versions := make([]string, 0, len(entries))
 	for _, entry := range entries {
-		versions = append(versions, strings.TrimSuffix(entry.Name(), path.Ext(entry.Name())))
+		versions = append(versions, strings.TrimSuffix(entry.Name(), suffix))
 	}
 	slices.Sort(versions)
 	return versions, nil
@@ -60,12 +55,8 @@ func Channel(version string) (protoreflect.FileDescriptor, error) {
 	return protodesc.NewFile(&file, protoregistry.GlobalFiles)
 }
 
-// FileName returns the name of a version's descriptor file in this directory. Versions with
-// the same descriptor share a file.
+// FileName returns the name of a version's descriptor file in this directory.
 func FileName(version string) string {
-	if earlier, err := stored.ReadFile(version + aliasSuffix); err == nil {
-		return strings.TrimSpace(string(earlier)) + suffix
-	}
 	return version + suffix
 }
 

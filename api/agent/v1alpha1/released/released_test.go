@@ -4,7 +4,6 @@ package released_test
 
 import (
 	"os"
-	"slices"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -57,13 +56,6 @@ func TestStoredDescriptorsRoundTrip(t *testing.T) {
 	}
 	if _, err := released.Channel("99.0.0"); err == nil {
 		t.Error("Channel() of an unreleased version succeeded, want an error")
-	}
-}
-
-func TestAliasHasTheFileOfItsRelease(t *testing.T) {
-	versions, err := released.Versions()
-	if file := released.FileName("6827a56"); err != nil || !slices.Contains(versions, "6827a56") || file != "0.3.0.json" {
-		t.Errorf("6827a56 has the file %s, want 0.3.0.json; Versions() = %v, %v", file, versions, err)
 	}
 }
 

@@ -1,2 +1,0 @@
-lines.txt: 739ec986ea3db8594ada4462e92111678e4a42c8debe36b74c6a2c3e08e56ca6
-schemas.yaml: 0a733bd00e11da9cc4833a2bcea1c48f6e251f87f54f9c2fa6f32b6bc8f7adac

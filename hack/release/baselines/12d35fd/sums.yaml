@@ -1,2 +1,0 @@
-lines.txt: 6b65ca6eba05bf4dc2b47d3d215d3473aa1aff1d95b0fa33278366a16ecb4ed6
-schemas.yaml: 83646f40eb16e0ec04d369d9e16cd55d24e8d45c17bf1f27ffdde9f1a96c3a3c
