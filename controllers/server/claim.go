@@ -3,6 +3,7 @@
 package server
 
 import (
+	"github.com/spawnery/spawnery-operator/internal/manager/status/catalogue"
 	"cmp"
 	"context"
 	"fmt"
@@ -55,7 +56,7 @@ func (r *Reconciler) observeClaim(ctx context.Context, server *v1alpha1.Server, 
 
 // observeNewMount checks the claim of a server whose pod is not created yet.
 func (r *Reconciler) observeNewMount(ctx context.Context, server *v1alpha1.Server, observed *observation) error {
-	wasBlocked := observe.ClaimUnavailable(server)
+	wasBlocked := observe.HoldOf(server).IsOnClaim()
 	reader := r.Live
 	if !wasBlocked && !observed.mount.Existing {
 		reader = r.Client
@@ -92,9 +93,7 @@ func (r *Reconciler) observeNewMount(ctx context.Context, server *v1alpha1.Serve
 // waitForClaim reports a problem with a claim. It polls, because the cache lacks unlabelled claims
 // and foreign pods.
 func waitForClaim(problem claims.Problem) result.Outcome {
-	switch problem.Reason {
-	case v1alpha1.ReasonClaimInUse, v1alpha1.ReasonClaimBeingBackedUp, v1alpha1.ReasonImageAwaitsBackup, v1alpha1.ReasonVersionHeld,
-		v1alpha1.ReasonNewerWorldExists:
+	if catalogue.WaitOf(problem.Reason).PollsFast {
 		return result.Wait(nameConflictPollInterval, problem.Reason, problem.Message)
 	}
 	return result.Wait(kube.RejectedRetryDelay, problem.Reason, problem.Message)

@@ -3,6 +3,7 @@
 package server
 
 import (
+	"github.com/spawnery/spawnery-operator/internal/manager/status/catalogue"
 	"context"
 	"fmt"
 	"time"
@@ -180,7 +181,7 @@ func (r *Reconciler) observePod(ctx context.Context, server *v1alpha1.Server, ob
 	}
 	observed.evicted = r.evictions.Check(evictionKey(server), observed.now)
 	created := server.Status.PodUID != ""
-	if !created && cached == nil && !observe.PodNameTaken(server) {
+	if !created && cached == nil && observe.HoldOf(server) != catalogue.ForName {
 		observed.podState = phase.PodNotCreated
 		return nil
 	}

@@ -3,6 +3,7 @@
 package servergroup
 
 import (
+	"github.com/spawnery/spawnery-operator/internal/manager/status/catalogue"
 	"context"
 
 	corev1 "k8s.io/api/core/v1"
@@ -30,19 +31,21 @@ func (r *Reconciler) observePods(ctx context.Context, group *v1alpha1.ServerGrou
 // podView returns the state of the Server's pod. The state shows whether the pod is in the cache,
 // or why it has not been created.
 func (o observation) podView(server *v1alpha1.Server) model.PodState {
-	switch uid := types.UID(server.Status.PodUID); {
-	case uid == "" && observe.PodNameTaken(server):
-		return model.PodNameInUse
-	case uid == "" && observe.AwaitsBackup(server):
-		return model.PodAwaitsBackup
-	case uid == "" && observe.ClaimUnavailable(server):
-		return model.PodClaimUnavailable
-	case uid == "":
-		return model.PodNone
-	case o.pods[uid] != nil:
+	if uid := types.UID(server.Status.PodUID); o.pods[uid] != nil {
 		return model.PodObserved
+	} else if uid != "" {
+		return model.PodNotObserved
 	}
-	return model.PodNotObserved
+	switch observe.HoldOf(server) {
+	case catalogue.ForName:
+		return model.PodNameInUse
+	case catalogue.ForClaim:
+		return model.PodClaimUnavailable
+	case catalogue.ForBackup:
+		return model.PodAwaitsBackup
+	case catalogue.NoHold:
+	}
+	return model.PodNone
 }
 
 // readinessOf returns whether the Server's pod is known to be unready.

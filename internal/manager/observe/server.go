@@ -3,6 +3,7 @@
 package observe
 
 import (
+	"github.com/spawnery/spawnery-operator/internal/manager/status/catalogue"
 	"cmp"
 	"slices"
 	"time"
@@ -170,7 +171,7 @@ func ServerOf(server *v1alpha1.Server, group Group, pod model.PodState, presence
 
 // ClaimStateOf reports whether the last reconcile of the Server found that its claim is being deleted.
 func ClaimStateOf(server *v1alpha1.Server) model.ClaimState {
-	if hasAcceptedReason(server, v1alpha1.ReasonClaimTerminating) {
+	if acceptedReason(server) == v1alpha1.ReasonClaimTerminating {
 		return model.ClaimTerminating
 	}
 	return model.ClaimRetained
@@ -192,36 +193,19 @@ func changedConfigMaps(server *v1alpha1.Server) *metav1.Condition {
 	return condition
 }
 
-// PodNameTaken reports whether the last reconcile of the Server found another pod with its name.
-func PodNameTaken(server *v1alpha1.Server) bool {
-	return hasAcceptedReason(server, v1alpha1.ReasonPodNameConflict, v1alpha1.ReasonPodNameTerminating)
-}
-
-// ClaimUnavailable reports whether the last reconcile of the Server found that its claim cannot be
-// mounted.
-func ClaimUnavailable(server *v1alpha1.Server) bool {
-	return hasAcceptedReason(server, v1alpha1.ReasonClaimNotOurs, v1alpha1.ReasonClaimTerminating,
-		v1alpha1.ReasonClaimNotFound, v1alpha1.ReasonClaimNotRetained, v1alpha1.ReasonClaimNotUsable, v1alpha1.ReasonClaimInUse,
-		v1alpha1.ReasonClaimBeingBackedUp, v1alpha1.ReasonClaimNotRestored, v1alpha1.ReasonVersionHeld, v1alpha1.ReasonAuthenticationUnsupported,
-		v1alpha1.ReasonNewerWorldExists)
-}
+// HoldOf returns what the last reconcile of the Server has found in the way of its pod.
+func HoldOf(server *v1alpha1.Server) catalogue.Hold { return catalogue.WaitOf(acceptedReason(server)).Hold }
 
 // StartIsHeld reports whether the Server's pod does not start its game, because that could damage its world.
 func StartIsHeld(server *v1alpha1.Server) bool {
-	return server.Status.PodUID != "" && server.DeletionTimestamp == nil &&
-		hasAcceptedReason(server, v1alpha1.ReasonVersionHeld, v1alpha1.ReasonDiskFull, v1alpha1.ReasonAuthenticationHeld)
+	return server.Status.PodUID != "" && server.DeletionTimestamp == nil && catalogue.WaitOf(acceptedReason(server)).HoldsStart
 }
 
-// AwaitsBackup reports whether the last reconcile of the Server found that its pod must wait for a
-// backup of its world.
-func AwaitsBackup(server *v1alpha1.Server) bool {
-	return hasAcceptedReason(server, v1alpha1.ReasonImageAwaitsBackup, v1alpha1.ReasonClaimBeingBackedUp)
-}
-
-// hasAcceptedReason reports whether the Accepted condition has one of the given reasons.
-func hasAcceptedReason(server *v1alpha1.Server, reasons ...string) bool {
-	accepted := apimeta.FindStatusCondition(server.Status.Conditions, v1alpha1.ConditionAccepted)
-	return accepted != nil && slices.Contains(reasons, accepted.Reason)
+func acceptedReason(server *v1alpha1.Server) string {
+	if accepted := apimeta.FindStatusCondition(server.Status.Conditions, v1alpha1.ConditionAccepted); accepted != nil {
+		return accepted.Reason
+	}
+	return ""
 }
 
 // hasReadyReason reports whether the Ready condition has one of the given reasons.
