@@ -3,8 +3,9 @@
 package gameconfig
 
 import (
+	"golang.org/x/text/transform"
+	"golang.org/x/text/encoding/unicode"
 	"bytes"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"strconv"
@@ -20,20 +21,9 @@ var errRoundTrip = errors.New("the file was not written, because some values wou
 // withoutBOM removes a byte-order mark and converts UTF-16 to UTF-8. Editors on Windows write such
 // files, and several of the game's parsers cannot read them.
 func withoutBOM(content []byte) []byte {
-	var order binary.ByteOrder
-	switch {
-	case len(content)%2 == 0 && bytes.HasPrefix(content, []byte{0xFF, 0xFE}):
-		order = binary.LittleEndian
-	case len(content)%2 == 0 && bytes.HasPrefix(content, []byte{0xFE, 0xFF}):
-		order = binary.BigEndian
-	default:
-		return bytes.TrimPrefix(content, []byte("\uFEFF"))
-	}
-	units := make([]uint16, 0, len(content)/2)
-	for at := 2; at < len(content); at += 2 {
-		units = append(units, order.Uint16(content[at:]))
-	}
-	return []byte(string(utf16.Decode(units)))
+	// These transformers replace what they cannot decode, and do not fail.
+	content, _, _ = transform.Bytes(unicode.BOMOverride(transform.Nop), content)
+	return content
 }
 
 // checkUTF8 returns an error that names the first line that is not UTF-8. Other encodings cannot be

@@ -9,6 +9,7 @@
 package configmaps
 
 import (
+	"github.com/google/renameio/v2"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
@@ -175,10 +176,7 @@ func (t *Tracker) save() error {
 	file := filepath.Join(t.cfg.RunDir, stateFile)
 	state, err := json.Marshal(t.byName)
 	if err == nil {
-		err = os.WriteFile(file+".new", state, 0o640)
-	}
-	if err == nil {
-		err = os.Rename(file+".new", file)
+		err = renameio.WriteFile(file, state, 0o640)
 	}
 	if err != nil {
 		return fmt.Errorf("saving the record of the pod's ConfigMaps: %w", err)

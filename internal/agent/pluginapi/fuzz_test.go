@@ -4,7 +4,9 @@ package pluginapi
 
 import (
 	"encoding/json"
+	"strconv"
 	"testing"
+	"time"
 )
 
 // FuzzDecode decodes arbitrary input as each type of request body.
@@ -33,8 +35,9 @@ func FuzzParseTime(f *testing.F) {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		if d, err := parseDuration(text); err == nil && len(text) > 0 && text[0] != '-' && d < 0 {
-			t.Fatalf("parseDuration(%q) = %s, want no overflow", text, d)
+		var d Duration
+		if err := d.UnmarshalJSON(strconv.AppendQuote(nil, text)); err == nil && time.Duration(d) < time.Second {
+			t.Fatalf("%q is read as %s, want at least a second", text, time.Duration(d))
 		}
 	})
 }

@@ -3,14 +3,13 @@
 package pluginapi
 
 import (
+	str2duration "github.com/xhit/go-str2duration/v2"
 	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
 	"regexp"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -86,7 +85,7 @@ func (d *Duration) UnmarshalJSON(content []byte) error {
 	if err := json.Unmarshal(content, &text); err != nil {
 		return errors.New(`"for" must be a string such as "90m", "2h" or "3d"`)
 	}
-	parsed, err := parseDuration(text)
+	parsed, err := str2duration.ParseDuration(text)
 	switch {
 	case err != nil:
 		return fmt.Errorf(`"for" is %q but must be a duration such as 90m, 2h or 3d`, text)
@@ -95,16 +94,6 @@ func (d *Duration) UnmarshalJSON(content []byte) error {
 	}
 	*d = Duration(parsed)
 	return nil
-}
-
-func parseDuration(text string) (time.Duration, error) {
-	if days, found := strings.CutSuffix(text, "d"); found {
-		const bits = 16 // Up to 65535 days fit into a time.Duration.
-		if n, err := strconv.ParseUint(days, 10, bits); err == nil {
-			return time.Duration(n) * 24 * time.Hour, nil
-		}
-	}
-	return time.ParseDuration(text)
 }
 
 func toBoost(boost *agentv1alpha1.OwnBoost) Boost {

@@ -3,6 +3,7 @@
 package pluginapi
 
 import (
+	"github.com/google/renameio/v2"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -47,13 +48,8 @@ func LoadState(dir string) (SavedState, error) {
 // SaveState saves the state to dir atomically.
 func SaveState(dir string, state SavedState) error {
 	content, err := json.Marshal(state)
-	if err != nil {
-		return fmt.Errorf("saving the plugin overrides: %w", err)
-	}
-	target := filepath.Join(dir, stateFile)
-	err = os.WriteFile(target+".new", content, 0o600)
 	if err == nil {
-		err = os.Rename(target+".new", target)
+		err = renameio.WriteFile(filepath.Join(dir, stateFile), content, 0o600)
 	}
 	if err != nil {
 		return fmt.Errorf("saving the plugin overrides: %w", err)

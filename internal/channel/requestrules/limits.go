@@ -6,10 +6,9 @@
 package requestrules
 
 import (
+	str2duration "github.com/xhit/go-str2duration/v2"
 	"cmp"
 	"fmt"
-	"strconv"
-	"strings"
 	"time"
 )
 
@@ -29,13 +28,9 @@ const (
 	MinReadyBeforeRetire = time.Minute
 )
 
-// ParseDuration parses a Go duration of at least one second, or whole days such as 2d.
+// ParseDuration parses a Go duration of at least one second, which may also have days and weeks.
 func ParseDuration(text string) (time.Duration, bool) {
-	if days, found := strings.CutSuffix(text, "d"); found {
-		n, err := strconv.ParseUint(days, 10, 16)
-		return time.Duration(n) * 24 * time.Hour, err == nil && n > 0
-	}
-	length, err := time.ParseDuration(text)
+	length, err := str2duration.ParseDuration(text)
 	return length, err == nil && length >= time.Second
 }
 

@@ -3,6 +3,7 @@
 package backup
 
 import (
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 	"archive/tar"
 	"context"
 	"errors"
@@ -112,7 +113,7 @@ type putBack struct {
 func (p putBack) commands(paths []string) []string {
 	var puts []string
 	for _, name := range paths {
-		puts = append(puts, fmt.Sprintf("files put %s %s %s", p.name, quote(filepath.Join(p.from, name)), quote(name)))
+		puts = append(puts, fmt.Sprintf("files put %s %s %s", p.name, terminal.Shell(filepath.Join(p.from, name)), terminal.Shell(name)))
 	}
 	switch {
 	case len(puts) == 1:

@@ -3,9 +3,9 @@
 package backup
 
 import (
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -111,14 +111,5 @@ func (w *wayBack) patchEnv() []operation {
 // quoteJSON returns a value that holds only strings and numbers as one word for a shell.
 func quoteJSON(value any) string {
 	encoded, _ := json.Marshal(value)
-	return quote(string(encoded))
-}
-
-var plainWord = regexp.MustCompile(`^[\w./-]+$`)
-
-func quote(word string) string {
-	if plainWord.MatchString(word) {
-		return word
-	}
-	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+	return terminal.Shell(string(encoded))
 }

@@ -3,6 +3,8 @@
 package console
 
 import (
+	"golang.org/x/text/transform"
+	"golang.org/x/text/encoding/unicode"
 	"bufio"
 	"context"
 	"fmt"
@@ -89,7 +91,7 @@ func (c *console) runOnTerminal(ctx context.Context, in, out *os.File, source lo
 func (c *console) runScript(ctx context.Context, in io.Reader, out io.Writer) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	scanner := bufio.NewScanner(in)
+	scanner := bufio.NewScanner(transform.NewReader(in, unicode.BOMOverride(transform.Nop)))
 	lines := readLines(ctx, func() (string, bool) {
 		more := scanner.Scan()
 		return scanner.Text(), more
@@ -103,10 +105,6 @@ func (c *console) runScript(ctx context.Context, in io.Reader, out io.Writer) er
 			return fmt.Errorf("reading line %d: %w", number, scanner.Err())
 		case !more:
 			return nil
-		}
-		if number == 1 {
-			// Editors on Windows may start a file with a byte order mark.
-			text = strings.TrimPrefix(text, "\uFEFF")
 		}
 		answer, err := c.runLine(ctx, text)
 		if err == nil {

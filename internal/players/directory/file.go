@@ -3,6 +3,7 @@
 package directory
 
 import (
+	"github.com/google/renameio/v2/maybe"
 	"bytes"
 	"context"
 	"errors"
@@ -104,18 +105,10 @@ func save(dir string, v *View) error {
 			return fmt.Errorf("writing the directory: %w", err)
 		}
 	}
-	if err := replaceFile(filepath.Join(dir, fileName), content.Bytes()); err != nil {
+	if err := maybe.WriteFile(filepath.Join(dir, fileName), content.Bytes(), 0o600); err != nil {
 		return fmt.Errorf("writing the directory: %w", err)
 	}
 	return nil
-}
-
-// replaceFile writes a new file and renames it, so that a crash leaves the old file intact.
-func replaceFile(path string, content []byte) error {
-	if err := os.WriteFile(path+".next", content, 0o600); err != nil {
-		return err
-	}
-	return os.Rename(path+".next", path)
 }
 
 func decode(content []byte) ([]*agentv1alpha1.ProxyOrder, error) {

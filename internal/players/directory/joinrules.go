@@ -3,6 +3,7 @@
 package directory
 
 import (
+	"github.com/google/renameio/v2/maybe"
 	"context"
 	"errors"
 	"fmt"
@@ -66,7 +67,7 @@ func (s *Store) loadRules(dir string) error {
 func saveRules(dir string, rules *joinrules.Set) error {
 	content, err := proto.Marshal(rules.Source())
 	if err == nil {
-		err = replaceFile(filepath.Join(dir, rulesFileName), content)
+		err = maybe.WriteFile(filepath.Join(dir, rulesFileName), content, 0o600)
 	}
 	if err != nil {
 		return fmt.Errorf("writing the rules: %w", err)

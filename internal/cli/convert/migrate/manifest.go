@@ -3,10 +3,10 @@
 package migrate
 
 import (
+	"github.com/google/renameio/v2/maybe"
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -109,11 +109,7 @@ func (m *move) pinJava(ctx context.Context, w *world) error {
 }
 
 func (m *move) saveManifest(context.Context) error {
-	part := m.manifest + ".part"
-	if err := os.WriteFile(part, []byte(strings.Join(m.documents, separator)), 0o666); err != nil {
-		return err
-	}
-	return os.Rename(part, m.manifest)
+	return maybe.WriteFile(m.manifest, []byte(strings.Join(m.documents, separator)), 0o666)
 }
 
 // checkManifest asks the API server, unless the namespace is still to be created.

@@ -145,17 +145,13 @@ func readText(from io.Reader, name string) ([]byte, error) {
 	if len(content) > maxBytes {
 		return nil, fmt.Errorf("%s is larger than %d MiB; pass only the file or the objects of the servers", name, maxBytes>>20)
 	}
-	if bytes.HasPrefix(content, []byte{0xFF, 0xFE}) || bytes.HasPrefix(content, []byte{0xFE, 0xFF}) {
-		if content, _, err = transform.Bytes(unicode.BOMOverride(transform.Nop), content); err != nil {
-			return nil, fmt.Errorf("reading %s as UTF-16: %w", name, err)
-		}
-	}
-	if !utf8.Valid(content) || bytes.IndexByte(content, 0) >= 0 {
+	content, _, err = transform.Bytes(unicode.BOMOverride(transform.Nop), content)
+	if err != nil || !utf8.Valid(content) || bytes.IndexByte(content, 0) >= 0 {
 		return nil, fmt.Errorf("%s is not UTF-8 text; save it as UTF-8", name)
 	}
 	// Each of several joined files may begin with a byte order mark.
 	text := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(content))
-	return []byte(strings.ReplaceAll(strings.TrimPrefix(text, "\uFEFF"), "\n\uFEFF", "\n")), nil
+	return []byte(strings.ReplaceAll(text, "\n\uFEFF", "\n")), nil
 }
 
 func split(content []byte) ([]document, error) {

@@ -3,6 +3,7 @@
 package keyring
 
 import (
+	"github.com/google/renameio/v2"
 	"bytes"
 	"encoding/json"
 	"errors"
@@ -77,8 +78,5 @@ func saveSecrets(stateDir string, secrets [][]byte) error {
 	if err := os.MkdirAll(filepath.Dir(file), 0o700); err != nil {
 		return err
 	}
-	if err := os.WriteFile(file+".new", content, 0o600); err != nil {
-		return err
-	}
-	return os.Rename(file+".new", file)
+	return renameio.WriteFile(file, content, 0o600)
 }
