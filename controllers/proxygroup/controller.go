@@ -118,10 +118,6 @@ func (h *podTracker) update(group types.NamespacedName, current map[types.UID]bo
 // status. The status is written even if an action fails.
 func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ProxyGroup) (ctrl.Result, error) {
 	if group.DeletionTimestamp != nil {
-		r.writes.Forget(group.UID)
-		r.budgets.Forget(group.UID)
-		r.failing.Forget(group.UID)
-		r.sizes.Delete(group.UID)
 		return ctrl.Result{}, nil
 	}
 	adoption := r.adopt(ctx, group)
@@ -148,4 +144,13 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ProxyGroup) 
 	blocked, _ := findStartProblems(observed)
 	recheck := model.Earliest(decided.recheck, observed.pending.ExpiresAt, blocked.Recheck, decideLockout(group, observed).Recheck)
 	return outcome.Result(result.Soonest(due, result.Until(recheck, observed.now))), nil
+}
+
+// forget drops what the controller remembers about a deleted group.
+func (r *Reconciler) forget(group *v1alpha1.ProxyGroup) {
+	r.writes.Forget(group.UID)
+	r.budgets.Forget(group.UID)
+	r.failing.Forget(group.UID)
+	r.pacer.Forget(group.UID)
+	r.sizes.Delete(group.UID)
 }

@@ -34,6 +34,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 	err := ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.ProxyGroup{}, builder.WithPredicates(kube.SpecChanged())).
 		Watches(&v1alpha1.ProxyGroup{}, kube.RecheckStatus()).
+		Watches(&v1alpha1.ProxyGroup{}, kube.OnDelete(r.forget)).
 		Owns(&corev1.Pod{}).
 		Owns(&corev1.Service{}).
 		Owns(&policyv1.PodDisruptionBudget{}, builder.WithPredicates(kube.ChildChanged())).

@@ -150,10 +150,6 @@ func (r *Reconciler) Reconcile(ctx context.Context, server *v1alpha1.Server) (ct
 	rs := &reconcileState{server: server, observed: observed, lifecycle: lifecycle, decision: decision}
 	outcome := result.Join(result.Run(ctx, rs, r.steps()), adoption)
 	if rs.released {
-		r.writes.forget(server.UID)
-		r.failing.Forget(server.UID)
-		r.recordedCrashes.Delete(server.UID)
-		r.trials.Delete(server.UID)
 		r.finalPods.Delete(rs.podUID)
 		return outcome.Result(0), outcome.Err
 	}
@@ -195,4 +191,15 @@ type reconcileState struct {
 // recheckIn schedules another reconcile within the given time.
 func (rs *reconcileState) recheckIn(wait time.Duration) {
 	rs.recheck = result.Soonest(rs.recheck, wait)
+}
+
+// forget drops what the controller remembers about a deleted Server.
+func (r *Reconciler) forget(server *v1alpha1.Server) {
+	r.writes.forget(server.UID)
+	r.failing.Forget(server.UID)
+	r.versions.Forget(server.UID)
+	r.recordedCrashes.Delete(server.UID)
+	r.trials.Delete(server.UID)
+	r.finalPods.Delete(types.UID(server.Status.PodUID))
+	r.countTurns.Delete(client.ObjectKeyFromObject(server))
 }

@@ -45,6 +45,7 @@ func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager, wak
 	}
 	err := ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.Server{}).
+		Watches(&v1alpha1.Server{}, kube.OnDelete(r.forget)).
 		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(r.noteFinalOutput)).
 		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(serverForFilesPod)).
 		Watches(&corev1.Pod{}, r.proxies.watch()).

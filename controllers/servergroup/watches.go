@@ -11,7 +11,6 @@ import (
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
-	"k8s.io/client-go/util/workqueue"
 	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
@@ -52,7 +51,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes, seats source.Sour
 	ofRestore := kube.EnqueueNamed(func(restore *v1alpha1.Restore) string { return restore.Spec.GroupRef.Name })
 	err := ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.ServerGroup{}, builder.WithPredicates(kube.SpecChanged())).
-		Watches(&v1alpha1.ServerGroup{}, r.forgetOnDelete()).
+		Watches(&v1alpha1.ServerGroup{}, kube.OnDelete(r.forget)).
 		Watches(&v1alpha1.ServerGroup{}, kube.RecheckStatus(), builder.WithPredicates(withoutResync())).
 		Owns(&v1alpha1.Server{}, builder.WithPredicates(moreThanPlayersChanged())).
 		Owns(&policyv1.PodDisruptionBudget{}, builder.WithPredicates(kube.ChildChanged())).
@@ -102,13 +101,6 @@ func groupOfFilesPod(pod *corev1.Pod) string {
 		return ""
 	}
 	return pod.Labels[v1alpha1.LabelWorldOf]
-}
-
-// forgetOnDelete is needed because a group without a finalizer is not reconciled after its deletion.
-func (r *Reconciler) forgetOnDelete() handler.EventHandler {
-	return handler.Funcs{DeleteFunc: func(_ context.Context, e event.DeleteEvent, _ workqueue.TypedRateLimitingInterface[reconcile.Request]) {
-		r.forget(e.Object)
-	}}
 }
 
 // moreThanPlayersChanged rejects the updates of a Server that change only status.players. That count

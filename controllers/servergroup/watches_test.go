@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 )
 
 func TestOnlyAServersPlayerCountDoesNotWakeItsGroup(t *testing.T) {
@@ -42,7 +43,7 @@ func TestADeletedGroupIsForgotten(t *testing.T) {
 	r.versions.RecordWrite(group, "1")
 	r.resyncs.startIfDue(client.ObjectKeyFromObject(group), now)
 
-	r.forgetOnDelete().Delete(t.Context(), event.DeleteEvent{Object: group}, nil)
+	kube.OnDelete(r.forget).Delete(t.Context(), event.DeleteEvent{Object: group}, nil)
 
 	group.ResourceVersion = "1"
 	if _, resynced := r.resyncs.last.Get(client.ObjectKeyFromObject(group)); resynced || r.versions.Outdated(group) {
