@@ -10,10 +10,10 @@ import (
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/base/shorten"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/lockout"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
-	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 // reportLogins sets the Joinable condition if players get no server, or if a proxy that takes new players

@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/base/shorten"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
-	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 // maxListedProxies is the number of proxies that status.scaling.message names.

@@ -3,7 +3,6 @@
 package server
 
 import (
-	"github.com/spawnery/spawnery-operator/internal/manager/status/catalogue"
 	"cmp"
 	"context"
 	"fmt"
@@ -20,6 +19,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/status/catalogue"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 

@@ -8,9 +8,9 @@ import (
 	"github.com/dustin/go-humanize/english"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/base/shorten"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
-	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 // maxListedConfigMaps is the number of ConfigMaps that a message names.

@@ -8,7 +8,7 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/worldmark"
+	"github.com/spawnery/spawnery-operator/internal/world/worldmark"
 )
 
 // diskStep is the change of a disk's use, in percent, that is worth a status write.

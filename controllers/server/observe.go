@@ -3,7 +3,6 @@
 package server
 
 import (
-	"github.com/spawnery/spawnery-operator/internal/manager/status/catalogue"
 	"context"
 	"fmt"
 	"time"
@@ -26,6 +25,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/manager/status/catalogue"
 	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/objects/starthold"

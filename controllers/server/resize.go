@@ -14,10 +14,10 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/base/shorten"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/rejection"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
-	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 const (

@@ -21,6 +21,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/controllers/servergroup/boosting"
 	"github.com/spawnery/spawnery-operator/controllers/servergroup/exposure"
+	"github.com/spawnery/spawnery-operator/internal/base/waiting"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/expectations"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/pdb"
@@ -37,7 +38,6 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/stopcheck"
 	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
-	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 const (

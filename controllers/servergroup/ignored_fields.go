@@ -11,8 +11,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/base/shorten"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
-	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 // reportIgnoredFields sets the condition FieldsIgnored if a field has no effect. The API server cannot

@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/base/shorten"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan"
@@ -21,7 +22,6 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
-	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 // maxListedServers is the maximum number of servers that a message lists by name.

@@ -3,7 +3,6 @@
 package servergroup
 
 import (
-	"github.com/spawnery/spawnery-operator/internal/manager/status/catalogue"
 	"context"
 
 	corev1 "k8s.io/api/core/v1"
@@ -12,6 +11,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/status/catalogue"
 	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 

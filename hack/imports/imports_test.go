@@ -33,6 +33,8 @@ var violations = []struct{ rule, folder, imports string }{
 	{"api-is-light", "api/v1alpha1", module + "/internal/channel"},
 	{"shared-code-imports-no-program", "internal/objects/naming", module + "/internal/manager/sessions"},
 	{"shared-code-imports-no-program", "internal/players/directory", module + "/internal/proxy/fleet"},
+	{"minecraft-imports-no-files", "internal/minecraft/rcon", module + "/internal/gameconfig"},
+	{"gameconfig-imports-no-world", "internal/gameconfig", module + "/internal/world/datadir"},
 	{"manager-imports-no-other-program", "internal/manager/fallback", module + "/internal/proxy/fleet"},
 	{"proxy-imports-no-other-program", "internal/proxy", module + "/internal/manager/sessions"},
 	{"agent-imports-no-other-program", "internal/agent", module + "/internal/manager/sessions"},

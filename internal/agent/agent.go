@@ -27,14 +27,14 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/agent/players"
 	"github.com/spawnery/spawnery-operator/internal/agent/pluginapi"
 	"github.com/spawnery/spawnery-operator/internal/agent/upgrademark"
+	"github.com/spawnery/spawnery-operator/internal/base/panics"
+	"github.com/spawnery/spawnery-operator/internal/base/volume"
+	"github.com/spawnery/spawnery-operator/internal/base/waiting"
 	"github.com/spawnery/spawnery-operator/internal/channel"
 	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/channel/secretdigest"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/panics"
-	"github.com/spawnery/spawnery-operator/internal/volume"
-	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 // capabilities are the optional features that the agent announces to the manager.

@@ -18,9 +18,9 @@ import (
 	"github.com/magiconair/properties"
 
 	"github.com/spawnery/spawnery-operator/internal/itzg"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/rcon"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"os"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/worldmark"
+	"github.com/spawnery/spawnery-operator/internal/world/worldmark"
 )
 
 // growthStep is the share by which the terrain must grow to be worth a report: 1/32.

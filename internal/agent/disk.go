@@ -10,10 +10,10 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/agent/worldcopy"
+	"github.com/spawnery/spawnery-operator/internal/base/volume"
+	"github.com/spawnery/spawnery-operator/internal/base/waiting"
 	"github.com/spawnery/spawnery-operator/internal/files"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
-	"github.com/spawnery/spawnery-operator/internal/volume"
-	"github.com/spawnery/spawnery-operator/internal/waiting"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 const (

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/spawnery/spawnery-operator/internal/base/volume"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/testing/filetree"
-	"github.com/spawnery/spawnery-operator/internal/volume"
 )
 
 const diskBytes = 100 << 20

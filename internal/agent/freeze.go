@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/spawnery/spawnery-operator/internal/agent/players"
-	"github.com/spawnery/spawnery-operator/internal/waiting"
+	"github.com/spawnery/spawnery-operator/internal/base/waiting"
 )
 
 // consoleCheckInterval limits one command to a silent game, and is the pause before the next.

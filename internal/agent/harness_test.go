@@ -18,14 +18,14 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/spawnery/spawnery-operator/internal/agent"
+	"github.com/spawnery/spawnery-operator/internal/base/panics"
+	"github.com/spawnery/spawnery-operator/internal/base/volume"
 	"github.com/spawnery/spawnery-operator/internal/channel"
 	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
-	"github.com/spawnery/spawnery-operator/internal/panics"
 	"github.com/spawnery/spawnery-operator/internal/testing/loopback"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 	"github.com/spawnery/spawnery-operator/internal/testing/poll"
-	"github.com/spawnery/spawnery-operator/internal/volume"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/spawnery/spawnery-operator/internal/agent/configmaps"
-	"github.com/spawnery/spawnery-operator/internal/waiting"
+	"github.com/spawnery/spawnery-operator/internal/base/waiting"
 )
 
 // configMapPollInterval is the time between two checks of the mounted ConfigMaps.

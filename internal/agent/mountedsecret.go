@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/spawnery/spawnery-operator/internal/agent/secret"
+	"github.com/spawnery/spawnery-operator/internal/base/waiting"
 	"github.com/spawnery/spawnery-operator/internal/channel/secretdigest"
-	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 // secretPollInterval is the time between two reads of the mounted forwarding secret.

@@ -11,10 +11,10 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/agent/autosave"
 	"github.com/spawnery/spawnery-operator/internal/agent/players"
+	"github.com/spawnery/spawnery-operator/internal/base/volume"
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/management"
-	"github.com/spawnery/spawnery-operator/internal/volume"
 )
 
 const saveCommand = "save-all flush"

@@ -15,7 +15,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/channel/countdown"
 	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/worldmark"
+	"github.com/spawnery/spawnery-operator/internal/world/worldmark"
 )
 
 // state is the data from which readiness, seat limits and reports are derived.

@@ -12,7 +12,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/agent/players"
 	"github.com/spawnery/spawnery-operator/internal/agent/upgrademark"
 	"github.com/spawnery/spawnery-operator/internal/agent/vitals"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 // The pause between two scans of the world is scanPauseFactor times as long as a scan, within these bounds.

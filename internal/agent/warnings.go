@@ -10,8 +10,8 @@ import (
 	"github.com/go-logr/logr"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/base/waiting"
 	"github.com/spawnery/spawnery-operator/internal/channel/countdown"
-	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 // warningTimeout limits the delivery of one warning.

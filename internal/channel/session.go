@@ -16,8 +16,8 @@ import (
 	"k8s.io/utils/clock"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/base/waiting"
 	"github.com/spawnery/spawnery-operator/internal/channel/roster"
-	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 // session is one stream on its own connection.

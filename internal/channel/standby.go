@@ -12,7 +12,7 @@ import (
 	"google.golang.org/grpc"
 	"k8s.io/utils/clock"
 
-	"github.com/spawnery/spawnery-operator/internal/waiting"
+	"github.com/spawnery/spawnery-operator/internal/base/waiting"
 )
 
 // redialWhileRefused keeps dialing a manager that refuses connections, because it may become the

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 // ErrCut is the error for a tar stream that lacks its end.

@@ -3,8 +3,6 @@
 package gameconfig
 
 import (
-	"golang.org/x/text/transform"
-	"golang.org/x/text/encoding/unicode"
 	"bytes"
 	"errors"
 	"fmt"
@@ -12,6 +10,9 @@ import (
 	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
 // errRoundTrip is returned when the merged file does not parse to the intended values.

@@ -32,8 +32,8 @@ import (
 	"k8s.io/utils/clock"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/base/panics"
 	"github.com/spawnery/spawnery-operator/internal/channel"
-	"github.com/spawnery/spawnery-operator/internal/panics"
 	"github.com/spawnery/spawnery-operator/internal/players/directory"
 	"github.com/spawnery/spawnery-operator/internal/players/permissions"
 	"github.com/spawnery/spawnery-operator/internal/proxy/configmaps"

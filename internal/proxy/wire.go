@@ -14,9 +14,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"k8s.io/utils/clock"
 
+	"github.com/spawnery/spawnery-operator/internal/base/panics"
 	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/panics"
 	"github.com/spawnery/spawnery-operator/internal/players/directory"
 	"github.com/spawnery/spawnery-operator/internal/players/permissions"
 	"github.com/spawnery/spawnery-operator/internal/proxy/commands"

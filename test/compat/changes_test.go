@@ -23,11 +23,11 @@ type change struct {
 }
 
 var breaking = map[string]change{
-	"a removed CRD":          {"config/crd/bases/others.yaml", "others", "more", "others.example.com: the CRD was removed"},
-	"a removed CRD field":    {crdFile, "color: {type: string}", "", "the field color was removed"},
-	"a removed enum value":   {crdFile, "Fast, Slow", "Fast", `.mode: the value "Slow" was removed`},
-	"a lower maximum":        {crdFile, "maximum: 9", "maximum: 8", ".size: maximum changed from 9 to 8"},
-	"a stricter rule":        {crdFile, "size > 0", "size > 1", `the rule "self.size > 1" is new`},
+	"a removed CRD":        {"config/crd/bases/others.yaml", "others", "more", "others.example.com: the CRD was removed"},
+	"a removed CRD field":  {crdFile, "color: {type: string}", "", "the field color was removed"},
+	"a removed enum value": {crdFile, "Fast, Slow", "Fast", `.mode: the value "Slow" was removed`},
+	"a lower maximum":      {crdFile, "maximum: 9", "maximum: 8", ".size: maximum changed from 9 to 8"},
+	"a stricter rule":      {crdFile, "size > 0", "size > 1", `the rule "self.size > 1" is new`},
 
 	"another plugin port":        {openAPIFile, "9358", "9359", "route server http://127.0.0.1:9358"},
 	"a removed route":            {openAPIFile, "/v1/retire: {post: {}}", "", "route POST /v1/retire"},

@@ -20,8 +20,8 @@ import (
 	"k8s.io/utils/clock"
 	"k8s.io/utils/ptr"
 
+	"github.com/spawnery/spawnery-operator/internal/base/waiting"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
-	"github.com/spawnery/spawnery-operator/internal/waiting"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 

@@ -6,9 +6,9 @@ import (
 	"fmt"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/base/shorten"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/status/causes"
-	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 // ClaimState returns the state of a world's next claim.

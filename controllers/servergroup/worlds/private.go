@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/base/shorten"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
-	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=worldassignments,verbs=get;list;watch

@@ -9,11 +9,11 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/base/shorten"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
-	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 // mayRestartOnSchedule reports whether the schedule could delete a server in this reconcile. It

@@ -9,7 +9,6 @@
 package configmaps
 
 import (
-	"github.com/google/renameio/v2"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
@@ -18,6 +17,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+
+	"github.com/google/renameio/v2"
 
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 )

@@ -14,10 +14,10 @@ import (
 
 	"github.com/go-logr/logr"
 
+	"github.com/spawnery/spawnery-operator/internal/base/panics"
+	"github.com/spawnery/spawnery-operator/internal/base/waiting"
 	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/panics"
-	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 const (

@@ -13,9 +13,9 @@ import (
 	"github.com/dustin/go-humanize"
 
 	"github.com/spawnery/spawnery-operator/internal/agent/mountpoints"
+	"github.com/spawnery/spawnery-operator/internal/base/volume"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
-	"github.com/spawnery/spawnery-operator/internal/volume"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 const (

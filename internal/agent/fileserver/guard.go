@@ -8,9 +8,9 @@ import (
 	"path"
 	"slices"
 
+	"github.com/spawnery/spawnery-operator/internal/base/volume"
 	"github.com/spawnery/spawnery-operator/internal/files"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
-	"github.com/spawnery/spawnery-operator/internal/volume"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 // newGuard returns the rule for every change, whether it comes from a command or through SFTP.

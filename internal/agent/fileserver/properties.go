@@ -14,7 +14,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 // isProperties reports whether a path leads to the server.properties of a game that has a pod.

@@ -12,7 +12,7 @@ import (
 	"slices"
 
 	"github.com/spawnery/spawnery-operator/internal/files"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 // checkSources serves a plugin of 0.5.0, which sends no list.

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/spawnery/spawnery-operator/internal/files"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 	"github.com/spawnery/spawnery-operator/internal/testing/filetree"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 func TestCopyThatCannotFitIsRefusedBeforeItIsSent(t *testing.T) {

@@ -18,8 +18,8 @@ import (
 
 	"k8s.io/utils/clock"
 
+	"github.com/spawnery/spawnery-operator/internal/base/remedy"
 	"github.com/spawnery/spawnery-operator/internal/files"
-	"github.com/spawnery/spawnery-operator/internal/remedy"
 )
 
 // Config holds the standard streams of the process, and its clock.

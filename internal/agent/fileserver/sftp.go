@@ -17,7 +17,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 // sftpHandler serves the directory as "/". pkg/sftp v1.13.13 calls it with clean absolute paths. It makes

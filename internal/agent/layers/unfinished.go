@@ -8,7 +8,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 // unfinished is the content of a world's origin file while an interrupted copy is being completed.

@@ -12,9 +12,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/spawnery/spawnery-operator/internal/base/shorten"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
-	"github.com/spawnery/spawnery-operator/internal/shorten"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 	"slices"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/shorten"
+	"github.com/spawnery/spawnery-operator/internal/base/shorten"
 )
 
 const (

@@ -3,7 +3,6 @@
 package pluginapi
 
 import (
-	str2duration "github.com/xhit/go-str2duration/v2"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -13,6 +12,7 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+	str2duration "github.com/xhit/go-str2duration/v2"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 )

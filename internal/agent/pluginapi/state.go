@@ -3,13 +3,14 @@
 package pluginapi
 
 import (
-	"github.com/google/renameio/v2"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"github.com/google/renameio/v2"
 )
 
 // stateFile is the name of the file that holds the SavedState. It is in the run directory, which

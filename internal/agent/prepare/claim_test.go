@@ -15,11 +15,11 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/agent/prepare"
 	"github.com/spawnery/spawnery-operator/internal/agent/worldcopy"
+	"github.com/spawnery/spawnery-operator/internal/base/volume"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/itzg"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/testing/filetree"
-	"github.com/spawnery/spawnery-operator/internal/volume"
 )
 
 const (

@@ -18,13 +18,13 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/spawnery/spawnery-operator/internal/agent/worldcopy"
+	"github.com/spawnery/spawnery-operator/internal/base/volume"
+	"github.com/spawnery/spawnery-operator/internal/base/waiting"
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/lastrun"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/worldmark"
-	"github.com/spawnery/spawnery-operator/internal/volume"
-	"github.com/spawnery/spawnery-operator/internal/waiting"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
+	"github.com/spawnery/spawnery-operator/internal/world/lastrun"
+	"github.com/spawnery/spawnery-operator/internal/world/worldmark"
 )
 
 const progressInterval = 2 * time.Second

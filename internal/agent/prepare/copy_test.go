@@ -14,9 +14,9 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/agent/fileserver"
 	"github.com/spawnery/spawnery-operator/internal/agent/prepare"
+	"github.com/spawnery/spawnery-operator/internal/base/volume"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/testing/filetree"
-	"github.com/spawnery/spawnery-operator/internal/volume"
 )
 
 var paper = variables{"TYPE": "PAPER", "VERSION": "1.21.4"}

@@ -19,10 +19,10 @@ import (
 	"github.com/go-logr/logr"
 
 	"github.com/spawnery/spawnery-operator/internal/agent/secret"
+	"github.com/spawnery/spawnery-operator/internal/base/volume"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/itzg"
-	"github.com/spawnery/spawnery-operator/internal/volume"
 )
 
 // maxFileSize limits the size of a merged file. The game's files are far smaller.

@@ -16,9 +16,9 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/agent/prepare"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 	"github.com/spawnery/spawnery-operator/internal/testing/filetree"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 const (

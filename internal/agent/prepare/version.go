@@ -10,8 +10,8 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/agent/upgrademark"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/lastrun"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
+	"github.com/spawnery/spawnery-operator/internal/world/lastrun"
 )
 
 // VersionHeldError means that the game must not open the world.

@@ -11,8 +11,8 @@ import (
 
 	"k8s.io/utils/clock"
 
+	"github.com/spawnery/spawnery-operator/internal/base/waiting"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
-	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 const (

@@ -14,8 +14,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
-	"github.com/spawnery/spawnery-operator/internal/volume"
+	"github.com/spawnery/spawnery-operator/internal/base/volume"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 const (

@@ -14,7 +14,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/backup/restic"
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 // maxPasses limits how often the world is copied because files changed during the copy. Paper writes

@@ -16,7 +16,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/worldmark"
+	"github.com/spawnery/spawnery-operator/internal/world/worldmark"
 )
 
 // expectBackup backs up an ordinal, and lets later drills look for its snapshot.

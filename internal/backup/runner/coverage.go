@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 // maxListedPaths limits the paths in one warning.

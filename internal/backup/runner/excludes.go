@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 // excludes are restic's patterns, anchored at the world's directory. restic matches absolute paths,

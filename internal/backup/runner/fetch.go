@@ -14,8 +14,8 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/spawnery/spawnery-operator/internal/base/shorten"
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
-	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 // fetchSocket in the scratch directory connects Fetch with the drill.

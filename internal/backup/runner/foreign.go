@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 // hoist moves the data directory in another tool's snapshot to the root. restic restores a snapshot

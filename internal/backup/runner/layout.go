@@ -12,7 +12,7 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 // maxLinks ends a loop of links.

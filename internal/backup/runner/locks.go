@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/spawnery/spawnery-operator/internal/base/waiting"
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
-	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 const stepWaitingForLock = "Waiting for a lock on the repository"

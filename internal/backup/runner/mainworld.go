@@ -11,8 +11,8 @@ import (
 	"slices"
 
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/worldmark"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
+	"github.com/spawnery/spawnery-operator/internal/world/worldmark"
 )
 
 // mainWorld lists what a snapshot needs in order to contain the main world.

@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"github.com/spawnery/spawnery-operator/internal/backup/restic"
+	"github.com/spawnery/spawnery-operator/internal/base/waiting"
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
-	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 const (

@@ -16,9 +16,9 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/spawnery/spawnery-operator/internal/backup/restic"
+	"github.com/spawnery/spawnery-operator/internal/base/shorten"
+	"github.com/spawnery/spawnery-operator/internal/base/volume"
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
-	"github.com/spawnery/spawnery-operator/internal/shorten"
-	"github.com/spawnery/spawnery-operator/internal/volume"
 )
 
 // maxListedWorlds limits the worlds in the message about a missing snapshot.

@@ -8,7 +8,7 @@ import (
 	"os"
 
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/lastrun"
+	"github.com/spawnery/spawnery-operator/internal/world/lastrun"
 )
 
 // softwareKey tags a copy with a serverspec.Software as JSON. It is escaped like memberKey.

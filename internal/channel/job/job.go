@@ -9,7 +9,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/channel/calendar"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/worldmark"
+	"github.com/spawnery/spawnery-operator/internal/world/worldmark"
 )
 
 // Subcommands of the agent's program. Each reads a Spec from Variable, and writes a Result to the

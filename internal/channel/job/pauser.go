@@ -13,8 +13,8 @@ import (
 
 	"k8s.io/utils/clock"
 
-	"github.com/spawnery/spawnery-operator/internal/remedy"
-	"github.com/spawnery/spawnery-operator/internal/waiting"
+	"github.com/spawnery/spawnery-operator/internal/base/remedy"
+	"github.com/spawnery/spawnery-operator/internal/base/waiting"
 )
 
 const (

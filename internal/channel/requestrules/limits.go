@@ -6,10 +6,11 @@
 package requestrules
 
 import (
-	str2duration "github.com/xhit/go-str2duration/v2"
 	"cmp"
 	"fmt"
 	"time"
+
+	str2duration "github.com/xhit/go-str2duration/v2"
 )
 
 // Limits and defaults of requests.

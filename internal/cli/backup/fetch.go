@@ -3,7 +3,6 @@
 package backup
 
 import (
-	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 	"archive/tar"
 	"context"
 	"errors"
@@ -18,6 +17,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )

@@ -3,13 +3,13 @@
 package backup
 
 import (
-	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 )
 

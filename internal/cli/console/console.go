@@ -3,8 +3,6 @@
 package console
 
 import (
-	"golang.org/x/text/transform"
-	"golang.org/x/text/encoding/unicode"
 	"bufio"
 	"context"
 	"fmt"
@@ -14,6 +12,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/logs"

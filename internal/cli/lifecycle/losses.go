@@ -9,12 +9,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/base/shorten"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 	"github.com/spawnery/spawnery-operator/internal/cli/worlds"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/losses"
-	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 // NewAcknowledgeLossCommand returns the acknowledge-loss command.

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/spawnery/spawnery-operator/internal/base/shorten"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
-	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 const (

@@ -14,10 +14,10 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/spawnery/spawnery-operator/internal/base/shorten"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/installation"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
-	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 const pollInterval = 500 * time.Millisecond

@@ -17,9 +17,9 @@ import (
 
 	"k8s.io/utils/clock"
 
+	"github.com/spawnery/spawnery-operator/internal/base/waiting"
 	"github.com/spawnery/spawnery-operator/internal/cli/podexec"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
-	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 const (

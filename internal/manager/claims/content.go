@@ -6,7 +6,7 @@ import (
 	"regexp"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/worldmark"
+	"github.com/spawnery/spawnery-operator/internal/world/worldmark"
 )
 
 // MaxTerrainBytes keeps the arithmetic on a reported size from overflowing.

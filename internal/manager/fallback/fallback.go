@@ -17,6 +17,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/base/shorten"
 	"github.com/spawnery/spawnery-operator/internal/manager/listing"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
@@ -26,7 +27,6 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/players/entrance"
 	"github.com/spawnery/spawnery-operator/internal/players/permissions"
 	"github.com/spawnery/spawnery-operator/internal/players/routing"
-	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 // maxLimits is the number of groups that Explain names.

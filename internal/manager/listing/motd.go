@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/shorten"
+	"github.com/spawnery/spawnery-operator/internal/base/shorten"
 )
 
 // maxMOTDLength is also the limit of a ProxyGroup's MOTD.

@@ -3,7 +3,6 @@
 package observe
 
 import (
-	"github.com/spawnery/spawnery-operator/internal/manager/status/catalogue"
 	"cmp"
 	"slices"
 	"time"
@@ -21,6 +20,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/expectations"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/manager/status/catalogue"
 )
 
 // Reports provides the latest reports of agents and proxies.
@@ -194,7 +194,9 @@ func changedConfigMaps(server *v1alpha1.Server) *metav1.Condition {
 }
 
 // HoldOf returns what the last reconcile of the Server has found in the way of its pod.
-func HoldOf(server *v1alpha1.Server) catalogue.Hold { return catalogue.WaitOf(acceptedReason(server)).Hold }
+func HoldOf(server *v1alpha1.Server) catalogue.Hold {
+	return catalogue.WaitOf(acceptedReason(server)).Hold
+}
 
 // StartIsHeld reports whether the Server's pod does not start its game, because that could damage its world.
 func StartIsHeld(server *v1alpha1.Server) bool {

@@ -8,7 +8,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/version"
 
-	"github.com/spawnery/spawnery-operator/internal/shorten"
+	"github.com/spawnery/spawnery-operator/internal/base/shorten"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 // prepared reads the Server's pod, because the group may have changed since. It returns nil without such a pod.

@@ -11,7 +11,7 @@ import (
 
 	"k8s.io/utils/clock"
 
-	"github.com/spawnery/spawnery-operator/internal/socket"
+	"github.com/spawnery/spawnery-operator/internal/base/socket"
 )
 
 // Limits protect the manager's memory and CPU from its clients. They are high enough for all agents

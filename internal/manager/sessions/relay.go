@@ -13,8 +13,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/base/shorten"
 	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
-	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 const (

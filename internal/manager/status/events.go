@@ -9,8 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/tools/events"
 
+	"github.com/spawnery/spawnery-operator/internal/base/shorten"
 	"github.com/spawnery/spawnery-operator/internal/manager/status/catalogue"
-	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 // maxNote is the events API's limit for a note, in bytes.

@@ -12,12 +12,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/base/shorten"
 	"github.com/spawnery/spawnery-operator/internal/manager/dryrun"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/rejection"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
-	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 // RetryInterval is how long the manager trusts a refusal. Its repair may change no object that the

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/spawnery/spawnery-operator/internal/shorten"
+	"github.com/spawnery/spawnery-operator/internal/base/shorten"
 )
 
 const (

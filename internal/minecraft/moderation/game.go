@@ -19,9 +19,9 @@ import (
 
 	"k8s.io/utils/clock"
 
+	"github.com/spawnery/spawnery-operator/internal/base/shorten"
+	"github.com/spawnery/spawnery-operator/internal/base/waiting"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/gamelog"
-	"github.com/spawnery/spawnery-operator/internal/shorten"
-	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 const (

@@ -12,8 +12,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/base/shorten"
 	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
-	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 // maxListed limits the names in a message.

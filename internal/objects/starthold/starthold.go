@@ -9,11 +9,11 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/base/shorten"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/objects/versionhold"
-	"github.com/spawnery/spawnery-operator/internal/shorten"
 )
 
 // maxQuoteBytes limits each text that comes from a pod.

@@ -3,7 +3,6 @@
 package directory
 
 import (
-	"github.com/google/renameio/v2/maybe"
 	"bytes"
 	"context"
 	"errors"
@@ -15,6 +14,7 @@ import (
 	"time"
 
 	"github.com/go-logr/logr"
+	"github.com/google/renameio/v2/maybe"
 	"google.golang.org/protobuf/encoding/protodelim"
 	"google.golang.org/protobuf/proto"
 	"k8s.io/utils/clock"

@@ -3,7 +3,6 @@
 package directory
 
 import (
-	"github.com/google/renameio/v2/maybe"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +11,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/google/renameio/v2/maybe"
 	"google.golang.org/protobuf/proto"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"

@@ -9,7 +9,7 @@ import (
 	"k8s.io/utils/lru"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/panics"
+	"github.com/spawnery/spawnery-operator/internal/base/panics"
 	"github.com/spawnery/spawnery-operator/internal/players/directory"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement"
 	"github.com/spawnery/spawnery-operator/internal/proxy/placement/queue"

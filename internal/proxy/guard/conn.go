@@ -13,7 +13,7 @@ import (
 
 	"k8s.io/utils/clock"
 
-	"github.com/spawnery/spawnery-operator/internal/socket"
+	"github.com/spawnery/spawnery-operator/internal/base/socket"
 )
 
 // WriteTimeout is the time after which a write fails if it makes no progress.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/pires/go-proxyproto"
 
-	"github.com/spawnery/spawnery-operator/internal/socket"
+	"github.com/spawnery/spawnery-operator/internal/base/socket"
 )
 
 // headerBuffer is a buffer size that is large enough for a header without extensions. Longer

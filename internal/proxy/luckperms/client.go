@@ -17,8 +17,8 @@ import (
 	"k8s.io/utils/clock"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/base/waiting"
 	"github.com/spawnery/spawnery-operator/internal/players/permissions"
-	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 const (

@@ -15,7 +15,7 @@ import (
 	"github.com/google/uuid"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/waiting"
+	"github.com/spawnery/spawnery-operator/internal/base/waiting"
 )
 
 const (

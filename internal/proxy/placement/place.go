@@ -12,8 +12,8 @@ import (
 	"github.com/go-logr/logr"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/base/waiting"
 	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
-	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 // declineTimeout limits the wait for an agent to release a declined seat.

@@ -11,8 +11,8 @@ import (
 	"k8s.io/utils/clock"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/base/panics"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/panics"
 	"github.com/spawnery/spawnery-operator/internal/players/directory"
 	"github.com/spawnery/spawnery-operator/internal/players/entrance"
 	"github.com/spawnery/spawnery-operator/internal/players/permissions"

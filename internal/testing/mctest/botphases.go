@@ -14,8 +14,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/spawnery/spawnery-operator/internal/base/waiting"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 func (b *Bot) handleLogin(ctx context.Context, id int32, payload []byte) error {

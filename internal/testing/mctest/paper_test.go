@@ -15,12 +15,12 @@ import (
 	"github.com/google/go-cmp/cmp"
 	clocktesting "k8s.io/utils/clock/testing"
 
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/management"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/rcon"
 	"github.com/spawnery/spawnery-operator/internal/testing/filetree"
 	"github.com/spawnery/spawnery-operator/internal/testing/loopback"
 	"github.com/spawnery/spawnery-operator/internal/testing/poll"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 // paperOn returns the settings of Paper 26.3 on a world that another version has saved.

@@ -17,8 +17,8 @@ import (
 
 	"k8s.io/utils/clock"
 
+	"github.com/spawnery/spawnery-operator/internal/base/waiting"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 // Program runs a Server as a separate process. It has no Spawnery-specific configuration and reads

@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/spawnery/spawnery-operator/internal/base/waiting"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 // startKeepAlives sends keep-alives until the returned function is called.

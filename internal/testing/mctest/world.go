@@ -12,7 +12,7 @@ import (
 	"sync"
 	"syscall"
 
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 // world is the server's persistent state. It stores counters in level.dat, where a real server

@@ -35,10 +35,10 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/filetree"
 	"github.com/spawnery/spawnery-operator/internal/testing/kubelet"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 // noSuch is part of each name of an image, a Secret, a ConfigMap or a claim that the kubelet cannot find.

@@ -16,7 +16,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/worlds"
 	"github.com/spawnery/spawnery-operator/internal/manager/health"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/worldmark"
+	"github.com/spawnery/spawnery-operator/internal/world/worldmark"
 )
 
 var _ = Describe("A lost world", Label("servergroup", "persistent", "storage"), func() {

@@ -22,13 +22,13 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/base/volume"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/testing/agenttest"
 	"github.com/spawnery/spawnery-operator/internal/testing/filetree"
 	"github.com/spawnery/spawnery-operator/internal/testing/kubelet"
-	"github.com/spawnery/spawnery-operator/internal/volume"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 // releases has the versions that a careless owner can choose. LATEST is the last one.

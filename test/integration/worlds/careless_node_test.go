@@ -23,6 +23,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/agent/fileserver"
 	"github.com/spawnery/spawnery-operator/internal/agent/prepare"
 	"github.com/spawnery/spawnery-operator/internal/backup/runner"
+	"github.com/spawnery/spawnery-operator/internal/base/volume"
 	"github.com/spawnery/spawnery-operator/internal/channel"
 	"github.com/spawnery/spawnery-operator/internal/cli/podexec"
 	"github.com/spawnery/spawnery-operator/internal/files"
@@ -30,7 +31,6 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/agenttest"
 	"github.com/spawnery/spawnery-operator/internal/testing/kubelet"
-	"github.com/spawnery/spawnery-operator/internal/volume"
 )
 
 const (

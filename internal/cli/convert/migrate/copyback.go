@@ -20,7 +20,7 @@ import (
 	filescommand "github.com/spawnery/spawnery-operator/internal/cli/files"
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 // folder returns the old data directory if it is one folder on this machine, and otherwise "".

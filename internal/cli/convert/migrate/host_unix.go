@@ -7,7 +7,7 @@ package migrate
 import (
 	"os"
 
-	"github.com/spawnery/spawnery-operator/internal/volume"
+	"github.com/spawnery/spawnery-operator/internal/base/volume"
 )
 
 func freeBytes(directory string) (int64, bool) { return volume.FreeBytes(directory) }

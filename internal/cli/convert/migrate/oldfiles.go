@@ -23,7 +23,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/translate"
 	filescommand "github.com/spawnery/spawnery-operator/internal/cli/files"
 	"github.com/spawnery/spawnery-operator/internal/files"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 // The kinds of archives: the old server's files, a world that is converted in place or replaced, and a claim in a rollback.

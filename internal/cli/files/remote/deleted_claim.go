@@ -6,9 +6,9 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/spawnery/spawnery-operator/internal/base/remedy"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
-	"github.com/spawnery/spawnery-operator/internal/remedy"
 )
 
 func (t *Target) isBeingDeleted() bool { return t.claim != nil && t.claim.DeletionTimestamp != nil }

@@ -12,9 +12,9 @@ import (
 	"io"
 	"time"
 
+	"github.com/spawnery/spawnery-operator/internal/base/remedy"
 	"github.com/spawnery/spawnery-operator/internal/cli/podexec"
 	"github.com/spawnery/spawnery-operator/internal/files"
-	"github.com/spawnery/spawnery-operator/internal/remedy"
 )
 
 // exitTimeout is the time in which the program removes a half-written file after its input has ended.

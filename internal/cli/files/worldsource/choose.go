@@ -9,7 +9,7 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 // maxListed limits the worlds that an error names.

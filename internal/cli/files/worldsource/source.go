@@ -16,7 +16,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/spawnery/spawnery-operator/internal/files"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 // Options say how to read a source.

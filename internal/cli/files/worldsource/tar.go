@@ -14,7 +14,7 @@ import (
 	"path"
 
 	"github.com/spawnery/spawnery-operator/internal/files"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 // readTar reads the whole archive, so that a damaged one stops no server. Pack reads it again.

@@ -9,13 +9,13 @@ import (
 
 	"k8s.io/utils/clock"
 
+	"github.com/spawnery/spawnery-operator/internal/base/waiting"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/players/directory"
 	"github.com/spawnery/spawnery-operator/internal/proxy/commands"
 	"github.com/spawnery/spawnery-operator/internal/proxy/fleet"
 	"github.com/spawnery/spawnery-operator/internal/proxy/luckperms"
 	"github.com/spawnery/spawnery-operator/internal/proxy/player"
-	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 const (

@@ -3,7 +3,6 @@
 package keyring
 
 import (
-	"github.com/google/renameio/v2"
 	"bytes"
 	"encoding/json"
 	"errors"
@@ -11,6 +10,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"github.com/google/renameio/v2"
 )
 
 const (

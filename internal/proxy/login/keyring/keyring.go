@@ -20,10 +20,10 @@ import (
 	"k8s.io/utils/clock"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/base/waiting"
 	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/channel/secretdigest"
 	"github.com/spawnery/spawnery-operator/internal/proxy/login/ticket"
-	"github.com/spawnery/spawnery-operator/internal/waiting"
 )
 
 const (

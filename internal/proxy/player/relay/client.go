@@ -17,8 +17,8 @@ import (
 
 	"k8s.io/utils/clock"
 
+	"github.com/spawnery/spawnery-operator/internal/base/panics"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/panics"
 	"github.com/spawnery/spawnery-operator/internal/proxy/commands"
 	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
 	"github.com/spawnery/spawnery-operator/internal/proxy/login/ticket"

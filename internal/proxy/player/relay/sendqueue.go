@@ -5,7 +5,7 @@ package relay
 import (
 	"sync"
 
-	"github.com/spawnery/spawnery-operator/internal/panics"
+	"github.com/spawnery/spawnery-operator/internal/base/panics"
 )
 
 // sendQueue is a bounded queue that delivers items in the background, so that a slow receiver does

@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 const maxRecordBytes = 4 * serverspec.MaxSoftwareBytes

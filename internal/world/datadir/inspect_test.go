@@ -10,8 +10,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/spawnery/spawnery-operator/internal/minecraft/datadir"
 	"github.com/spawnery/spawnery-operator/internal/testing/filetree"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 // views returns the same files as a folder and as a Listing. A name that ends with a slash gets a region.

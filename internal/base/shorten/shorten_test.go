@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/spawnery/spawnery-operator/internal/shorten"
+	"github.com/spawnery/spawnery-operator/internal/base/shorten"
 )
 
 func TestTextIsCutBetweenCharacters(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 
 	"k8s.io/utils/clock"
 
-	"github.com/spawnery/spawnery-operator/internal/waiting"
+	"github.com/spawnery/spawnery-operator/internal/base/waiting"
 )
 
 func TestSleepEndsWithItsDurationOrItsContext(t *testing.T) {

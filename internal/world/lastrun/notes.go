@@ -9,8 +9,8 @@ import (
 	"os"
 	"slices"
 
+	"github.com/spawnery/spawnery-operator/internal/base/volume"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
-	"github.com/spawnery/spawnery-operator/internal/volume"
 )
 
 const maxNotesBytes = 1 << 20
