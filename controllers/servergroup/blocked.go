@@ -48,7 +48,7 @@ func findStartProblems(observed observation) startProblems {
 	for i := range observed.servers {
 		server, object := &observed.servers[i], observed.objects[i]
 		starting := server.Phase == v1alpha1.ServerPending || server.Phase == v1alpha1.ServerStarting
-		if (!starting && server.Phase != v1alpha1.ServerFailed) || server.Spec != model.SpecCurrent || object.DeletionTimestamp != nil {
+		if (!starting && server.Phase != v1alpha1.ServerFailed) || !followsSpec(server) || object.DeletionTimestamp != nil {
 			continue
 		}
 		cause := causes.OfServer(object, observed.pods[types.UID(object.Status.PodUID)], observed.now)
@@ -62,6 +62,12 @@ func findStartProblems(observed observation) startProblems {
 		}
 	}
 	return found
+}
+
+// followsSpec is also true for a server that waits for its claim. It keeps an old digest, but checks the claim
+// that the group's spec names now.
+func followsSpec(server *model.Server) bool {
+	return server.Spec == model.SpecCurrent || server.Pod == model.PodClaimUnavailable
 }
 
 // findOutdatedStart describes a world whose first start runs or has failed with an old spec. Its Server

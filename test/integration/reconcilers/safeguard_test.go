@@ -217,6 +217,13 @@ var _ = Describe("A world whose owner sets no option", Label("servergroup", "per
 		Expect(f.get.serverCondition(world, "Accepted")).To(And(HavePrefix("False NewerWorldExists"), ContainSubstring("{ordinal: 0, name: "+left+"}")))
 		Expect(f.get.pods(naming.RoleServer)).To(BeEmpty())
 
+		By("still explaining the wait after an edit that does not end it")
+		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) {
+			spec.Storage.ExistingClaims = []v1alpha1.ExistingClaim{{Ordinal: new(int32(0)), Name: "mistyped"}}
+		})
+		f.reconcileAll()
+		Expect(f.get.groupCondition("survival", "StartBlocked")).To(And(HavePrefix("True"), ContainSubstring("mistyped")))
+
 		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) {
 			spec.Storage.ExistingClaims = []v1alpha1.ExistingClaim{{Ordinal: new(int32(0)), Name: left}}
 		})

@@ -5,6 +5,7 @@
 package worlds
 
 import (
+	"fmt"
 	"time"
 
 	. "github.com/onsi/gomega"
@@ -38,10 +39,13 @@ func (t *trial) restore() {
 		if err == nil {
 			err = t.checkRunsEnded()
 		}
-		if err != nil {
-			t.triggerReconcile()
+		if err == nil {
+			return nil
 		}
-		return err
+		t.triggerReconcile()
+		var group v1alpha1.ServerGroup
+		_ = t.userClient.Get(t.ctx, t.user.key(groupName), &group)
+		return fmt.Errorf("%w\n%s", err, describeConditions(&group))
 	}).WithPolling(100*time.Millisecond).Should(Succeed(), "the group did not recover after the faults ended")
 }
 
