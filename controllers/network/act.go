@@ -73,7 +73,7 @@ func (r *Reconciler) act(ctx context.Context, network *v1alpha1.Network, observe
 	acted := actResult{omittedRules: r.publish(network, observed)}
 	acted.recheck, acted.prepareErr = r.prepareNamespace(ctx, network, observed.now)
 	if acted.rulesProblem = r.keepRules(ctx, network, observed); acted.rulesProblem.reason != "" {
-		acted.recheck = result.Soonest(acted.recheck, prepareInterval)
+		acted.recheck = result.Soonest(acted.recheck, rulesRetryDelay)
 	}
 	if network.Spec.ForwardingSecretRef.Name == "" {
 		acted.secretErr = r.ensureSecret(ctx, network, observed, podspec.BuildForwardingSecret)

@@ -28,9 +28,13 @@ import (
 const (
 	// resaveInterval is the time after which a copy that was deleted or damaged is written again.
 	resaveInterval = time.Minute
+	// rulesRetryDelay is short, because the proxies may be waiting for the rules.
+	rulesRetryDelay = time.Second
 	// restoreBatch limits the rules that one reconcile creates.
 	restoreBatch = 200
 )
+
+var errNoCRD = errors.New("the CRD of JoinRules is deleted")
 
 var rulesRestoredEvent = status.Event{Reason: v1alpha1.EventJoinRuleAdded, Action: v1alpha1.EventActionRule}
 
@@ -126,8 +130,11 @@ func (r *Reconciler) saveRules(ctx context.Context, network *v1alpha1.Network, o
 	if last.head.Origin == "" && len(next.Rules) == 0 {
 		return nil
 	}
-	if removing, err := r.isBeingRemoved(ctx, network); removing || err != nil {
+	if deleted, err := r.isDeleted(ctx, network); deleted || err != nil {
 		return err
+	}
+	if r.lacksCRD(ctx, network) {
+		return errors.Join(errNoCRD, r.disownCopy(ctx, network))
 	}
 	if err := r.writeCopy(ctx, network.Namespace, next); err != nil {
 		return fmt.Errorf("write ConfigMap %s: %w", naming.JoinRulesConfigMap, err)
@@ -158,20 +165,35 @@ func versionOf(rules []v1alpha1.JoinRule) string {
 	return string(hash.Sum(nil))
 }
 
-// isBeingRemoved reports whether rules may be missing because the Network or the CRD of JoinRules was deleted.
-// The cache can show that later than the deletion of the rules. While a CRD is deleted, the API server forbids
-// a creation (kubernetes/apiextensions-apiserver v0.37.2, pkg/apiserver/customresource_handler.go).
-func (r *Reconciler) isBeingRemoved(ctx context.Context, network *v1alpha1.Network) (bool, error) {
+// isDeleted asks the API server, because the cache can show the deletion of a Network later than that of its rules.
+func (r *Reconciler) isDeleted(ctx context.Context, network *v1alpha1.Network) (bool, error) {
 	var current v1alpha1.Network
-	if err := r.Live.Get(ctx, client.ObjectKeyFromObject(network), &current); err != nil {
-		return true, client.IgnoreNotFound(err)
-	}
+	err := r.Live.Get(ctx, client.ObjectKeyFromObject(network), &current)
+	return current.UID != network.UID || current.DeletionTimestamp != nil, client.IgnoreNotFound(err)
+}
+
+// lacksCRD reports whether the CRD of JoinRules is deleted. The API server then forbids a creation
+// (kubernetes/apiextensions-apiserver v0.37.2, pkg/apiserver/customresource_handler.go).
+func (r *Reconciler) lacksCRD(ctx context.Context, network *v1alpha1.Network) bool {
 	err := r.Client.Create(ctx, &v1alpha1.JoinRule{
 		ObjectMeta: metav1.ObjectMeta{Namespace: network.Namespace, GenerateName: "probe-"},
 		Spec:       joinrules.NewSpec(network.Name, v1alpha1.JoinRuleAllowlistOnly, nil),
 	}, fieldOwner, client.DryRunAll)
-	return current.UID != network.UID || current.DeletionTimestamp != nil || apierrors.IsNotFound(err) ||
-		err != nil && strings.Contains(err.Error(), "custom resource definition is terminating"), nil
+	return apierrors.IsNotFound(err) || err != nil && strings.Contains(err.Error(), "custom resource definition is terminating")
+}
+
+// disownCopy makes the Network inherit its own rules. They are then enforced until the CRD is back, and restored.
+func (r *Reconciler) disownCopy(ctx context.Context, network *v1alpha1.Network) error {
+	stored, err := savedrules.Read(ctx, r.Live, network.Namespace)
+	if err != nil || stored.Origin == "" {
+		return err
+	}
+	stored.Network = ""
+	if err := r.writeCopy(ctx, network.Namespace, stored); err != nil {
+		return err
+	}
+	r.saves.Delete(client.ObjectKeyFromObject(network))
+	return nil
 }
 
 func (r *Reconciler) writeCopy(ctx context.Context, namespace string, document savedrules.Document) error {
@@ -200,13 +222,15 @@ func (r *Reconciler) keepRules(ctx context.Context, network *v1alpha1.Network, o
 	case len(inherited.rules) > 0:
 		if err := r.restoreRules(ctx, network, inherited.rules); err != nil {
 			return rulesProblem{v1alpha1.ReasonRulesNotRestored, fmt.Sprintf(
-				"the JoinRules of an earlier Network are enforced, but cannot be restored as objects: %v. %s", err, discard+network.Namespace)}
+				"the saved JoinRules are enforced, but cannot be restored as objects: %v. %s", err, discard+network.Namespace)}
 		}
 	default:
 		if err == nil {
 			err = r.saveRules(ctx, network, observed)
 		}
-		if err != nil {
+		if errors.Is(err, errNoCRD) {
+			return rulesProblem{v1alpha1.ReasonRulesNotRestored, err.Error() + ". Apply the operator's CRDs again"}
+		} else if err != nil {
 			return rulesProblem{v1alpha1.ReasonRulesNotSaved, fmt.Sprintf("the JoinRules are enforced, but a backup or a reinstallation would "+
 				"not keep them: %v. Apply the manager's roles of this release, and check the namespace's quota", err)}
 		}

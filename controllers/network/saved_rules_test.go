@@ -7,6 +7,7 @@ import (
 	"errors"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -16,13 +17,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/objects/joinrules"
 )
 
 func TestRulesThatAreDeletedWithTheirCRDAreNotLifted(t *testing.T) {
 	rules := schema.GroupResource{Group: v1alpha1.GroupName, Resource: "joinrules"}
 	for name, test := range map[string]struct {
 		answer error
-		want   bool
+		kept   bool
 	}{
 		"the CRD exists":           {},
 		"a quota is exhausted":     {answer: apierrors.NewForbidden(rules, "probe", errors.New("exceeded quota"))},
@@ -30,17 +32,32 @@ func TestRulesThatAreDeletedWithTheirCRDAreNotLifted(t *testing.T) {
 		"the CRD is gone":          {apierrors.NewNotFound(rules, ""), true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			scheme, network := runtime.NewScheme(), &v1alpha1.Network{ObjectMeta: metav1.ObjectMeta{Namespace: "games", Name: "net"}}
-			if err := v1alpha1.AddToScheme(scheme); err != nil {
+			scheme, network := runtime.NewScheme(), &v1alpha1.Network{ObjectMeta: metav1.ObjectMeta{Namespace: "games", Name: "net", UID: "uid"}}
+			if err := errors.Join(v1alpha1.AddToScheme(scheme), corev1.AddToScheme(scheme)); err != nil {
 				t.Fatal(err)
 			}
+			var answer error
 			api := fake.NewClientBuilder().WithScheme(scheme).WithObjects(network).WithInterceptorFuncs(interceptor.Funcs{
-				Create: func(context.Context, client.WithWatch, client.Object, ...client.CreateOption) error {
-					return test.answer
+				Create: func(ctx context.Context, c client.WithWatch, object client.Object, options ...client.CreateOption) error {
+					if answer != nil {
+						return answer
+					}
+					return c.Create(ctx, object, options...)
 				},
 			}).Build()
-			if got, err := (&Reconciler{Client: api, Live: api}).isBeingRemoved(t.Context(), network); got != test.want || err != nil {
-				t.Errorf("isBeingRemoved() = %t, %v", got, err)
+			r := &Reconciler{Client: api, Live: api}
+			ban := v1alpha1.JoinRule{
+				ObjectMeta: metav1.ObjectMeta{Name: "ban", Labels: joinrules.Labels("net", "eve")}, Spec: joinrules.NewSpec("net", v1alpha1.JoinRuleBan, []string{"Eve"}),
+			}
+			if err := r.saveRules(t.Context(), network, observation{now: now, rules: []v1alpha1.JoinRule{ban}}); err != nil {
+				t.Fatal(err)
+			}
+			answer = test.answer
+			problem := r.keepRules(t.Context(), network, observation{now: now})
+			for _, manager := range []*Reconciler{r, {Client: api, Live: api}} {
+				if inherited := manager.observeInheritance(t.Context(), network, observation{now: now}); (len(inherited.rules) == 1) != test.kept || (problem.reason != "") != test.kept {
+					t.Errorf("the Network gets back %+v, and reports %+v", inherited, problem)
+				}
 			}
 		})
 	}

@@ -40,7 +40,7 @@ var ErrDamaged = errors.New("the saved JoinRules are damaged")
 type Document struct {
 	// Origin identifies the history of a namespace's rules. It stays the same when the Network is replaced.
 	Origin string `json:"origin"`
-	// Network is the UID of the Network that had the rules.
+	// Network is the UID of the Network that had the rules. It is empty if they were deleted with their CRD.
 	Network types.UID `json:"network"`
 	// Recovered says which rules of other histories this one has taken over.
 	Recovered Marks  `json:"recovered,omitempty"`
