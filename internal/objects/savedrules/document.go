@@ -29,7 +29,7 @@ import (
 const (
 	// maxStoredBytes is below the 1 MiB that a ConfigMap can hold.
 	maxStoredBytes = 1_000_000
-	// maxDocumentBytes limits the JSON. The most rules that a network can have take a quarter of it.
+	// maxDocumentBytes limits the JSON.
 	maxDocumentBytes = 64 << 20
 )
 
@@ -59,7 +59,7 @@ type Rule struct {
 	Spec        v1alpha1.JoinRuleSpec `json:"spec"`
 }
 
-// Next returns the copy of the rules that a Network has now. A queue restricts nobody, and is left out.
+// Next returns the copy of the rules that a Network has now. Queue rules do not restrict access, so they are not saved.
 func (d Document) Next(network types.UID, rules []v1alpha1.JoinRule) Document {
 	next := Document{Origin: d.Origin, Network: network, Recovered: d.Recovered.with(rules), Rules: []Rule{}}
 	if next.Origin == "" {
@@ -111,8 +111,8 @@ func (r Rule) object(network types.NamespacedName) v1alpha1.JoinRule {
 	return object
 }
 
-// ConfigMap returns the stored form. It has no owner. If the rules do not fit, they lose their reasons and
-// annotations, which restrict nobody.
+// ConfigMap returns the stored form. It has no owner. If the rules do not fit, their reasons and
+// annotations are omitted. The rules still apply to the same players.
 func (d Document) ConfigMap(namespace string) (*corev1.ConfigMap, error) {
 	encoded, err := d.encode()
 	if err == nil && len(encoded) > maxStoredBytes {

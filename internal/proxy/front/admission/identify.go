@@ -36,7 +36,8 @@ func NewBanIdentifier(
 	return &BanIdentifier{ask: ask, clock: clk, players: make(chan permissions.Player, maxUnidentified)}
 }
 
-// note never blocks. It ignores a player whose UUID nobody has verified.
+// note queues a report if the player is authenticated and is banned only by name. It drops the report if the
+// queue is full, so that a login never waits.
 func (b *BanIdentifier) note(rules *joinrules.Set, player permissions.Player, now time.Time) {
 	ban := rules.Ban(permissions.Player{Name: player.Name}, netip.Addr{}, now)
 	if b == nil || player.Authentication != permissions.Authenticated || len(ban.GetPlayers()) != 1 {
