@@ -62,11 +62,11 @@ func isLoopback(address string) bool {
 type printingAgent struct{ *pluginapi.FakeAgent }
 
 // Ask passes the request to the FakeAgent. It prints every request that is not read-only.
-func (a printingAgent) Ask(ctx context.Context, request *agentv1alpha1.Ask) (*agentv1alpha1.Answer, error) {
+func (a printingAgent) Ask(ctx context.Context, request *agentv1alpha1.PluginRequest) (*agentv1alpha1.PluginResponse, error) {
 	response, err := a.FakeAgent.Ask(ctx, request)
 	if description := describeRequest(request); description != "" && err == nil {
 		result := "granted"
-		if response.GetVerdict() != agentv1alpha1.Verdict_VERDICT_DONE {
+		if response.GetResult() != agentv1alpha1.Result_RESULT_DONE {
 			result = "refused: " + response.GetDetail()
 		}
 		fmt.Printf("a plugin requested %s: %s\n", description, result)
@@ -75,15 +75,15 @@ func (a printingAgent) Ask(ctx context.Context, request *agentv1alpha1.Ask) (*ag
 }
 
 // describeRequest describes the change that a request makes. It returns "" for a read-only request.
-func describeRequest(request *agentv1alpha1.Ask) string {
-	switch request := request.GetAsk().(type) {
-	case *agentv1alpha1.Ask_AddBoost:
+func describeRequest(request *agentv1alpha1.PluginRequest) string {
+	switch request := request.GetRequest().(type) {
+	case *agentv1alpha1.PluginRequest_AddBoost:
 		return "a boost of " + english.Plural(int(request.AddBoost.GetReplicas()), "server", "")
-	case *agentv1alpha1.Ask_EndBoost:
+	case *agentv1alpha1.PluginRequest_EndBoost:
 		return fmt.Sprintf("the end of boost %q", request.EndBoost.GetName())
-	case *agentv1alpha1.Ask_Retire:
+	case *agentv1alpha1.PluginRequest_Retire:
 		return "the retirement of its server"
-	case *agentv1alpha1.Ask_Connect:
+	case *agentv1alpha1.PluginRequest_Connect:
 		player := request.Connect.GetPlayer().GetName()
 		if id, err := uuid.FromBytes(request.Connect.GetPlayer().GetUuid()); err == nil {
 			player = id.String()

@@ -67,7 +67,7 @@ func newProgram(t *testing.T) *program {
 		Revision: 1, Full: true, Groups: []*agentv1alpha1.DirectoryGroup{{Name: "lobby"}},
 		Servers: []*agentv1alpha1.DirectoryServer{{
 			Name: "lobby-a", Group: "lobby", Address: game.Address(), SeatAddress: agent.Address(), Forwarding: true, Phase: "Ready",
-			Door: agentv1alpha1.DoorState_DOOR_STATE_OPEN, Players: new(int32(0)), Slots: 20, PlayableSlots: 20,
+			Door: agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN, Players: new(int32(0)), Slots: 20, PlayableSlots: 20,
 		}},
 	})
 	return p

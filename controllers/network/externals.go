@@ -61,7 +61,7 @@ func buildRelayEntry(relay observedRelay, external *v1alpha1.ExternalServer) *ag
 	entry := &agentv1alpha1.DirectoryServer{
 		Name: pod.Name, Group: naming.ExternalOf(pod), Address: address, SeatAddress: listing.SeatAddress(address),
 		// The agent always asks the proxy for forwarding, even if the server does not.
-		Forwarding: true, Door: agentv1alpha1.DoorState_DOOR_STATE_CLOSED, Phase: string(v1alpha1.ServerStarting),
+		Forwarding: true, Door: agentv1alpha1.AdmissionState_ADMISSION_STATE_CLOSED, Phase: string(v1alpha1.ServerStarting),
 	}
 	if external != nil {
 		entry.Slots, entry.PlayableSlots = external.Spec.MaxPlayers, external.Spec.MaxPlayers
@@ -71,10 +71,10 @@ func buildRelayEntry(relay observedRelay, external *v1alpha1.ExternalServer) *ag
 	}
 	switch {
 	case pod.DeletionTimestamp != nil:
-		entry.Door, entry.Phase = agentv1alpha1.DoorState_DOOR_STATE_MOVING, string(v1alpha1.ServerDraining)
+		entry.Door, entry.Phase = agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING, string(v1alpha1.ServerDraining)
 		entry.DrainDeadline = timestamppb.New(pod.DeletionTimestamp.Time)
 	case external != nil && external.Status.PodUID == string(pod.UID) && apimeta.IsStatusConditionTrue(external.Status.Conditions, v1alpha1.ConditionReady):
-		entry.Door, entry.Phase = agentv1alpha1.DoorState_DOOR_STATE_OPEN, string(v1alpha1.ServerReady)
+		entry.Door, entry.Phase = agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN, string(v1alpha1.ServerReady)
 	}
 	return entry
 }

@@ -37,7 +37,7 @@ type worldRequest struct {
 	sender func(part string) *corev1.ObjectReference
 }
 
-func (h *Handler) assignForPlugin(ctx context.Context, sender serverInfo, ask *agentv1alpha1.AssignWorld) (*agentv1alpha1.Answer, error) {
+func (h *Handler) assignForPlugin(ctx context.Context, sender serverInfo, ask *agentv1alpha1.AssignWorld) (*agentv1alpha1.PluginResponse, error) {
 	return h.assign(ctx, worldRequest{
 		AssignWorld: ask, network: client.ObjectKey{Namespace: sender.group.Namespace, Name: sender.group.Spec.NetworkRef.Name},
 		pluginGroup: sender.group.Name, sender: func(part string) *corev1.ObjectReference { return serverRef(&sender.server, part) },
@@ -46,9 +46,9 @@ func (h *Handler) assignForPlugin(ctx context.Context, sender serverInfo, ask *a
 
 // assignForStaff stores an online player by UUID alone, because the name can pass to a stranger. The
 // response has the names that were typed.
-func (h *Handler) assignForStaff(ctx context.Context, sender staffRequest, ask *agentv1alpha1.AssignWorld) (*agentv1alpha1.CloudAnswer, error) {
+func (h *Handler) assignForStaff(ctx context.Context, sender staffRequest, ask *agentv1alpha1.AssignWorld) (*agentv1alpha1.CommandResponse, error) {
 	if slices.ContainsFunc(ask.GetPlayers(), func(player string) bool { return strings.Contains(player, ",") }) {
-		return newCloudResponse(agentv1alpha1.Verdict_VERDICT_MALFORMED, "separate the players with spaces, not with commas"), nil
+		return newCloudResponse(agentv1alpha1.Result_RESULT_MALFORMED, "separate the players with spaces, not with commas"), nil
 	}
 	response, err := h.assign(ctx, worldRequest{
 		AssignWorld: &agentv1alpha1.AssignWorld{Group: ask.GetGroup(), Title: ask.GetTitle(), Players: replaceEach(ask.GetPlayers(), sender.MemberIDs)},
@@ -63,7 +63,7 @@ func (h *Handler) assignForStaff(ctx context.Context, sender staffRequest, ask *
 		world.Players = replaceEach(world.GetPlayers(), names)
 		slices.Sort(world.GetPlayers())
 	}
-	return &agentv1alpha1.CloudAnswer{Verdict: response.GetVerdict(), Detail: response.GetDetail(), World: response.GetWorld(), Created: response.GetCreated()}, err
+	return &agentv1alpha1.CommandResponse{Result: response.GetResult(), Detail: response.GetDetail(), World: response.GetWorld(), Created: response.GetCreated()}, err
 }
 
 // replaceEach returns a copy of players, with the replacement of each entry that has one.
@@ -77,9 +77,9 @@ func replaceEach(players []string, replacements map[string]string) []string {
 
 // assign returns the world with the request's title, and assigns a free one if there is none. The requests
 // for one group run one at a time, and the API server is asked for the title, so a title gets one world.
-func (h *Handler) assign(ctx context.Context, request worldRequest) (*agentv1alpha1.Answer, error) {
+func (h *Handler) assign(ctx context.Context, request worldRequest) (*agentv1alpha1.PluginResponse, error) {
 	if err := requestrules.CheckAssignment(request.GetGroup(), request.GetTitle(), request.GetPlayers()); err != nil {
-		return newResponse(agentv1alpha1.Verdict_VERDICT_MALFORMED, err.Error()), nil
+		return newResponse(agentv1alpha1.Result_RESULT_MALFORMED, err.Error()), nil
 	}
 	group, err := observe.Get[v1alpha1.ServerGroup](ctx, h.Client, "group",
 		client.ObjectKey{Namespace: request.network.Namespace, Name: request.GetGroup()}, client.UnsafeDisableDeepCopy)
@@ -87,7 +87,7 @@ func (h *Handler) assign(ctx context.Context, request worldRequest) (*agentv1alp
 		return nil, err
 	}
 	if group == nil || group.Spec.NetworkRef.Name != request.network.Name {
-		return newResponse(agentv1alpha1.Verdict_VERDICT_NOT_FOUND, fmt.Sprintf("there is no group %q in this network", request.GetGroup())), nil
+		return newResponse(agentv1alpha1.Result_RESULT_NOT_FOUND, fmt.Sprintf("there is no group %q in this network", request.GetGroup())), nil
 	}
 	if refusal := h.checkAssigner(group, request); refusal != "" {
 		return h.refuseWorld(ctx, group, request, refusal), nil
@@ -107,7 +107,7 @@ func (h *Handler) assign(ctx context.Context, request worldRequest) (*agentv1alp
 }
 
 // assignNew handles a title that has no assignment.
-func (h *Handler) assignNew(ctx context.Context, group *v1alpha1.ServerGroup, request worldRequest, survey *claims.Survey) (*agentv1alpha1.Answer, error) {
+func (h *Handler) assignNew(ctx context.Context, group *v1alpha1.ServerGroup, request worldRequest, survey *claims.Survey) (*agentv1alpha1.PluginResponse, error) {
 	if claims.IsRecovering(group) {
 		return h.refuseWorld(ctx, group, request, "the worlds of "+group.Name+" are being recovered; try again later"), nil
 	}
@@ -134,7 +134,7 @@ func (h *Handler) checkAssigner(group *v1alpha1.ServerGroup, request worldReques
 }
 
 // describeExisting responds with the world of a title. survey has only the assignments with that title.
-func (h *Handler) describeExisting(ctx context.Context, group *v1alpha1.ServerGroup, request worldRequest, survey *claims.Survey) (*agentv1alpha1.Answer, error) {
+func (h *Handler) describeExisting(ctx context.Context, group *v1alpha1.ServerGroup, request worldRequest, survey *claims.Survey) (*agentv1alpha1.PluginResponse, error) {
 	servers, err := kube.ListGroupServers(ctx, h.Client, group.Namespace, group.Name)
 	if err != nil {
 		return nil, err
@@ -146,12 +146,12 @@ func (h *Handler) describeExisting(ctx context.Context, group *v1alpha1.ServerGr
 	if len(pool.Valid) == 0 {
 		return h.refuseWorld(ctx, group, request, pool.Invalid[0].Message), nil
 	}
-	return &agentv1alpha1.Answer{Verdict: agentv1alpha1.Verdict_VERDICT_DONE, World: claims.WorldOf(pool.Valid[0])}, nil
+	return &agentv1alpha1.PluginResponse{Result: agentv1alpha1.Result_RESULT_DONE, World: claims.WorldOf(pool.Valid[0])}, nil
 }
 
 // assignFree assigns the first ordinal that is free. The list comes from the cache, which may be stale and
 // lacks unlabelled claims. So the API server is asked for the claim, and refuses a second assignment.
-func (h *Handler) assignFree(ctx context.Context, group *v1alpha1.ServerGroup, request worldRequest, free []int32) (*agentv1alpha1.Answer, error) {
+func (h *Handler) assignFree(ctx context.Context, group *v1alpha1.ServerGroup, request worldRequest, free []int32) (*agentv1alpha1.PluginResponse, error) {
 	for _, ordinal := range free {
 		assignment := request.build(ordinal)
 		claim, err := live.Claim(ctx, h.Live, group.Namespace, naming.DataClaimName(assignment.Name))
@@ -165,15 +165,15 @@ func (h *Handler) assignFree(ctx context.Context, group *v1alpha1.ServerGroup, r
 			return nil, fmt.Errorf("assign world %s: %w", assignment.Name, err)
 		}
 		worldAssignedEvent.RecordForPart(ctx, h.Events, group, request.sender("worlds{"+assignment.Name+"}"), request.who()+" assigned "+assignment.Name)
-		return &agentv1alpha1.Answer{Verdict: agentv1alpha1.Verdict_VERDICT_DONE, World: claims.WorldOf(assignment), Created: true}, nil
+		return &agentv1alpha1.PluginResponse{Result: agentv1alpha1.Result_RESULT_DONE, World: claims.WorldOf(assignment), Created: true}, nil
 	}
 	return h.refuseWorld(ctx, group, request, fmt.Sprintf("all worlds of %s are taken; an administrator can raise its spec.replicas, "+
 		"or delete an assignment and its claim", group.Name)), nil
 }
 
-func (h *Handler) refuseWorld(ctx context.Context, group *v1alpha1.ServerGroup, request worldRequest, reason string) *agentv1alpha1.Answer {
+func (h *Handler) refuseWorld(ctx context.Context, group *v1alpha1.ServerGroup, request worldRequest, reason string) *agentv1alpha1.PluginResponse {
 	refusedEvent.RecordForPart(ctx, h.Events, group, request.sender("asks{a world}.refused"), request.who()+" requested a world: "+reason)
-	return newResponse(agentv1alpha1.Verdict_VERDICT_REFUSED, reason)
+	return newResponse(agentv1alpha1.Result_RESULT_REFUSED, reason)
 }
 
 func (r worldRequest) who() string {

@@ -74,7 +74,7 @@ func (b groupBoosts) byPlugins(sender serverInfo) ([]v1alpha1.ScaleBoost, []v1al
 
 // addBoost creates a boost for a plugin. Its name is derived from the request, so a repeated
 // request finds the existing boost, even after a leader change.
-func (h *Handler) addBoost(ctx context.Context, sender serverInfo, body *agentv1alpha1.AddBoost) (*agentv1alpha1.Answer, error) {
+func (h *Handler) addBoost(ctx context.Context, sender serverInfo, body *agentv1alpha1.AddBoost) (*agentv1alpha1.PluginResponse, error) {
 	current, err := h.readBoosts(ctx, &sender.group)
 	if err != nil {
 		return nil, err
@@ -119,7 +119,7 @@ func boostName(group *v1alpha1.ServerGroup, podUID, requestID string) string {
 	return group.Name + "-" + naming.ShortDigest(podUID+"/"+requestID)
 }
 
-func (h *Handler) listBoosts(ctx context.Context, sender serverInfo) (*agentv1alpha1.Answer, error) {
+func (h *Handler) listBoosts(ctx context.Context, sender serverInfo) (*agentv1alpha1.PluginResponse, error) {
 	current, err := h.readBoosts(ctx, &sender.group)
 	if err != nil {
 		return nil, err
@@ -129,7 +129,7 @@ func (h *Handler) listBoosts(ctx context.Context, sender serverInfo) (*agentv1al
 }
 
 // endBoost deletes a boost. A server may only delete the boosts that it created.
-func (h *Handler) endBoost(ctx context.Context, sender serverInfo, name string) (*agentv1alpha1.Answer, error) {
+func (h *Handler) endBoost(ctx context.Context, sender serverInfo, name string) (*agentv1alpha1.PluginResponse, error) {
 	current, err := h.readBoosts(ctx, &sender.group)
 	if err != nil {
 		return nil, err
@@ -137,7 +137,7 @@ func (h *Handler) endBoost(ctx context.Context, sender serverInfo, name string) 
 	_, own := current.byPlugins(sender)
 	at := slices.IndexFunc(own, func(boost v1alpha1.ScaleBoost) bool { return boost.Name == name })
 	if at < 0 {
-		return newResponse(agentv1alpha1.Verdict_VERDICT_NOT_FOUND, fmt.Sprintf("server %s has no active boost named %q", sender.server.Name, name)), nil
+		return newResponse(agentv1alpha1.Result_RESULT_NOT_FOUND, fmt.Sprintf("server %s has no active boost named %q", sender.server.Name, name)), nil
 	}
 	boost := own[at]
 	if err := kube.DeleteChild(ctx, h.Client, &boost); err != nil {
@@ -147,8 +147,8 @@ func (h *Handler) endBoost(ctx context.Context, sender serverInfo, name string) 
 	return boostsResponse(slices.Delete(own, at, at+1)), nil
 }
 
-func boostsResponse(list []v1alpha1.ScaleBoost) *agentv1alpha1.Answer {
-	return &agentv1alpha1.Answer{Verdict: agentv1alpha1.Verdict_VERDICT_DONE, Boosts: boostsToProto(list)}
+func boostsResponse(list []v1alpha1.ScaleBoost) *agentv1alpha1.PluginResponse {
+	return &agentv1alpha1.PluginResponse{Result: agentv1alpha1.Result_RESULT_DONE, Boosts: boostsToProto(list)}
 }
 
 func boostsToProto(list []v1alpha1.ScaleBoost) []*agentv1alpha1.OwnBoost {

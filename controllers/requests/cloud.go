@@ -67,60 +67,60 @@ func (h *Handler) handleStaffRequest(ctx context.Context, request sessions.Reque
 	if err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "Could not handle a /cloud request",
 			"namespace", request.Proxy.Pod.Namespace, "proxy", request.Proxy.Pod.Name, "player", request.Cloud.GetBy().GetName())
-		response = newCloudResponse(agentv1alpha1.Verdict_VERDICT_FAILED, failureDetail(err))
+		response = newCloudResponse(agentv1alpha1.Result_RESULT_FAILED, failureDetail(err))
 	}
 	h.Sessions.RespondCloud(request, response)
 }
 
-func (h *Handler) dispatchStaffRequest(ctx context.Context, sender staffRequest) (*agentv1alpha1.CloudAnswer, error) {
-	switch body := sender.Cloud.GetAsk().(type) {
-	case *agentv1alpha1.CloudAsk_ScaleGroup:
+func (h *Handler) dispatchStaffRequest(ctx context.Context, sender staffRequest) (*agentv1alpha1.CommandResponse, error) {
+	switch body := sender.Cloud.GetRequest().(type) {
+	case *agentv1alpha1.CommandRequest_ScaleGroup:
 		return h.boostForStaff(ctx, sender, body.ScaleGroup, v1alpha1.BoostExact)
-	case *agentv1alpha1.CloudAsk_StartServers:
+	case *agentv1alpha1.CommandRequest_StartServers:
 		return h.boostForStaff(ctx, sender, body.StartServers, v1alpha1.BoostAdd)
-	case *agentv1alpha1.CloudAsk_ResetGroup:
+	case *agentv1alpha1.CommandRequest_ResetGroup:
 		return h.endBoostsForStaff(ctx, sender, body.ResetGroup.GetGroup(), v1alpha1.BoostExact)
-	case *agentv1alpha1.CloudAsk_StopBoosts:
+	case *agentv1alpha1.CommandRequest_StopBoosts:
 		return h.endBoostsForStaff(ctx, sender, body.StopBoosts.GetGroup(), "")
-	case *agentv1alpha1.CloudAsk_RetireServer:
-		return retryOnConflict(func() (*agentv1alpha1.CloudAnswer, error) {
+	case *agentv1alpha1.CommandRequest_RetireServer:
+		return retryOnConflict(func() (*agentv1alpha1.CommandResponse, error) {
 			return h.retireForStaff(ctx, sender, body.RetireServer.GetServer(), retirement.Retire)
 		})
-	case *agentv1alpha1.CloudAsk_UnretireServer:
-		return retryOnConflict(func() (*agentv1alpha1.CloudAnswer, error) {
+	case *agentv1alpha1.CommandRequest_UnretireServer:
+		return retryOnConflict(func() (*agentv1alpha1.CommandResponse, error) {
 			return h.retireForStaff(ctx, sender, body.UnretireServer.GetServer(), retirement.Unretire)
 		})
-	case *agentv1alpha1.CloudAsk_AssignWorld:
+	case *agentv1alpha1.CommandRequest_AssignWorld:
 		return h.assignForStaff(ctx, sender, body.AssignWorld)
-	case *agentv1alpha1.CloudAsk_AddRule, *agentv1alpha1.CloudAsk_RemoveRule, *agentv1alpha1.CloudAsk_IdentifyBan:
+	case *agentv1alpha1.CommandRequest_AddRule, *agentv1alpha1.CommandRequest_RemoveRule, *agentv1alpha1.CommandRequest_IdentifyBan:
 		return h.changeRules(ctx, sender)
-	case *agentv1alpha1.CloudAsk_NamePlayers:
+	case *agentv1alpha1.CommandRequest_NamePlayers:
 		return h.Players.ListPlayers(sender.Request), nil
-	case *agentv1alpha1.CloudAsk_FindPlayer:
+	case *agentv1alpha1.CommandRequest_FindPlayer:
 		return h.explainNotFound(ctx, sender, h.Players.FindPlayer(sender.Request)), nil
 	}
-	return newCloudResponse(agentv1alpha1.Verdict_VERDICT_MALFORMED, unsupportedRequest), nil
+	return newCloudResponse(agentv1alpha1.Result_RESULT_MALFORMED, unsupportedRequest), nil
 }
 
-func newCloudResponse(verdict agentv1alpha1.Verdict, detail string) *agentv1alpha1.CloudAnswer {
-	return &agentv1alpha1.CloudAnswer{Verdict: verdict, Detail: detail}
+func newCloudResponse(verdict agentv1alpha1.Result, detail string) *agentv1alpha1.CommandResponse {
+	return &agentv1alpha1.CommandResponse{Result: verdict, Detail: detail}
 }
 
 // readGroup returns a group of the sender's network. If there is no such group, it returns a
 // NOT_FOUND response.
-func (h *Handler) readGroup(ctx context.Context, sender staffRequest, name string) (*v1alpha1.ServerGroup, *agentv1alpha1.CloudAnswer, error) {
+func (h *Handler) readGroup(ctx context.Context, sender staffRequest, name string) (*v1alpha1.ServerGroup, *agentv1alpha1.CommandResponse, error) {
 	group, err := observe.Get[v1alpha1.ServerGroup](ctx, h.Live, "group", client.ObjectKey{Namespace: sender.Proxy.Pod.Namespace, Name: name})
 	if err != nil {
 		return nil, nil, err
 	}
 	if group == nil || group.Spec.NetworkRef.Name != sender.Proxy.Network {
-		return nil, newCloudResponse(agentv1alpha1.Verdict_VERDICT_NOT_FOUND, fmt.Sprintf("there is no group %q in this network", name)), nil
+		return nil, newCloudResponse(agentv1alpha1.Result_RESULT_NOT_FOUND, fmt.Sprintf("there is no group %q in this network", name)), nil
 	}
 	return group, nil, nil
 }
 
 // findDestination is like readGroup, but also accepts an ExternalServer.
-func (h *Handler) findDestination(ctx context.Context, sender staffRequest, name string) (*agentv1alpha1.CloudAnswer, error) {
+func (h *Handler) findDestination(ctx context.Context, sender staffRequest, name string) (*agentv1alpha1.CommandResponse, error) {
 	externals, err := h.Externals.List(ctx, h.Client, sender.Proxy.Pod.Namespace, sender.Proxy.Network)
 	if err != nil || slices.ContainsFunc(externals, func(external v1alpha1.ExternalServer) bool { return external.Name == name }) {
 		return nil, err
@@ -133,13 +133,13 @@ func (h *Handler) findDestination(ctx context.Context, sender staffRequest, name
 // request is malformed.
 func (h *Handler) denyStaff(
 	ctx context.Context, sender staffRequest, group *v1alpha1.ServerGroup, description string, denial *requestrules.Denial,
-) *agentv1alpha1.CloudAnswer {
+) *agentv1alpha1.CommandResponse {
 	if denial.Cause == requestrules.Malformed {
-		return newCloudResponse(agentv1alpha1.Verdict_VERDICT_MALFORMED, denial.Message)
+		return newCloudResponse(agentv1alpha1.Result_RESULT_MALFORMED, denial.Message)
 	}
 	refusedEvent.RecordForPart(ctx, h.Events, group, sender.eventRef(fmt.Sprintf("asks{%s}.refused{%s}", description, denial.Cause)),
 		fmt.Sprintf("%s requested %s in the game: %s", sender.displayName(), description, denial.Message))
-	return newCloudResponse(agentv1alpha1.Verdict_VERDICT_REFUSED, denial.Message)
+	return newCloudResponse(agentv1alpha1.Result_RESULT_REFUSED, denial.Message)
 }
 
 // handleMove moves players and responds within requestTimeout. Moving many players may take longer.
@@ -152,7 +152,7 @@ func (h *Handler) handleMove(ctx context.Context, sender staffRequest) {
 		return
 	}
 	cancelEarlyResponse := context.AfterFunc(responseCtx, func() {
-		h.Sessions.RespondCloud(sender.Request, newCloudResponse(agentv1alpha1.Verdict_VERDICT_DONE,
+		h.Sessions.RespondCloud(sender.Request, newCloudResponse(agentv1alpha1.Result_RESULT_DONE,
 			"players are being moved, which takes up to a minute; /glist shows where they are"))
 	})
 	moveCtx, cancel := context.WithTimeout(ctx, bulkMoveTimeout)
@@ -163,7 +163,7 @@ func (h *Handler) handleMove(ctx context.Context, sender staffRequest) {
 }
 
 // movePlayers moves players and records an event that names the staff member.
-func (h *Handler) movePlayers(ctx context.Context, sender staffRequest) *agentv1alpha1.CloudAnswer {
+func (h *Handler) movePlayers(ctx context.Context, sender staffRequest) *agentv1alpha1.CommandResponse {
 	response, moved := h.Players.MovePlayers(ctx, sender.Request)
 	if len(moved) == 0 {
 		return response

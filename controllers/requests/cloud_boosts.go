@@ -76,7 +76,7 @@ func (b *boostsByCreator) without(excluded ...v1alpha1.ScaleBoost) []v1alpha1.Sc
 }
 
 // createdResponse returns the response to the request that has created a boost.
-func (b *boostsByCreator) createdResponse(boost *v1alpha1.ScaleBoost) *agentv1alpha1.CloudAnswer {
+func (b *boostsByCreator) createdResponse(boost *v1alpha1.ScaleBoost) *agentv1alpha1.CommandResponse {
 	response := cloudBoostsResponse([]v1alpha1.ScaleBoost{*boost})
 	response.Detail = strings.Join(b.effect.Created(boost, b.without(*boost)), " ")
 	return response
@@ -86,7 +86,7 @@ func (b *boostsByCreator) createdResponse(boost *v1alpha1.ScaleBoost) *agentv1al
 // from the request, so a repeated request finds the existing boost, even after a leader change.
 func (h *Handler) boostForStaff(
 	ctx context.Context, sender staffRequest, body *agentv1alpha1.ScaleGroup, mode v1alpha1.BoostMode,
-) (*agentv1alpha1.CloudAnswer, error) {
+) (*agentv1alpha1.CommandResponse, error) {
 	group, notFound, err := h.readGroup(ctx, sender, body.GetGroup())
 	if err != nil || notFound != nil {
 		return notFound, err
@@ -130,7 +130,7 @@ func admit(body *agentv1alpha1.ScaleGroup, mode v1alpha1.BoostMode, group reques
 
 // endBoostsForStaff deletes the group's boosts that the operator created. An empty mode matches both
 // modes. The response also lists the users' boosts, which are kept.
-func (h *Handler) endBoostsForStaff(ctx context.Context, sender staffRequest, name string, mode v1alpha1.BoostMode) (*agentv1alpha1.CloudAnswer, error) {
+func (h *Handler) endBoostsForStaff(ctx context.Context, sender staffRequest, name string, mode v1alpha1.BoostMode) (*agentv1alpha1.CommandResponse, error) {
 	group, notFound, err := h.readGroup(ctx, sender, name)
 	if err != nil || notFound != nil {
 		return notFound, err
@@ -158,6 +158,6 @@ func (h *Handler) endBoostsForStaff(ctx context.Context, sender staffRequest, na
 	return response, nil
 }
 
-func cloudBoostsResponse(list []v1alpha1.ScaleBoost) *agentv1alpha1.CloudAnswer {
-	return &agentv1alpha1.CloudAnswer{Verdict: agentv1alpha1.Verdict_VERDICT_DONE, Boosts: boostsToProto(list)}
+func cloudBoostsResponse(list []v1alpha1.ScaleBoost) *agentv1alpha1.CommandResponse {
+	return &agentv1alpha1.CommandResponse{Result: agentv1alpha1.Result_RESULT_DONE, Boosts: boostsToProto(list)}
 }

@@ -23,18 +23,18 @@ type slowPlayers struct {
 	responses chan string
 }
 
-func (s *slowPlayers) MovePlayers(ctx context.Context, _ sessions.Request) (*agentv1alpha1.CloudAnswer, []*agentv1alpha1.Player) {
+func (s *slowPlayers) MovePlayers(ctx context.Context, _ sessions.Request) (*agentv1alpha1.CommandResponse, []*agentv1alpha1.Player) {
 	time.Sleep(s.duration)
 	s.ctxErr = ctx.Err()
-	return newCloudResponse(agentv1alpha1.Verdict_VERDICT_DONE, "all players were moved"), nil
+	return newCloudResponse(agentv1alpha1.Result_RESULT_DONE, "all players were moved"), nil
 }
 
-func (s *slowPlayers) RespondCloud(_ sessions.Request, response *agentv1alpha1.CloudAnswer) {
+func (s *slowPlayers) RespondCloud(_ sessions.Request, response *agentv1alpha1.CommandResponse) {
 	s.responses <- response.GetDetail()
 }
 
 func TestBulkMoveContinuesAfterResponse(t *testing.T) {
-	moveAll := &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_MovePlayers{MovePlayers: &agentv1alpha1.MovePlayers{
+	moveAll := &agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_MovePlayers{MovePlayers: &agentv1alpha1.MovePlayers{
 		Who: &agentv1alpha1.MovePlayers_Everybody{}, To: "lobby",
 	}}}
 	for duration, want := range map[time.Duration]string{time.Second: "all players were moved", 30 * time.Second: "players are being moved"} {

@@ -22,16 +22,16 @@ var (
 )
 
 // notify carries out a kick or an announcement, and records an event that names the staff member.
-func (h *Handler) notify(ctx context.Context, sender staffRequest) *agentv1alpha1.CloudAnswer {
+func (h *Handler) notify(ctx context.Context, sender staffRequest) *agentv1alpha1.CommandResponse {
 	requestCtx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	// The Network is read first, so that nothing happens without a record.
 	network, err := h.networkOf(requestCtx, sender)
 	if err != nil {
-		return newCloudResponse(agentv1alpha1.Verdict_VERDICT_FAILED, fmt.Sprintf("nothing was done: %v", err))
+		return newCloudResponse(agentv1alpha1.Result_RESULT_FAILED, fmt.Sprintf("nothing was done: %v", err))
 	}
 	response := h.Players.Notify(requestCtx, sender.Request)
-	if response.GetVerdict() != agentv1alpha1.Verdict_VERDICT_DONE {
+	if response.GetResult() != agentv1alpha1.Result_RESULT_DONE {
 		return h.explainNotFound(ctx, sender, response)
 	}
 	event, note := kickedEvent, kickNote(sender, response)
@@ -45,8 +45,8 @@ func (h *Handler) notify(ctx context.Context, sender staffRequest) *agentv1alpha
 }
 
 // explainNotFound adds the proxies that could not be searched for a player.
-func (h *Handler) explainNotFound(ctx context.Context, sender staffRequest, response *agentv1alpha1.CloudAnswer) *agentv1alpha1.CloudAnswer {
-	if response.GetVerdict() == agentv1alpha1.Verdict_VERDICT_NOT_FOUND {
+func (h *Handler) explainNotFound(ctx context.Context, sender staffRequest, response *agentv1alpha1.CommandResponse) *agentv1alpha1.CommandResponse {
+	if response.GetResult() == agentv1alpha1.Result_RESULT_NOT_FOUND {
 		for _, unknown := range h.unknownProxies(ctx, sender) {
 			response.Detail += "; " + unknown.GetDetail()
 		}
@@ -71,7 +71,7 @@ func (h *Handler) unknownProxies(ctx context.Context, sender staffRequest) []*ag
 	return unknown
 }
 
-func kickNote(sender staffRequest, response *agentv1alpha1.CloudAnswer) string {
+func kickNote(sender staffRequest, response *agentv1alpha1.CommandResponse) string {
 	verb := "kicked"
 	if response.GetReached() == 0 {
 		verb = "tried to kick"
@@ -83,7 +83,7 @@ func kickNote(sender staffRequest, response *agentv1alpha1.CloudAnswer) string {
 	return note
 }
 
-func announcementNote(sender staffRequest, response *agentv1alpha1.CloudAnswer) string {
+func announcementNote(sender staffRequest, response *agentv1alpha1.CommandResponse) string {
 	players := response.GetReached()
 	for _, missed := range response.GetUnreached() {
 		players += missed.GetPlayers()

@@ -29,9 +29,9 @@ func retryOnConflict[Response any](handle func() (*Response, error)) (*Response,
 
 // readServer returns a Server of the sender's network, with its group. If there is no such Server,
 // it returns a NOT_FOUND response.
-func (h *Handler) readServer(ctx context.Context, sender staffRequest, name string) (serverInfo, *agentv1alpha1.CloudAnswer, error) {
+func (h *Handler) readServer(ctx context.Context, sender staffRequest, name string) (serverInfo, *agentv1alpha1.CommandResponse, error) {
 	var target serverInfo
-	notFound := newCloudResponse(agentv1alpha1.Verdict_VERDICT_NOT_FOUND, fmt.Sprintf("there is no server %q in this network", name))
+	notFound := newCloudResponse(agentv1alpha1.Result_RESULT_NOT_FOUND, fmt.Sprintf("there is no server %q in this network", name))
 	err := h.Live.Get(ctx, client.ObjectKey{Namespace: sender.Proxy.Pod.Namespace, Name: name}, &target.server)
 	if apierrors.IsNotFound(err) {
 		return target, notFound, nil
@@ -51,7 +51,7 @@ func (h *Handler) readServer(ctx context.Context, sender staffRequest, name stri
 }
 
 // retireForStaff retires or unretires a server for a /cloud request.
-func (h *Handler) retireForStaff(ctx context.Context, sender staffRequest, name string, request retirement.Request) (*agentv1alpha1.CloudAnswer, error) {
+func (h *Handler) retireForStaff(ctx context.Context, sender staffRequest, name string, request retirement.Request) (*agentv1alpha1.CommandResponse, error) {
 	target, notFound, err := h.readServer(ctx, sender, name)
 	if err != nil || notFound != nil {
 		return notFound, err
@@ -61,7 +61,7 @@ func (h *Handler) retireForStaff(ctx context.Context, sender staffRequest, name 
 	case decision.Denial != nil && request == retirement.Retire:
 		return h.denyStaff(ctx, sender, &target.group, "the retirement of "+name, decision.Denial), nil
 	case decision.Denial != nil:
-		return newCloudResponse(agentv1alpha1.Verdict_VERDICT_REFUSED, decision.Denial.Message), nil
+		return newCloudResponse(agentv1alpha1.Result_RESULT_REFUSED, decision.Denial.Message), nil
 	case decision.Next != retirement.StateOf(&target.server):
 		if err := h.setRetirement(ctx, &target.server, decision.Next); err != nil {
 			return nil, err
@@ -69,5 +69,5 @@ func (h *Handler) retireForStaff(ctx context.Context, sender staffRequest, name 
 		related := serverRef(&target.server, fmt.Sprintf("staff{%s}", sender.Cloud.GetBy().GetName()))
 		eventFor(request).RecordForPart(ctx, h.Events, &target.group, related, sender.displayName()+" requested this in the game")
 	}
-	return newCloudResponse(agentv1alpha1.Verdict_VERDICT_DONE, decision.Note), nil
+	return newCloudResponse(agentv1alpha1.Result_RESULT_DONE, decision.Note), nil
 }

@@ -52,7 +52,7 @@ func newStaffFixture(t *testing.T, kind v1alpha1.GroupType) *staffFixture {
 	return f
 }
 
-func (f *staffFixture) handle(request *agentv1alpha1.CloudAsk) *agentv1alpha1.CloudAnswer {
+func (f *staffFixture) handle(request *agentv1alpha1.CommandRequest) *agentv1alpha1.CommandResponse {
 	f.Helper()
 	response, err := f.dispatch(request)
 	if err != nil {
@@ -61,7 +61,7 @@ func (f *staffFixture) handle(request *agentv1alpha1.CloudAsk) *agentv1alpha1.Cl
 	return response
 }
 
-func (f *staffFixture) dispatch(request *agentv1alpha1.CloudAsk) (*agentv1alpha1.CloudAnswer, error) {
+func (f *staffFixture) dispatch(request *agentv1alpha1.CommandRequest) (*agentv1alpha1.CommandResponse, error) {
 	f.requests++
 	request.Id, request.By = strconv.Itoa(f.requests), &agentv1alpha1.Player{Name: "Ada"}
 	return f.handler.dispatchStaffRequest(f.Context(), staffRequest{sessions.Request{Cloud: request, Proxy: sessions.ProxyPod{
@@ -82,23 +82,23 @@ func (f *staffFixture) boosts() []string {
 	return modes
 }
 
-func scaleTo(replicas int32) *agentv1alpha1.CloudAsk {
-	return &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_ScaleGroup{ScaleGroup: &agentv1alpha1.ScaleGroup{Group: "lobby", Replicas: replicas}}}
+func scaleTo(replicas int32) *agentv1alpha1.CommandRequest {
+	return &agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_ScaleGroup{ScaleGroup: &agentv1alpha1.ScaleGroup{Group: "lobby", Replicas: replicas}}}
 }
 
-func startMore(replicas int32) *agentv1alpha1.CloudAsk {
-	return &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_StartServers{StartServers: &agentv1alpha1.ScaleGroup{Group: "lobby", Replicas: replicas}}}
+func startMore(replicas int32) *agentv1alpha1.CommandRequest {
+	return &agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_StartServers{StartServers: &agentv1alpha1.ScaleGroup{Group: "lobby", Replicas: replicas}}}
 }
 
 func TestEveryCloudRequestIsHandled(t *testing.T) {
 	f := newStaffFixture(t, v1alpha1.GroupEphemeral)
 	session := f.OpenProxy(sessions.ProxyPod{UID: "p", Pod: types.NamespacedName{Namespace: "one", Name: "edge-a"}, Network: "production"}, &agentv1alpha1.Hello{})
-	if got := f.roundTrip(session, &agentv1alpha1.CloudAsk{Id: "unknown"}); got.GetDetail() != unsupportedRequest {
+	if got := f.roundTrip(session, &agentv1alpha1.CommandRequest{Id: "unknown"}); got.GetDetail() != unsupportedRequest {
 		t.Fatalf("response to an unknown request = %v, want %q", got, unsupportedRequest)
 	}
-	fields := new(agentv1alpha1.CloudAsk).ProtoReflect().Descriptor().Oneofs().ByName("ask").Fields()
+	fields := new(agentv1alpha1.CommandRequest).ProtoReflect().Descriptor().Oneofs().ByName("request").Fields()
 	for i := range fields.Len() {
-		request := &agentv1alpha1.CloudAsk{Id: string(fields.Get(i).Name())}
+		request := &agentv1alpha1.CommandRequest{Id: string(fields.Get(i).Name())}
 		body := request.ProtoReflect().Mutable(fields.Get(i)).Message()
 		for j := range body.Descriptor().Fields().Len() {
 			// A handler may treat an unset enum as a request from a newer proxy.
@@ -113,11 +113,11 @@ func TestEveryCloudRequestIsHandled(t *testing.T) {
 }
 
 // roundTrip sends a request through the session store and the handler, and returns the response.
-func (f *staffFixture) roundTrip(session *sessions.ProxySession, request *agentv1alpha1.CloudAsk) *agentv1alpha1.CloudAnswer {
+func (f *staffFixture) roundTrip(session *sessions.ProxySession, request *agentv1alpha1.CommandRequest) *agentv1alpha1.CommandResponse {
 	f.Helper()
 	ctx, cancel := context.WithTimeout(f.Context(), time.Minute)
 	defer cancel()
-	if err := session.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_CloudAsk{CloudAsk: request}}); err != nil {
+	if err := session.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_CommandRequest{CommandRequest: request}}); err != nil {
 		f.Fatal(err)
 	}
 	if err := f.handler.HandleNext(ctx); err != nil {
@@ -128,7 +128,7 @@ func (f *staffFixture) roundTrip(session *sessions.ProxySession, request *agentv
 		if err != nil {
 			f.Fatalf("request %s got no response: %v", request.GetId(), err)
 		}
-		if response := order.GetCloudAnswer(); response != nil {
+		if response := order.GetCommandResponse(); response != nil {
 			return response
 		}
 	}
@@ -136,8 +136,8 @@ func (f *staffFixture) roundTrip(session *sessions.ProxySession, request *agentv
 
 func TestStaffCreatesAndEndsBoosts(t *testing.T) {
 	f := newStaffFixture(t, v1alpha1.GroupEphemeral)
-	for _, request := range []*agentv1alpha1.CloudAsk{startMore(2), scaleTo(3), scaleTo(0)} {
-		if response := f.handle(request); response.GetVerdict() != agentv1alpha1.Verdict_VERDICT_DONE || len(response.GetBoosts()) != 1 {
+	for _, request := range []*agentv1alpha1.CommandRequest{startMore(2), scaleTo(3), scaleTo(0)} {
+		if response := f.handle(request); response.GetResult() != agentv1alpha1.Result_RESULT_DONE || len(response.GetBoosts()) != 1 {
 			t.Fatalf("response to %v = %v, want DONE with one boost", request, response)
 		}
 		if recorded := <-f.recorded.Events; !strings.Contains(recorded, "BoostAdded") || !strings.Contains(recorded, "Ada requested") {
@@ -155,11 +155,11 @@ func TestStaffCreatesAndEndsBoosts(t *testing.T) {
 // must remain.
 func (f *staffFixture) expectBoostsEnd() {
 	f.Helper()
-	reset := f.handle(&agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_ResetGroup{ResetGroup: &agentv1alpha1.GroupName{Group: "lobby"}}})
+	reset := f.handle(&agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_ResetGroup{ResetGroup: &agentv1alpha1.GroupName{Group: "lobby"}}})
 	if len(reset.GetBoosts()) != 2 || len(reset.GetByHand()) != 0 {
 		f.Errorf("response to reset = %v, want two ended boosts", reset)
 	}
-	stop := f.handle(&agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_StopBoosts{StopBoosts: &agentv1alpha1.GroupName{Group: "lobby"}}})
+	stop := f.handle(&agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_StopBoosts{StopBoosts: &agentv1alpha1.GroupName{Group: "lobby"}}})
 	if len(stop.GetBoosts()) != 1 || len(stop.GetByHand()) != 1 || stop.GetByHand()[0] != "friday" {
 		f.Errorf("response to stop = %v, want one ended boost and the user's boost friday", stop)
 	}
@@ -171,22 +171,22 @@ func (f *staffFixture) expectBoostsEnd() {
 func TestStaffRefusalsExplainTheCause(t *testing.T) {
 	for name, tt := range map[string]struct {
 		kind    v1alpha1.GroupType
-		request *agentv1alpha1.CloudAsk
+		request *agentv1alpha1.CommandRequest
 		want    string
 	}{
 		"pin above maxReplicas":   {v1alpha1.GroupEphemeral, scaleTo(5), "cannot pin at 5 servers: maxReplicas of lobby is 4"},
 		"boost above maxReplicas": {v1alpha1.GroupEphemeral, startMore(3), "the boost would raise the minimum number of servers to 5 (minReplicas 1 + active boosts 1 + requested 3), but maxReplicas of lobby is 4"},
 		"a persistent group":      {v1alpha1.GroupPersistent, scaleTo(1), "lobby is persistent"},
-		"retiring a persistent server": {v1alpha1.GroupPersistent, &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_RetireServer{
+		"retiring a persistent server": {v1alpha1.GroupPersistent, &agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_RetireServer{
 			RetireServer: &agentv1alpha1.ServerName{Server: "lobby-a"},
 		}}, "lobby-a belongs to the persistent group lobby"},
-		"an unknown group": {v1alpha1.GroupEphemeral, &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_StopBoosts{
+		"an unknown group": {v1alpha1.GroupEphemeral, &agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_StopBoosts{
 			StopBoosts: &agentv1alpha1.GroupName{Group: "hub"},
 		}}, `there is no group "hub" in this network`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newStaffFixture(t, tt.kind)
-			if response := f.handle(tt.request); response.GetVerdict() == agentv1alpha1.Verdict_VERDICT_DONE || !strings.Contains(response.GetDetail(), tt.want) {
+			if response := f.handle(tt.request); response.GetResult() == agentv1alpha1.Result_RESULT_DONE || !strings.Contains(response.GetDetail(), tt.want) {
 				t.Errorf("response = %v, want a refusal that contains %q", response, tt.want)
 			}
 			if got := f.boosts(); len(got) != 1 {
@@ -199,14 +199,14 @@ func TestStaffRefusalsExplainTheCause(t *testing.T) {
 func TestStaffBoostLastsAtMostSevenDays(t *testing.T) {
 	for _, seconds := range []int64{7*24*3600 + 1, math.MaxInt64, math.MinInt64, -1, math.MaxInt64 / int64(time.Second) * 3} {
 		f := newStaffFixture(t, v1alpha1.GroupEphemeral)
-		for _, request := range []*agentv1alpha1.CloudAsk{scaleTo(1), startMore(1)} {
+		for _, request := range []*agentv1alpha1.CommandRequest{scaleTo(1), startMore(1)} {
 			if body := request.GetScaleGroup(); body != nil {
 				body.Seconds = seconds
 			}
 			if body := request.GetStartServers(); body != nil {
 				body.Seconds = seconds
 			}
-			if response := f.handle(request); response.GetVerdict() != agentv1alpha1.Verdict_VERDICT_MALFORMED {
+			if response := f.handle(request); response.GetResult() != agentv1alpha1.Result_RESULT_MALFORMED {
 				t.Errorf("response for %d seconds = %v, want MALFORMED", seconds, response)
 			}
 		}
@@ -236,11 +236,11 @@ func TestStaffRetirementIsRetriedAfterConflict(t *testing.T) {
 	})
 	name := &agentv1alpha1.ServerName{Server: key.Name}
 	for _, step := range []struct {
-		request *agentv1alpha1.CloudAsk
+		request *agentv1alpha1.CommandRequest
 		want    v1alpha1.RetireReason
 	}{
-		{&agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_RetireServer{RetireServer: name}}, v1alpha1.RetireRequested},
-		{&agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_UnretireServer{UnretireServer: name}}, v1alpha1.RetireNone},
+		{&agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_RetireServer{RetireServer: name}}, v1alpha1.RetireRequested},
+		{&agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_UnretireServer{UnretireServer: name}}, v1alpha1.RetireNone},
 	} {
 		f.handle(step.request)
 		var server v1alpha1.Server
@@ -266,11 +266,11 @@ func TestStaffRetiresAndUnretiresServer(t *testing.T) {
 		return server.Spec.RetireReason
 	}
 	name := &agentv1alpha1.ServerName{Server: "lobby-a"}
-	f.handle(&agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_RetireServer{RetireServer: name}})
+	f.handle(&agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_RetireServer{RetireServer: name}})
 	if got := reason(); got != v1alpha1.RetireRequested {
 		t.Errorf("retireReason after retire = %q, want Requested", got)
 	}
-	f.handle(&agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_UnretireServer{UnretireServer: name}})
+	f.handle(&agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_UnretireServer{UnretireServer: name}})
 	if got := reason(); got != v1alpha1.RetireNone {
 		t.Errorf("retireReason after unretire = %q, want none", got)
 	}

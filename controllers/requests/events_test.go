@@ -36,12 +36,12 @@ func (fakeSink) Patch(_ context.Context, event *eventsv1.Event, _ []byte) (*even
 // instantPlayers is a fake session store whose Connect reports success immediately.
 type instantPlayers struct{ *sessions.Store }
 
-func (instantPlayers) Connect(_ context.Context, request sessions.Request) (*agentv1alpha1.Answer, *agentv1alpha1.Player) {
-	return newResponse(agentv1alpha1.Verdict_VERDICT_DONE, ""), request.Ask.GetConnect().GetPlayer()
+func (instantPlayers) Connect(_ context.Context, request sessions.Request) (*agentv1alpha1.PluginResponse, *agentv1alpha1.Player) {
+	return newResponse(agentv1alpha1.Result_RESULT_DONE, ""), request.Ask.GetConnect().GetPlayer()
 }
 
-func boostRequest(id string, replicas int32) *agentv1alpha1.Ask {
-	return &agentv1alpha1.Ask{Id: id, Ask: &agentv1alpha1.Ask_AddBoost{AddBoost: &agentv1alpha1.AddBoost{Replicas: replicas, Seconds: 60}}}
+func boostRequest(id string, replicas int32) *agentv1alpha1.PluginRequest {
+	return &agentv1alpha1.PluginRequest{Id: id, Request: &agentv1alpha1.PluginRequest_AddBoost{AddBoost: &agentv1alpha1.AddBoost{Replicas: replicas, Seconds: 60}}}
 }
 
 // This test uses the real event broadcaster of client-go, because it merges events that differ only
@@ -60,8 +60,8 @@ func TestEachAuditedRequestGetsSeparateEvent(t *testing.T) {
 	f := newFixture(t, eventRecorder, "one")
 	f.handler.Players = instantPlayers{f.Store}
 	session := f.openSession("one")
-	retire := &agentv1alpha1.Ask{Id: "8", Ask: &agentv1alpha1.Ask_Retire{Retire: &agentv1alpha1.Retire{}}}
-	for _, request := range []*agentv1alpha1.Ask{
+	retire := &agentv1alpha1.PluginRequest{Id: "8", Request: &agentv1alpha1.PluginRequest_Retire{Retire: &agentv1alpha1.Retire{}}}
+	for _, request := range []*agentv1alpha1.PluginRequest{
 		connectRequest("1", "Ada"), connectRequest("2", "Ben"), connectRequest("3", "Cid"), connectRequest("4", "Dan"), connectRequest("5", "Ada"),
 		boostRequest("6", 2), boostRequest("7", 2), retire, boostRequest("9", 3),
 	} {

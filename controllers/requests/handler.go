@@ -44,29 +44,29 @@ type Sessions interface {
 	// RespondCloud for a /cloud request.
 	NextRequest(ctx context.Context) (sessions.Request, error)
 	// Respond sends the response to a plugin's request.
-	Respond(request sessions.Request, response *agentv1alpha1.Answer)
+	Respond(request sessions.Request, response *agentv1alpha1.PluginResponse)
 	// RespondCloud sends the response to a /cloud request.
-	RespondCloud(request sessions.Request, response *agentv1alpha1.CloudAnswer)
+	RespondCloud(request sessions.Request, response *agentv1alpha1.CommandResponse)
 }
 
 // Players lists, moves and notifies the players on the proxies.
 type Players interface {
 	// Connect orders a proxy to move a player and waits for the result. It also returns the moved
 	// player.
-	Connect(ctx context.Context, request sessions.Request) (*agentv1alpha1.Answer, *agentv1alpha1.Player)
+	Connect(ctx context.Context, request sessions.Request) (*agentv1alpha1.PluginResponse, *agentv1alpha1.Player)
 	// MovePlayers orders proxies to move players and waits for the result. It also returns the
 	// moved players.
-	MovePlayers(ctx context.Context, request sessions.Request) (*agentv1alpha1.CloudAnswer, []*agentv1alpha1.Player)
+	MovePlayers(ctx context.Context, request sessions.Request) (*agentv1alpha1.CommandResponse, []*agentv1alpha1.Player)
 	// MoveParty moves a party and waits for the result. It calls onWait if the party waits for a server.
-	MoveParty(ctx context.Context, request sessions.Request, onWait func(*agentv1alpha1.Answer)) *agentv1alpha1.Answer
+	MoveParty(ctx context.Context, request sessions.Request, onWait func(*agentv1alpha1.PluginResponse)) *agentv1alpha1.PluginResponse
 	// ListPlayers lists the players on each server.
-	ListPlayers(request sessions.Request) *agentv1alpha1.CloudAnswer
+	ListPlayers(request sessions.Request) *agentv1alpha1.CommandResponse
 	// FindPlayer says where a player is.
-	FindPlayer(request sessions.Request) *agentv1alpha1.CloudAnswer
+	FindPlayer(request sessions.Request) *agentv1alpha1.CommandResponse
 	// Proxy returns what is known about a proxy's pod.
 	Proxy(uid types.UID) sessions.ProxyState
 	// Notify orders proxies to carry out a kick or an announcement, and waits for the result.
-	Notify(ctx context.Context, request sessions.Request) *agentv1alpha1.CloudAnswer
+	Notify(ctx context.Context, request sessions.Request) *agentv1alpha1.CommandResponse
 }
 
 // Handler handles requests while this manager is the leader.
@@ -139,14 +139,14 @@ func (h *Handler) HandleNext(ctx context.Context) error {
 		return nil
 	}
 	defer cancel()
-	var response *agentv1alpha1.Answer
+	var response *agentv1alpha1.PluginResponse
 	if err == nil {
 		response, err = h.dispatch(requestCtx, sender, request)
 	}
 	if err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "Could not handle a plugin's request",
 			"namespace", request.Pod.Server.Namespace, "server", request.Pod.Server.Name)
-		response = newResponse(agentv1alpha1.Verdict_VERDICT_FAILED, failureDetail(err))
+		response = newResponse(agentv1alpha1.Result_RESULT_FAILED, failureDetail(err))
 	}
 	h.Sessions.Respond(request, response)
 	return nil
@@ -179,20 +179,20 @@ func (h *Handler) readSender(ctx context.Context, request sessions.Request) (ser
 	return sender, nil
 }
 
-func (h *Handler) dispatch(ctx context.Context, sender serverInfo, request sessions.Request) (*agentv1alpha1.Answer, error) {
-	switch body := request.Ask.GetAsk().(type) {
-	case *agentv1alpha1.Ask_AddBoost:
+func (h *Handler) dispatch(ctx context.Context, sender serverInfo, request sessions.Request) (*agentv1alpha1.PluginResponse, error) {
+	switch body := request.Ask.GetRequest().(type) {
+	case *agentv1alpha1.PluginRequest_AddBoost:
 		return h.addBoost(ctx, sender, body.AddBoost)
-	case *agentv1alpha1.Ask_ListBoosts:
+	case *agentv1alpha1.PluginRequest_ListBoosts:
 		return h.listBoosts(ctx, sender)
-	case *agentv1alpha1.Ask_EndBoost:
+	case *agentv1alpha1.PluginRequest_EndBoost:
 		return h.endBoost(ctx, sender, body.EndBoost.GetName())
-	case *agentv1alpha1.Ask_AssignWorld:
+	case *agentv1alpha1.PluginRequest_AssignWorld:
 		return h.assignForPlugin(ctx, sender, body.AssignWorld)
-	case *agentv1alpha1.Ask_Retire:
-		return retryOnConflict(func() (*agentv1alpha1.Answer, error) { return h.retire(ctx, request) })
+	case *agentv1alpha1.PluginRequest_Retire:
+		return retryOnConflict(func() (*agentv1alpha1.PluginResponse, error) { return h.retire(ctx, request) })
 	}
-	return newResponse(agentv1alpha1.Verdict_VERDICT_MALFORMED, unsupportedRequest), nil
+	return newResponse(agentv1alpha1.Result_RESULT_MALFORMED, unsupportedRequest), nil
 }
 
 // unsupportedRequest is the response to a request that this manager does not know, because it comes
@@ -203,22 +203,22 @@ func failureDetail(err error) string {
 	return fmt.Sprintf("the request failed in the manager, but may still have been applied: %v", err)
 }
 
-func newResponse(v agentv1alpha1.Verdict, detail string) *agentv1alpha1.Answer {
-	return &agentv1alpha1.Answer{Verdict: v, Detail: detail}
+func newResponse(v agentv1alpha1.Result, detail string) *agentv1alpha1.PluginResponse {
+	return &agentv1alpha1.PluginResponse{Result: v, Detail: detail}
 }
 
 // deny builds the response to a denied plugin request and records an event. A malformed request
 // gets no event, because only the plugin's author can fix it.
-func (h *Handler) deny(ctx context.Context, sender serverInfo, description string, denial *requestrules.Denial) *agentv1alpha1.Answer {
+func (h *Handler) deny(ctx context.Context, sender serverInfo, description string, denial *requestrules.Denial) *agentv1alpha1.PluginResponse {
 	if denial.Cause == requestrules.Malformed {
-		return newResponse(agentv1alpha1.Verdict_VERDICT_MALFORMED, denial.Message)
+		return newResponse(agentv1alpha1.Result_RESULT_MALFORMED, denial.Message)
 	}
 	refusedEvent.RecordForPart(ctx, h.Events, &sender.group, refusalRef(&sender.server, description, denial.Cause), fmt.Sprintf("a plugin requested %s: %s", description, denial.Message))
-	return newResponse(agentv1alpha1.Verdict_VERDICT_REFUSED, denial.Message)
+	return newResponse(agentv1alpha1.Result_RESULT_REFUSED, denial.Message)
 }
 
 // connect moves a player and records an event.
-func (h *Handler) connect(ctx context.Context, sender serverInfo, request sessions.Request) *agentv1alpha1.Answer {
+func (h *Handler) connect(ctx context.Context, sender serverInfo, request sessions.Request) *agentv1alpha1.PluginResponse {
 	response, moved := h.Players.Connect(ctx, request)
 	if moved != nil {
 		player, to := playerLabel(moved), request.Ask.GetConnect().GetTo()

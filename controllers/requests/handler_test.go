@@ -71,14 +71,14 @@ func (f *fixture) openSession(namespace string) *sessions.ServerSession {
 	}, &agentv1alpha1.Hello{})
 }
 
-func (f *fixture) send(session *sessions.ServerSession, request *agentv1alpha1.Ask) {
+func (f *fixture) send(session *sessions.ServerSession, request *agentv1alpha1.PluginRequest) {
 	f.Helper()
-	if err := session.Receive(&agentv1alpha1.ServerMessage{Message: &agentv1alpha1.ServerMessage_Ask{Ask: request}}); err != nil {
+	if err := session.Receive(&agentv1alpha1.ServerMessage{Message: &agentv1alpha1.ServerMessage_PluginRequest{PluginRequest: request}}); err != nil {
 		f.Fatal(err)
 	}
 }
 
-func (f *fixture) waitForResponse(session *sessions.ServerSession) *agentv1alpha1.Answer {
+func (f *fixture) waitForResponse(session *sessions.ServerSession) *agentv1alpha1.PluginResponse {
 	f.Helper()
 	ctx, cancel := context.WithTimeout(f.Context(), 30*time.Second)
 	defer cancel()
@@ -87,14 +87,14 @@ func (f *fixture) waitForResponse(session *sessions.ServerSession) *agentv1alpha
 		if err != nil {
 			f.Fatalf("waiting for a response: %v", err)
 		}
-		if response := order.GetAnswer(); response != nil {
+		if response := order.GetPluginResponse(); response != nil {
 			return response
 		}
 	}
 }
 
-func connectRequest(id, name string) *agentv1alpha1.Ask {
-	return &agentv1alpha1.Ask{Id: id, Ask: &agentv1alpha1.Ask_Connect{Connect: &agentv1alpha1.Connect{
+func connectRequest(id, name string) *agentv1alpha1.PluginRequest {
+	return &agentv1alpha1.PluginRequest{Id: id, Request: &agentv1alpha1.PluginRequest_Connect{Connect: &agentv1alpha1.Connect{
 		Player: &agentv1alpha1.Player{Name: name}, To: "duels",
 	}}}
 }
@@ -107,10 +107,10 @@ type stalledPlayers struct {
 	end     chan struct{}
 }
 
-func (s stalledPlayers) Connect(context.Context, sessions.Request) (*agentv1alpha1.Answer, *agentv1alpha1.Player) {
+func (s stalledPlayers) Connect(context.Context, sessions.Request) (*agentv1alpha1.PluginResponse, *agentv1alpha1.Player) {
 	s.started <- struct{}{}
 	<-s.end
-	return newResponse(agentv1alpha1.Verdict_VERDICT_FAILED, "not in time"), nil
+	return newResponse(agentv1alpha1.Result_RESULT_FAILED, "not in time"), nil
 }
 
 func TestStalledMovesDoNotBlockOtherRequests(t *testing.T) {
@@ -134,12 +134,12 @@ func TestStalledMovesDoNotBlockOtherRequests(t *testing.T) {
 			break
 		}
 	}
-	f.send(other, &agentv1alpha1.Ask{Id: "boosts", Ask: &agentv1alpha1.Ask_ListBoosts{ListBoosts: &agentv1alpha1.ListBoosts{}}})
-	if got := f.waitForResponse(other); got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_DONE {
+	f.send(other, &agentv1alpha1.PluginRequest{Id: "boosts", Request: &agentv1alpha1.PluginRequest_ListBoosts{ListBoosts: &agentv1alpha1.ListBoosts{}}})
+	if got := f.waitForResponse(other); got.GetResult() != agentv1alpha1.Result_RESULT_DONE {
 		t.Errorf("response to ListBoosts = %v, want DONE", got)
 	}
 	close(players.end)
-	if got := f.waitForResponse(busy); got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_FAILED {
+	if got := f.waitForResponse(busy); got.GetResult() != agentv1alpha1.Result_RESULT_FAILED {
 		t.Errorf("response to a stalled move = %v, want FAILED", got)
 	}
 	stop()

@@ -65,15 +65,15 @@ func cloudCommand(args ...string) string { return "/cloud " + strings.Join(args,
 
 // responseTo returns a plan's refusal, or a response that names the rules that the command does not
 // change. For a rule from the game, such as a wider range, it gives the command.
-func responseTo(plan joinrules.Plan, notes ...string) *agentv1alpha1.CloudAnswer {
+func responseTo(plan joinrules.Plan, notes ...string) *agentv1alpha1.CommandResponse {
 	if refusal := plan.Refusal; refusal != nil {
 		detail := refusal.Message
 		if refusal.First != nil {
 			detail += ", run " + cloudCommand(refusal.First...) + " and then repeat this command"
 		}
-		return newCloudResponse(agentv1alpha1.Verdict_VERDICT_REFUSED, detail)
+		return newCloudResponse(agentv1alpha1.Result_RESULT_REFUSED, detail)
 	}
-	response := &agentv1alpha1.CloudAnswer{Verdict: agentv1alpha1.Verdict_VERDICT_DONE}
+	response := &agentv1alpha1.CommandResponse{Result: agentv1alpha1.Result_RESULT_DONE}
 	var also []string
 	for _, kept := range plan.Kept {
 		if kept.Undo == nil {
@@ -86,18 +86,18 @@ func responseTo(plan joinrules.Plan, notes ...string) *agentv1alpha1.CloudAnswer
 	return response
 }
 
-func (h *Handler) changeRules(ctx context.Context, sender staffRequest) (*agentv1alpha1.CloudAnswer, error) {
-	switch body := sender.Cloud.GetAsk().(type) {
-	case *agentv1alpha1.CloudAsk_AddRule:
+func (h *Handler) changeRules(ctx context.Context, sender staffRequest) (*agentv1alpha1.CommandResponse, error) {
+	switch body := sender.Cloud.GetRequest().(type) {
+	case *agentv1alpha1.CommandRequest_AddRule:
 		return h.addRule(ctx, sender, body.AddRule)
-	case *agentv1alpha1.CloudAsk_RemoveRule:
+	case *agentv1alpha1.CommandRequest_RemoveRule:
 		return h.removeRules(ctx, sender, body.RemoveRule)
 	}
-	return newCloudResponse(agentv1alpha1.Verdict_VERDICT_DONE, ""), h.identifyBan(ctx, sender)
+	return newCloudResponse(agentv1alpha1.Result_RESULT_DONE, ""), h.identifyBan(ctx, sender)
 }
 
 // addRule creates a JoinRule for a /cloud request, and then deletes the rules that it replaces.
-func (h *Handler) addRule(ctx context.Context, sender staffRequest, change *agentv1alpha1.RuleChange) (*agentv1alpha1.CloudAnswer, error) {
+func (h *Handler) addRule(ctx context.Context, sender staffRequest, change *agentv1alpha1.RuleChange) (*agentv1alpha1.CommandResponse, error) {
 	subject, refusal, err := h.checkNewRule(ctx, sender, change)
 	if err != nil || refusal != nil {
 		return refusal, err
@@ -129,14 +129,14 @@ func (h *Handler) addRule(ctx context.Context, sender staffRequest, change *agen
 }
 
 // checkNewRule returns the subject of a valid request, and otherwise a response that says what is wrong.
-func (h *Handler) checkNewRule(ctx context.Context, sender staffRequest, change *agentv1alpha1.RuleChange) (joinrules.Subject, *agentv1alpha1.CloudAnswer, error) {
+func (h *Handler) checkNewRule(ctx context.Context, sender staffRequest, change *agentv1alpha1.RuleChange) (joinrules.Subject, *agentv1alpha1.CommandResponse, error) {
 	subject, err := parseSubject(change)
 	if err == nil {
 		err = joinrules.CheckTerms(change.GetReason(), change.GetSeconds())
 	}
 	switch {
 	case err != nil:
-		return subject, newCloudResponse(agentv1alpha1.Verdict_VERDICT_MALFORMED, err.Error()), nil
+		return subject, newCloudResponse(agentv1alpha1.Result_RESULT_MALFORMED, err.Error()), nil
 	case subject.Group != "":
 		notFound, err := h.findDestination(ctx, sender, subject.Group)
 		return subject, notFound, err
@@ -178,10 +178,10 @@ func warningsAbout(sender staffRequest, subject joinrules.Subject) []string {
 
 // removeRules deletes the rules about a subject that commands created. The response also names the
 // users' rules about it, which are kept.
-func (h *Handler) removeRules(ctx context.Context, sender staffRequest, change *agentv1alpha1.RuleChange) (*agentv1alpha1.CloudAnswer, error) {
+func (h *Handler) removeRules(ctx context.Context, sender staffRequest, change *agentv1alpha1.RuleChange) (*agentv1alpha1.CommandResponse, error) {
 	subject, invalid := parseSubject(change)
 	if invalid != nil {
-		return newCloudResponse(agentv1alpha1.Verdict_VERDICT_MALFORMED, invalid.Error()), nil
+		return newCloudResponse(agentv1alpha1.Result_RESULT_MALFORMED, invalid.Error()), nil
 	}
 	current, err := h.readRules(ctx, sender, subject)
 	if err != nil {

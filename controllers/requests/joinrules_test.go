@@ -53,16 +53,16 @@ func (f *staffFixture) rules() []v1alpha1.JoinRule {
 	return list.Items
 }
 
-func adding(change *agentv1alpha1.RuleChange) *agentv1alpha1.CloudAsk {
-	return &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_AddRule{AddRule: change}}
+func adding(change *agentv1alpha1.RuleChange) *agentv1alpha1.CommandRequest {
+	return &agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_AddRule{AddRule: change}}
 }
 
-func unbanning(player string) *agentv1alpha1.CloudAsk {
-	return &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_RemoveRule{RemoveRule: &agentv1alpha1.RuleChange{Type: banType, Player: player}}}
+func unbanning(player string) *agentv1alpha1.CommandRequest {
+	return &agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_RemoveRule{RemoveRule: &agentv1alpha1.RuleChange{Type: banType, Player: player}}}
 }
 
 // banEveOnline bans Eve for an hour while she is online. It always uses the same request ID.
-func (f *staffFixture) banEveOnline() *agentv1alpha1.CloudAnswer {
+func (f *staffFixture) banEveOnline() *agentv1alpha1.CommandResponse {
 	f.Helper()
 	request, id := adding(&agentv1alpha1.RuleChange{Type: banType, Player: "Eve", Seconds: 3600, Reason: "spam"}), uuid.MustParse(evesID)
 	request.Id, request.By = "repeated", &agentv1alpha1.Player{Name: "Ada"}
@@ -120,13 +120,13 @@ func TestShorterRuleDoesNotReplaceALongerOne(t *testing.T) {
 		f.banEveOnline()
 		f.handle(adding(&agentv1alpha1.RuleChange{Type: allowType, Player: "Bob"}))
 		before := f.rules()
-		if response := f.handle(adding(change)); response.GetVerdict() != agentv1alpha1.Verdict_VERDICT_REFUSED || !strings.Contains(response.GetDetail(), want) {
+		if response := f.handle(adding(change)); response.GetResult() != agentv1alpha1.Result_RESULT_REFUSED || !strings.Contains(response.GetDetail(), want) {
 			t.Errorf("response = %v, want a refusal that contains %q", response, want)
 		}
 		if after := f.rules(); !equality.Semantic.DeepEqual(before, after) {
 			t.Errorf("%v: rules = %v, want them unchanged", change, after)
 		}
-		f.handle(&agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_RemoveRule{RemoveRule: change}})
+		f.handle(&agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_RemoveRule{RemoveRule: change}})
 		if response := f.handle(adding(change)); len(response.GetRules()) != 1 {
 			t.Errorf("%v: response after the remedy = %v, want the shorter rule", change, response)
 		}
@@ -196,7 +196,7 @@ func TestRefusedRuleSaysWhy(t *testing.T) {
 		"needs a group":          {Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_QUEUE},
 		"does not support":       {Type: 99},
 	} {
-		if response := f.handle(adding(change)); response.GetVerdict() == agentv1alpha1.Verdict_VERDICT_DONE || !strings.Contains(response.GetDetail(), want) {
+		if response := f.handle(adding(change)); response.GetResult() == agentv1alpha1.Result_RESULT_DONE || !strings.Contains(response.GetDetail(), want) {
 			t.Errorf("response = %v, want a refusal that contains %q", response, want)
 		}
 	}
@@ -214,8 +214,8 @@ func TestAllowlistIsNeverOnAndEmpty(t *testing.T) {
 	}
 	f.handle(adding(bob))
 	f.handle(adding(on))
-	response := f.handle(&agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_RemoveRule{RemoveRule: bob}})
-	if response.GetVerdict() != agentv1alpha1.Verdict_VERDICT_REFUSED || !strings.Contains(response.GetDetail(), "run /cloud allowlist off and") || len(f.rules()) != 2 {
+	response := f.handle(&agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_RemoveRule{RemoveRule: bob}})
+	if response.GetResult() != agentv1alpha1.Result_RESULT_REFUSED || !strings.Contains(response.GetDetail(), "run /cloud allowlist off and") || len(f.rules()) != 2 {
 		t.Errorf("response = %v with %d rules, want a refusal and both rules", response, len(f.rules()))
 	}
 }
@@ -258,7 +258,7 @@ func TestARefusedLoginAddsTheUUIDToABanOfTheName(t *testing.T) {
 	// The last login is that of another player, who has taken the name.
 	for _, login := range [][2]string{{"Bob", uuid.NewString()}, {"Ada", uuid.NewString()}, {"Eve", evesID}, {"Eve", uuid.NewString()}} {
 		id := uuid.MustParse(login[1])
-		request := &agentv1alpha1.CloudAsk{By: &agentv1alpha1.Player{Name: login[0], Uuid: id[:]}, Ask: &agentv1alpha1.CloudAsk_IdentifyBan{}}
+		request := &agentv1alpha1.CommandRequest{By: &agentv1alpha1.Player{Name: login[0], Uuid: id[:]}, Request: &agentv1alpha1.CommandRequest_IdentifyBan{}}
 		proxy := sessions.ProxyPod{Pod: types.NamespacedName{Namespace: "one"}, Network: "production"}
 		if _, err := f.handler.dispatchStaffRequest(t.Context(), staffRequest{sessions.Request{Cloud: request, Proxy: proxy}}); err != nil {
 			t.Fatal(err)

@@ -21,7 +21,7 @@ type partyEvent struct {
 
 // connectParty moves a plugin's party, and records an event on the plugin's group.
 func (h *Handler) connectParty(ctx context.Context, sender serverInfo, request sessions.Request) {
-	event := h.moveParty(ctx, request, func(response *agentv1alpha1.Answer) { h.Sessions.Respond(request, response) })
+	event := h.moveParty(ctx, request, func(response *agentv1alpha1.PluginResponse) { h.Sessions.Respond(request, response) })
 	if event != nil {
 		ref := playerSentRef(&sender.server, event.party, request.Ask.GetConnect().GetTo())
 		event.RecordForPart(ctx, h.Events, &sender.group, ref, "a plugin "+event.note)
@@ -30,8 +30,8 @@ func (h *Handler) connectParty(ctx context.Context, sender serverInfo, request s
 
 // sendParty moves a party for kubectl spawnery send, and records an event on the destination's group.
 func (h *Handler) sendParty(ctx context.Context, sender staffRequest) {
-	event := h.moveParty(ctx, sender.Request, func(response *agentv1alpha1.Answer) {
-		h.Sessions.RespondCloud(sender.Request, &agentv1alpha1.CloudAnswer{Verdict: response.GetVerdict(), Detail: response.GetDetail(), Party: response.GetParty()})
+	event := h.moveParty(ctx, sender.Request, func(response *agentv1alpha1.PluginResponse) {
+		h.Sessions.RespondCloud(sender.Request, &agentv1alpha1.CommandResponse{Result: response.GetResult(), Detail: response.GetDetail(), Party: response.GetParty()})
 	})
 	if event == nil {
 		return
@@ -46,9 +46,9 @@ func (h *Handler) sendParty(ctx context.Context, sender staffRequest) {
 
 // moveParty moves a party, and responds once: with the result, or when the party begins to wait. The
 // event is nil if the response was a refusal.
-func (h *Handler) moveParty(ctx context.Context, request sessions.Request, respond func(*agentv1alpha1.Answer)) *partyEvent {
+func (h *Handler) moveParty(ctx context.Context, request sessions.Request, respond func(*agentv1alpha1.PluginResponse)) *partyEvent {
 	var waited *agentv1alpha1.PartyResult
-	response := h.Players.MoveParty(ctx, request, func(waiting *agentv1alpha1.Answer) {
+	response := h.Players.MoveParty(ctx, request, func(waiting *agentv1alpha1.PluginResponse) {
 		waited = waiting.GetParty()
 		respond(waiting)
 	})
@@ -68,7 +68,7 @@ func (h *Handler) moveParty(ctx context.Context, request sessions.Request, respo
 func describeMove(result *agentv1alpha1.PartyResult) *partyEvent {
 	parts := []string{fmt.Sprintf("sent %s to %s", describeParty(result), result.GetServer())}
 	for _, member := range result.GetMembers() {
-		if member.GetVerdict() != agentv1alpha1.Verdict_VERDICT_DONE {
+		if member.GetResult() != agentv1alpha1.Result_RESULT_DONE {
 			parts = append(parts, fmt.Sprintf("%s did not arrive: %s", playerLabel(member.GetPlayer()), member.GetDetail()))
 		}
 	}

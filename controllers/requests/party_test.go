@@ -17,29 +17,29 @@ import (
 type waitingParty struct {
 	*sessions.Store
 
-	result chan *agentv1alpha1.Answer
+	result chan *agentv1alpha1.PluginResponse
 }
 
-func (w waitingParty) MoveParty(_ context.Context, _ sessions.Request, onWait func(*agentv1alpha1.Answer)) *agentv1alpha1.Answer {
-	onWait(&agentv1alpha1.Answer{Verdict: agentv1alpha1.Verdict_VERDICT_DONE, Party: &agentv1alpha1.PartyResult{
+func (w waitingParty) MoveParty(_ context.Context, _ sessions.Request, onWait func(*agentv1alpha1.PluginResponse)) *agentv1alpha1.PluginResponse {
+	onWait(&agentv1alpha1.PluginResponse{Result: agentv1alpha1.Result_RESULT_DONE, Party: &agentv1alpha1.PartyResult{
 		WaitSeconds: 30, Members: []*agentv1alpha1.PartyMember{{Player: &agentv1alpha1.Player{Name: "Ada"}}},
 	}})
 	return <-w.result
 }
 
 func TestWaitingPartyIsAnsweredAtOnceAndRecordedAtTheEnd(t *testing.T) {
-	for want, result := range map[string]*agentv1alpha1.Answer{
+	for want, result := range map[string]*agentv1alpha1.PluginResponse{
 		"a plugin sent a party of 2 with Ada to duels-a; Ben did not arrive: banned": {Party: &agentv1alpha1.PartyResult{
 			Server: "duels-a", Members: []*agentv1alpha1.PartyMember{
-				{Player: &agentv1alpha1.Player{Name: "Ada"}, Verdict: agentv1alpha1.Verdict_VERDICT_DONE},
-				{Player: &agentv1alpha1.Player{Name: "Ben"}, Verdict: agentv1alpha1.Verdict_VERDICT_REFUSED, Detail: "banned"},
+				{Player: &agentv1alpha1.Player{Name: "Ada"}, Result: agentv1alpha1.Result_RESULT_DONE},
+				{Player: &agentv1alpha1.Player{Name: "Ben"}, Result: agentv1alpha1.Result_RESULT_REFUSED, Detail: "banned"},
 			},
 		}},
-		"with Ada; the party waited but did not get the seats: no room": newResponse(agentv1alpha1.Verdict_VERDICT_REFUSED, "no room"),
+		"with Ada; the party waited but did not get the seats: no room": newResponse(agentv1alpha1.Result_RESULT_REFUSED, "no room"),
 	} {
 		recorded := events.NewFakeRecorder(1)
 		f := newFixture(t, recorded, "mc")
-		players := waitingParty{f.Store, make(chan *agentv1alpha1.Answer)}
+		players := waitingParty{f.Store, make(chan *agentv1alpha1.PluginResponse)}
 		f.handler.Players = players
 		session, request := f.openSession("mc"), connectRequest("1", "")
 		request.GetConnect().Party = &agentv1alpha1.Party{}

@@ -16,7 +16,7 @@ import (
 
 // retire retires the server that sent the request. The server then accepts no new players and is
 // deleted when it is empty. It reads the Server itself, so that it can be retried after a conflict.
-func (h *Handler) retire(ctx context.Context, request sessions.Request) (*agentv1alpha1.Answer, error) {
+func (h *Handler) retire(ctx context.Context, request sessions.Request) (*agentv1alpha1.PluginResponse, error) {
 	sender, err := h.readSender(ctx, request)
 	if err != nil {
 		return nil, err
@@ -30,13 +30,13 @@ func (h *Handler) retire(ctx context.Context, request sessions.Request) (*agentv
 	}
 	next := retirement.Decide(retirement.Retire, &sender.server, &sender.group).Next
 	if next == retirement.StateOf(&sender.server) {
-		return newResponse(agentv1alpha1.Verdict_VERDICT_DONE, ""), nil
+		return newResponse(agentv1alpha1.Result_RESULT_DONE, ""), nil
 	}
 	if err := h.setRetirement(ctx, &sender.server, next); err != nil {
 		return nil, err
 	}
 	retiredEvent.Record(ctx, h.Events, &sender.group, &sender.server, "a plugin of this server requested its retirement")
-	return newResponse(agentv1alpha1.Verdict_VERDICT_DONE, ""), nil
+	return newResponse(agentv1alpha1.Result_RESULT_DONE, ""), nil
 }
 
 // setRetirement writes a Server's retirement, and removes the annotations with the given keys. The

@@ -20,21 +20,21 @@ import (
 func TestRetireRequestIsRetriedAfterConflict(t *testing.T) {
 	for name, tt := range map[string]struct {
 		change      func(*v1alpha1.Server)
-		wantVerdict agentv1alpha1.Verdict
+		wantVerdict agentv1alpha1.Result
 		wantReason  v1alpha1.RetireReason
 		wantEvents  int
 	}{
 		"the status changed": {
-			func(s *v1alpha1.Server) { s.Status.Slots = new(int32(20)) }, agentv1alpha1.Verdict_VERDICT_DONE, v1alpha1.RetireRequested, 1,
+			func(s *v1alpha1.Server) { s.Status.Slots = new(int32(20)) }, agentv1alpha1.Result_RESULT_DONE, v1alpha1.RetireRequested, 1,
 		},
 		"the group retired the server": {
-			func(s *v1alpha1.Server) { s.Spec.RetireReason = v1alpha1.RetirePin }, agentv1alpha1.Verdict_VERDICT_DONE, v1alpha1.RetirePin, 1,
+			func(s *v1alpha1.Server) { s.Spec.RetireReason = v1alpha1.RetirePin }, agentv1alpha1.Result_RESULT_DONE, v1alpha1.RetirePin, 1,
 		},
 		"the group consolidated the server, and could unretire it": {
-			func(s *v1alpha1.Server) { s.Spec.RetireReason = v1alpha1.RetireConsolidation }, agentv1alpha1.Verdict_VERDICT_DONE, v1alpha1.RetireRequested, 1,
+			func(s *v1alpha1.Server) { s.Spec.RetireReason = v1alpha1.RetireConsolidation }, agentv1alpha1.Result_RESULT_DONE, v1alpha1.RetireRequested, 1,
 		},
 		"the pod was replaced": {
-			func(s *v1alpha1.Server) { s.Status.PodUID = "another" }, agentv1alpha1.Verdict_VERDICT_FAILED, v1alpha1.RetireNone, 0,
+			func(s *v1alpha1.Server) { s.Status.PodUID = "another" }, agentv1alpha1.Result_RESULT_FAILED, v1alpha1.RetireNone, 0,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -61,11 +61,11 @@ func TestRetireRequestIsRetriedAfterConflict(t *testing.T) {
 			f := newFixture(t, recorder)
 			f.handler.Client, f.handler.Live = kube, kube
 			session := f.openSession("one")
-			f.send(session, &agentv1alpha1.Ask{Id: "a", Ask: &agentv1alpha1.Ask_Retire{Retire: &agentv1alpha1.Retire{}}})
+			f.send(session, &agentv1alpha1.PluginRequest{Id: "a", Request: &agentv1alpha1.PluginRequest_Retire{Retire: &agentv1alpha1.Retire{}}})
 			if err := f.handler.HandleNext(t.Context()); err != nil {
 				t.Fatal(err)
 			}
-			if got := f.waitForResponse(session); got.GetVerdict() != tt.wantVerdict {
+			if got := f.waitForResponse(session); got.GetResult() != tt.wantVerdict {
 				t.Errorf("response = %v, want %s", got, tt.wantVerdict)
 			}
 			if err := kube.Get(t.Context(), client.ObjectKeyFromObject(server), server); err != nil {

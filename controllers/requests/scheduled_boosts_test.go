@@ -33,10 +33,10 @@ func TestScheduledBoostsCountOnlyAgainstMaxReplicas(t *testing.T) {
 	if got := f.handle(startMore(1)); !strings.Contains(got.GetDetail(), "active boosts 33") {
 		t.Errorf("response to /cloud start = %v, want a refusal because of maxReplicas", got)
 	}
-	if got := f.handle(scaleTo(2)); got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_DONE {
+	if got := f.handle(scaleTo(2)); got.GetResult() != agentv1alpha1.Result_RESULT_DONE {
 		t.Errorf("response to /cloud scale = %v, want a pin", got)
 	}
-	f.handle(&agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_StopBoosts{StopBoosts: &agentv1alpha1.GroupName{Group: "lobby"}}})
+	f.handle(&agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_StopBoosts{StopBoosts: &agentv1alpha1.GroupName{Group: "lobby"}}})
 	if got := f.boosts(); len(got) != 1 || got[0] != "friday Add" {
 		t.Errorf("boosts after /cloud stop = %v, want only the user's", got)
 	}

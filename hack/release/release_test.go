@@ -141,7 +141,7 @@ func expectError(t *testing.T, err error, want string) {
 	}
 }
 
-func TestEveryStoredVersionHasChannel(t *testing.T) {
+func TestTheLastReleaseHasItsChannel(t *testing.T) {
 	stored, err := store.Versions("../../" + storeFolder)
 	if err != nil {
 		t.Fatal(err)
@@ -150,10 +150,8 @@ func TestEveryStoredVersionHasChannel(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, version := range stored {
-		if !slices.Contains(withChannel, version) {
-			t.Errorf("%s was released, but its channel protocol is not in %s", version, channelFolder)
-		}
+	if last := stored[len(stored)-1]; !slices.Contains(withChannel, last) {
+		t.Errorf("%s was released, but its channel protocol is not in %s", last, channelFolder)
 	}
 }
 

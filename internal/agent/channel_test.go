@@ -26,7 +26,7 @@ type fakeManager struct {
 	hellos      chan *agentv1alpha1.Hello
 	reports     chan *agentv1alpha1.ServerReport
 	saveResults chan *agentv1alpha1.SaveResult
-	requests    chan *agentv1alpha1.Ask
+	requests    chan *agentv1alpha1.PluginRequest
 	orders      chan<- *agentv1alpha1.ServerOrder
 	// capabilities are announced to the agent in the Welcome message.
 	capabilities []string
@@ -38,7 +38,7 @@ func (p *pod) startManager() *fakeManager {
 	m := &fakeManager{
 		t:      p.t,
 		hellos: make(chan *agentv1alpha1.Hello, 100), reports: make(chan *agentv1alpha1.ServerReport, 10000),
-		saveResults: make(chan *agentv1alpha1.SaveResult, 100), requests: make(chan *agentv1alpha1.Ask, 1000),
+		saveResults: make(chan *agentv1alpha1.SaveResult, 100), requests: make(chan *agentv1alpha1.PluginRequest, 1000),
 	}
 	dir := p.t.TempDir()
 	m.Manager = managertest.StartFor(p.t, dir, managertest.Hooks{OnAgentMessage: m.record, Capabilities: func() []string { return m.capabilities }})
@@ -53,8 +53,8 @@ func (m *fakeManager) record(message *agentv1alpha1.ServerMessage) {
 		m.hellos <- payload.Hello
 	case *agentv1alpha1.ServerMessage_Report:
 		m.reports <- payload.Report
-	case *agentv1alpha1.ServerMessage_Ask:
-		m.requests <- payload.Ask
+	case *agentv1alpha1.ServerMessage_PluginRequest:
+		m.requests <- payload.PluginRequest
 	case *agentv1alpha1.ServerMessage_SaveResult:
 		m.saveResults <- payload.SaveResult
 	}

@@ -32,7 +32,7 @@ type managerClient struct {
 	clock         clock.WithTicker
 	reportTrigger chan<- struct{}
 	// tracker holds the plugins' pending requests and the manager's capabilities.
-	tracker *channel.Tracker[agentv1alpha1.ServerMessage, agentv1alpha1.Answer]
+	tracker *channel.Tracker[agentv1alpha1.ServerMessage, agentv1alpha1.PluginResponse]
 
 	mu sync.Mutex
 	// subscribedUntil is the time at which the subscription to network updates expires. It is zero
@@ -46,7 +46,7 @@ type managerClient struct {
 func newManagerClient(clk clock.WithTicker, reportTrigger chan<- struct{}) *managerClient {
 	return &managerClient{
 		clock: clk, reportTrigger: reportTrigger, updated: make(chan struct{}),
-		tracker: channel.NewTracker[agentv1alpha1.ServerMessage, agentv1alpha1.Answer](clk),
+		tracker: channel.NewTracker[agentv1alpha1.ServerMessage, agentv1alpha1.PluginResponse](clk),
 	}
 }
 

@@ -91,7 +91,7 @@ func TestNetworkRequestSubscribesToUpdates(t *testing.T) {
 }
 
 // nextRequest waits for the agent's next request.
-func (m *fakeManager) nextRequest() *agentv1alpha1.Ask {
+func (m *fakeManager) nextRequest() *agentv1alpha1.PluginRequest {
 	m.t.Helper()
 	select {
 	case got := <-m.requests:
@@ -102,8 +102,8 @@ func (m *fakeManager) nextRequest() *agentv1alpha1.Ask {
 	}
 }
 
-func (m *fakeManager) respond(answer *agentv1alpha1.Answer) {
-	m.orders <- &agentv1alpha1.ServerOrder{Order: &agentv1alpha1.ServerOrder_Answer{Answer: answer}}
+func (m *fakeManager) respond(answer *agentv1alpha1.PluginResponse) {
+	m.orders <- &agentv1alpha1.ServerOrder{Order: &agentv1alpha1.ServerOrder_PluginResponse{PluginResponse: answer}}
 }
 
 type pluginResponse struct {
@@ -137,9 +137,9 @@ func TestRequestIsResentOnNewSession(t *testing.T) {
 	if resent.GetId() != request.GetId() {
 		t.Errorf("request on the new session = %v, want %v", resent, request)
 	}
-	manager.respond(&agentv1alpha1.Answer{Id: "another-request", Verdict: agentv1alpha1.Verdict_VERDICT_REFUSED})
-	manager.respond(&agentv1alpha1.Answer{
-		Id: request.GetId(), Verdict: agentv1alpha1.Verdict_VERDICT_DONE,
+	manager.respond(&agentv1alpha1.PluginResponse{Id: "another-request", Result: agentv1alpha1.Result_RESULT_REFUSED})
+	manager.respond(&agentv1alpha1.PluginResponse{
+		Id: request.GetId(), Result: agentv1alpha1.Result_RESULT_DONE,
 		Boosts: []*agentv1alpha1.OwnBoost{{Name: "lobby-x", Replicas: 2, ExpiresAt: timestamppb.New(time.Unix(1893456000, 0))}},
 	})
 	if got := <-responses; got.status != http.StatusOK || !strings.Contains(got.body, `{"name":"lobby-x","replicas":2,"expiresAt":"2030-01-01T00:00:00Z"}`) {

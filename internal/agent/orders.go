@@ -44,12 +44,12 @@ func (a *Agent) handleOrder(ctx context.Context, order *agentv1alpha1.ServerOrde
 		a.applySettings(order.Settings)
 	case *agentv1alpha1.ServerOrder_Save:
 		a.handleSaveOrder(ctx, order.Save.GetId(), send)
-	case *agentv1alpha1.ServerOrder_Answer:
-		a.manager.tracker.Deliver(order.Answer.GetId(), order.Answer)
+	case *agentv1alpha1.ServerOrder_PluginResponse:
+		a.manager.tracker.Deliver(order.PluginResponse.GetId(), order.PluginResponse)
 	case *agentv1alpha1.ServerOrder_Network:
 		a.manager.applyDirectory(order.Network)
-	case *agentv1alpha1.ServerOrder_Watchers:
-		a.updateState(func(*state) { a.occupancy.SetReportedSpectators(playersFromProto(order.Watchers.GetPlayers())) })
+	case *agentv1alpha1.ServerOrder_Spectators:
+		a.updateState(func(*state) { a.occupancy.SetReportedSpectators(playersFromProto(order.Spectators.GetPlayers())) })
 	}
 }
 

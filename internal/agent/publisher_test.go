@@ -134,7 +134,7 @@ func TestSelectorReachesTheManager(t *testing.T) {
 	if diff := cmp.Diff(map[string]string{"map": "dojo"}, request.GetConnect().GetLabels()); diff != "" {
 		t.Errorf("labels (-want +got):\n%s", diff)
 	}
-	manager.respond(&agentv1alpha1.Answer{Id: request.GetId(), Verdict: agentv1alpha1.Verdict_VERDICT_REFUSED, Detail: "no such map"})
+	manager.respond(&agentv1alpha1.PluginResponse{Id: request.GetId(), Result: agentv1alpha1.Result_RESULT_REFUSED, Detail: "no such map"})
 	p.expectPluginError(<-responses, http.StatusConflict, "no such map")
 }
 

@@ -25,7 +25,7 @@ const (
 
 // requiredCapability returns the capability that the manager must have for a request, and the
 // operation's name for error messages.
-func requiredCapability(ask *agentv1alpha1.Ask) (string, string) {
+func requiredCapability(ask *agentv1alpha1.PluginRequest) (string, string) {
 	switch {
 	case ask.GetAssignWorld() != nil:
 		return agentv1alpha1.CapabilityPrivateWorlds, "assigning a world"
@@ -43,7 +43,7 @@ func requiredCapability(ask *agentv1alpha1.Ask) (string, string) {
 
 // Ask sends a request to the manager and waits for the response, which may arrive after a
 // reconnect.
-func (m *managerClient) Ask(ctx context.Context, ask *agentv1alpha1.Ask) (*agentv1alpha1.Answer, error) {
+func (m *managerClient) Ask(ctx context.Context, ask *agentv1alpha1.PluginRequest) (*agentv1alpha1.PluginResponse, error) {
 	call, err := m.startRequest(ask)
 	if err != nil {
 		return nil, err
@@ -59,7 +59,7 @@ func (m *managerClient) Ask(ctx context.Context, ask *agentv1alpha1.Ask) (*agent
 
 // startRequest sends a request for the first time. It fails if no connected manager supports the
 // request, or if too many requests are pending.
-func (m *managerClient) startRequest(ask *agentv1alpha1.Ask) (*channel.Call[agentv1alpha1.ServerMessage, agentv1alpha1.Answer], error) {
+func (m *managerClient) startRequest(ask *agentv1alpha1.PluginRequest) (*channel.Call[agentv1alpha1.ServerMessage, agentv1alpha1.PluginResponse], error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	capability, operation := requiredCapability(ask)
@@ -70,8 +70,8 @@ func (m *managerClient) startRequest(ask *agentv1alpha1.Ask) (*channel.Call[agen
 		return nil, &pluginapi.StatusError{Status: http.StatusTooManyRequests, Message: fmt.Sprintf(
 			"%d requests are already waiting for the manager; try again later", pending)}
 	}
-	return m.tracker.Start(channel.Request[agentv1alpha1.ServerMessage, agentv1alpha1.Answer]{
+	return m.tracker.Start(channel.Request[agentv1alpha1.ServerMessage, agentv1alpha1.PluginResponse]{
 		ID: ask.GetId(), Capability: capability, Timeout: managerTimeout, ResendInterval: resendInterval,
-		Message: &agentv1alpha1.ServerMessage{Message: &agentv1alpha1.ServerMessage_Ask{Ask: ask}},
+		Message: &agentv1alpha1.ServerMessage{Message: &agentv1alpha1.ServerMessage_PluginRequest{PluginRequest: ask}},
 	})
 }

@@ -186,7 +186,7 @@ var requestRoutes = map[string]route{
 		f.moveParty(func(m player.PartyMember) player.PartySearch { return m.Reserve(f.ctx) })
 	}},
 	"a drain": {func(f *accessFixture) {
-		f.loseLobby(func() { f.setDoor("lobby-a", agentv1alpha1.DoorState_DOOR_STATE_MOVING) })
+		f.loseLobby(func() { f.setDoor("lobby-a", agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING) })
 	}, toLimbo},
 	"a crash": {func(f *accessFixture) { f.loseLobby(f.lobby.Stop) }, toLimbo},
 }
@@ -236,7 +236,7 @@ var waitRoutes = map[string]route{
 		f.openWorld()
 		f.ada = f.connect(f.proxy, "Ada", toSurvival)
 		f.waitForServer(f.ada, "survival-0")
-		f.setDoor("survival-0", agentv1alpha1.DoorState_DOOR_STATE_MOVING)
+		f.setDoor("survival-0", agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING)
 		f.expectChat(f.ada, messageReturn)
 		f.waitForServer(f.ada, "lobby-a")
 	}},

@@ -61,7 +61,7 @@ func TestProxyThatIsLimitedToSomeGroups(t *testing.T) {
 	}
 
 	t.Log("draining the server")
-	n.setDoor("staff-a", agentv1alpha1.DoorState_DOOR_STATE_MOVING)
+	n.setDoor("staff-a", agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING)
 	m.publish()
 	n.waitForServer(early, "lobby-a")
 	n.eventually("the server is gone", func() bool { return p.store.View().Server("staff-a") == nil })
@@ -124,7 +124,7 @@ func TestWakeAndReturnEndWhenGroupIsTakenOffTheList(t *testing.T) {
 	}
 	ada, ben := n.connect(p, "Ada", toSurvival), n.join(p, "Ben", "lobby-a")
 	n.waitForServer(ada, "survival-0")
-	n.setDoor("survival-0", agentv1alpha1.DoorState_DOOR_STATE_MOVING)
+	n.setDoor("survival-0", agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING)
 	m.publish()
 	n.expectChat(ada, messageReturn)
 	n.runCommand(ben, "server survival-1")

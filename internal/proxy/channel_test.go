@@ -56,7 +56,7 @@ func TestProxyFollowsManagerOverChannel(t *testing.T) {
 		return len(r.GetRoster()) == 1 && r.GetRoster()[0].GetServer() == "lobby-a" && r.GetSampledAt() != nil && r.GetSentAt() != nil
 	})
 	moving := proto.CloneOf(lobby.entry)
-	moving.Door = agentv1alpha1.DoorState_DOOR_STATE_MOVING
+	moving.Door = agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING
 	manager.SetState(nil, &agentv1alpha1.Directory{Revision: 1800, Servers: []*agentv1alpha1.DirectoryServer{moving}, Groups: list.GetGroups()})
 	await("the player is reported without a seat", func(r *agentv1alpha1.ProxyReport) bool {
 		want := &agentv1alpha1.MoveProgress{Server: "lobby-a", Remaining: 1, WithoutSeat: 1}

@@ -42,7 +42,7 @@ func TestConnectOrderMovesPlayerOnce(t *testing.T) {
 	order := func(id, from, to string, playerID []byte) *agentv1alpha1.ConnectOrder {
 		return &agentv1alpha1.ConnectOrder{Id: id, Player: &agentv1alpha1.Player{Uuid: playerID, Name: "Ada"}, From: from, To: to}
 	}
-	if got := n.sendConnectOrder(n.ctx, p, 2, order("1", "lobby-a", "survival", id[:])); got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_DONE {
+	if got := n.sendConnectOrder(n.ctx, p, 2, order("1", "lobby-a", "survival", id[:])); got.GetResult() != agentv1alpha1.Result_RESULT_DONE {
 		t.Errorf("result = %v, want DONE", got)
 	}
 	n.waitForServer(b, "survival-0")
@@ -54,7 +54,7 @@ func TestConnectOrderMovesPlayerOnce(t *testing.T) {
 		"unknown UUID":        order("3", "survival-0", "lobby", make([]byte, 16)),
 		"no UUID":             order("4", "survival-0", "lobby", nil),
 	} {
-		if got := n.sendConnectOrder(n.ctx, p, 1, wrong); got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_NOT_FOUND || got.GetDetail() == "" {
+		if got := n.sendConnectOrder(n.ctx, p, 1, wrong); got.GetResult() != agentv1alpha1.Result_RESULT_NOT_FOUND || got.GetDetail() == "" {
 			t.Errorf("%s: result = %v, want NOT_FOUND with a detail", what, got)
 		}
 	}
@@ -72,7 +72,7 @@ func TestRefusedConnectOrderReportsReason(t *testing.T) {
 	b := n.join(p, "Ada", "lobby-a")
 	id := p.player("Ada").Profile().ID
 	got := n.sendConnectOrder(n.ctx, p, 2, &agentv1alpha1.ConnectOrder{Id: "1", Player: &agentv1alpha1.Player{Uuid: id[:]}, From: "lobby-a", To: "survival-0"})
-	if got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_REFUSED || got.GetDetail() != "Could not connect to survival-0: the server is not responding" {
+	if got.GetResult() != agentv1alpha1.Result_RESULT_REFUSED || got.GetDetail() != "Could not connect to survival-0: the server is not responding" {
 		t.Errorf("result = %v, want REFUSED with the reason", got)
 	}
 	n.waitForServer(b, "lobby-a")
@@ -89,7 +89,7 @@ func TestUnfinishedConnectOrderReportsUnknownOutcome(t *testing.T) {
 	n.addFaultyServer("survival-0", func(*protocol.Conn, *protocol.Version) { end(); <-done })
 	id := p.player("Ada").Profile().ID
 	got := n.sendConnectOrder(ctx, p, 1, &agentv1alpha1.ConnectOrder{Id: "1", Player: &agentv1alpha1.Player{Uuid: id[:]}, From: "lobby-a", To: "survival-0"})
-	if got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_FAILED || !strings.Contains(got.GetDetail(), "the player may still be moved") {
+	if got.GetResult() != agentv1alpha1.Result_RESULT_FAILED || !strings.Contains(got.GetDetail(), "the player may still be moved") {
 		t.Errorf("result = %v, want FAILED with an unknown outcome", got)
 	}
 	n.waitForServer(b, "lobby-a")
@@ -106,11 +106,11 @@ func TestRepeatedConnectOrderReportsEndOfSlowSwitch(t *testing.T) {
 	order := &agentv1alpha1.ConnectOrder{Id: "1", Player: &agentv1alpha1.Player{Uuid: id[:]}, From: "lobby-a", To: "survival-0"}
 	first := n.sendConnectOrder(n.ctx, p, 1, order)
 	close(reported)
-	if first.GetVerdict() != agentv1alpha1.Verdict_VERDICT_FAILED {
+	if first.GetResult() != agentv1alpha1.Result_RESULT_FAILED {
 		t.Fatalf("result = %v, want FAILED while the server does not answer", first)
 	}
 	n.eventually("the repeated order is refused", func() bool {
-		return n.sendConnectOrder(n.ctx, p, 1, order).GetVerdict() == agentv1alpha1.Verdict_VERDICT_REFUSED
+		return n.sendConnectOrder(n.ctx, p, 1, order).GetResult() == agentv1alpha1.Result_RESULT_REFUSED
 	})
 	n.waitForServer(b, "lobby-a")
 }

@@ -64,7 +64,7 @@ func (n *network) startWithRealAgent(name string, r serverOptions) *server {
 	group, _, _ := strings.Cut(name, "-")
 	return &server{Server: game, entry: &agentv1alpha1.DirectoryServer{
 		Name: name, Group: group, Address: game.Address(), SeatAddress: address,
-		Door: agentv1alpha1.DoorState_DOOR_STATE_OPEN, Players: new(int32(0)), Phase: "Ready",
+		Door: agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN, Players: new(int32(0)), Phase: "Ready",
 		PlayableSlots: int32(r.slots), Slots: int32(r.slots), Forwarding: true,
 	}}
 }
@@ -145,7 +145,7 @@ func TestDrainOverFiveLobbiesKeepsLimitsAndPlayers(t *testing.T) {
 		n.addServer(name, serverOptions{playable: limit, realAgent: true})
 	}
 	start := time.Now()
-	n.setDoor("lobby-a", agentv1alpha1.DoorState_DOOR_STATE_MOVING)
+	n.setDoor("lobby-a", agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING)
 	for _, b := range bots {
 		n.waitForServer(b, names...)
 	}

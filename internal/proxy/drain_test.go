@@ -41,7 +41,7 @@ func TestServerDrainMovesAllPlayers(t *testing.T) {
 	n.addServer("lobby-b", serverOptions{playable: 60, slots: 60})
 	n.addServer("lobby-c", serverOptions{playable: 60, slots: 60})
 	start := time.Now()
-	n.setDoor("lobby-a", agentv1alpha1.DoorState_DOOR_STATE_MOVING)
+	n.setDoor("lobby-a", agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING)
 	for _, b := range bots {
 		n.waitForServer(b, "lobby-b", "lobby-c")
 		n.expectChat(b, "You were moved here from lobby-a: the server is shutting down")
@@ -67,7 +67,7 @@ func TestServerDrainRetriesUntilSeatsExist(t *testing.T) {
 	n.addServer("lobby-a", serverOptions{})
 	p := n.startProxy()
 	b := n.join(p, "Ada", "lobby-a")
-	n.setDoor("lobby-a", agentv1alpha1.DoorState_DOOR_STATE_MOVING)
+	n.setDoor("lobby-a", agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING)
 	n.eventually("the missing seat is reported", func() bool {
 		return p.drainProgress().GetRemaining() == 1 && p.drainProgress().GetWithoutSeat() == 1
 	})
@@ -84,9 +84,9 @@ func TestCanceledServerDrainMovesNoPlayers(t *testing.T) {
 	n.addServer("lobby-a", serverOptions{})
 	p := n.startProxy()
 	b := n.join(p, "Ada", "lobby-a")
-	n.setDoor("lobby-a", agentv1alpha1.DoorState_DOOR_STATE_MOVING)
+	n.setDoor("lobby-a", agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING)
 	n.eventually("the missing seat is reported", func() bool { return p.drainProgress().GetWithoutSeat() == 1 })
-	n.setDoor("lobby-a", agentv1alpha1.DoorState_DOOR_STATE_OPEN)
+	n.setDoor("lobby-a", agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN)
 	n.addServer("lobby-b", serverOptions{})
 	time.Sleep(drain.MoveRetryInterval + 100*time.Millisecond) // the player must not be moved in this time
 	if b.Server() != "lobby-a" {
@@ -106,10 +106,10 @@ func TestCanceledServerDrainDropsQueuedMoves(t *testing.T) {
 	for range cap(p.front.Players.MoveSlots) {
 		p.front.Players.MoveSlots <- struct{}{}
 	}
-	n.setDoor("lobby-a", agentv1alpha1.DoorState_DOOR_STATE_MOVING)
+	n.setDoor("lobby-a", agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING)
 	p.player("Ada").MoveOff("lobby-a")
 	time.Sleep(100 * time.Millisecond) // let the move start to wait for a free MoveSlots entry
-	n.setDoor("lobby-a", agentv1alpha1.DoorState_DOOR_STATE_OPEN)
+	n.setDoor("lobby-a", agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN)
 	<-p.front.Players.MoveSlots
 	time.Sleep(500 * time.Millisecond) // the player must not be moved in this time
 	if b.Server() != "lobby-a" {

@@ -59,10 +59,10 @@ func TestServerDrainWarnsRemainingPlayers(t *testing.T) {
 			leaving := n.addServer("lobby-a", serverOptions{})
 			p := n.startProxy()
 			stuck := n.join(p, "Ada", "lobby-a")
-			n.setDoor("lobby-a", agentv1alpha1.DoorState_DOOR_STATE_CLOSED)
+			n.setDoor("lobby-a", agentv1alpha1.AdmissionState_ADMISSION_STATE_CLOSED)
 			n.addServer("lobby-b", serverOptions{})
 			other := n.join(p, "Ben", "lobby-b")
-			n.setDoor("lobby-b", agentv1alpha1.DoorState_DOOR_STATE_CLOSED)
+			n.setDoor("lobby-b", agentv1alpha1.AdmissionState_ADMISSION_STATE_CLOSED)
 			start := startOfDrain()
 			if tt.timeout > 0 {
 				n.mu.Lock()
@@ -70,7 +70,7 @@ func TestServerDrainWarnsRemainingPlayers(t *testing.T) {
 				leaving.entry.DrainDeadline = timestamppb.New(start.Add(tt.timeout))
 				n.mu.Unlock()
 			}
-			n.setDoor("lobby-a", agentv1alpha1.DoorState_DOOR_STATE_MOVING)
+			n.setDoor("lobby-a", agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING)
 
 			want := [][]string{nil, nil}
 			for _, left := range tt.want {

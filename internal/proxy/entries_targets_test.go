@@ -27,9 +27,9 @@ func movePartyThroughEntry(f *entryNetwork) {
 	ben := f.enter("Ben")
 	f.addProxy()
 	f.manager.waitForPlayers("lobby-a", 2)
-	answer := f.manager.store.MoveParty(f.ctx, partyRequest("survival", "Ada", "Ben"), func(*agentv1alpha1.Answer) { f.t.Error("the party waits") })
+	answer := f.manager.store.MoveParty(f.ctx, partyRequest("survival", "Ada", "Ben"), func(*agentv1alpha1.PluginResponse) { f.t.Error("the party waits") })
 	failed := func(member *agentv1alpha1.PartyMember) bool {
-		return member.GetVerdict() != agentv1alpha1.Verdict_VERDICT_DONE
+		return member.GetResult() != agentv1alpha1.Result_RESULT_DONE
 	}
 	if answer.GetParty().GetServer() != "survival-1" || slices.ContainsFunc(answer.GetParty().GetMembers(), failed) {
 		f.t.Fatalf("response = %v, want both on survival-1", answer)
@@ -46,13 +46,13 @@ func TestSwitchOfMemberCancelsTheWaitOfTheParty(t *testing.T) {
 	f.sync()
 	ada, ben := f.enter("Ada"), f.enter("Ben")
 	f.manager.waitForPlayers("lobby-a", 2)
-	result := make(chan *agentv1alpha1.Answer, 1)
+	result := make(chan *agentv1alpha1.PluginResponse, 1)
 	go func() {
-		result <- f.manager.store.MoveParty(f.ctx, partyRequest("survival", "Ada", "Ben"), func(*agentv1alpha1.Answer) {})
+		result <- f.manager.store.MoveParty(f.ctx, partyRequest("survival", "Ada", "Ben"), func(*agentv1alpha1.PluginResponse) {})
 	}()
 	f.expectChat(ada, "Your party is waiting")
 	f.choose(ada, "pvp")
-	if got := <-result; got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_REFUSED {
+	if got := <-result; got.GetResult() != agentv1alpha1.Result_RESULT_REFUSED {
 		t.Errorf("response = %v, want REFUSED", got)
 	}
 	for _, b := range []*mctest.Bot{ada, ben} {

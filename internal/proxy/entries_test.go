@@ -157,7 +157,7 @@ func (f *entryNetwork) addWorld(options serverOptions) *server {
 
 func (f *entryNetwork) drainWorld() {
 	f.t.Helper()
-	f.setDoor("survival-0", agentv1alpha1.DoorState_DOOR_STATE_MOVING)
+	f.setDoor("survival-0", agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING)
 	f.sync()
 }
 

@@ -68,7 +68,7 @@ func (n *network) addExternal(seats int32) (*mctest.Server, func() error) {
 	n.mu.Lock()
 	n.servers[moddedServer] = &server{Server: game, entry: &agentv1alpha1.DirectoryServer{
 		Name: moddedServer, Group: "modded", Address: config.RelayListener.Addr().String(), SeatAddress: address,
-		Door: agentv1alpha1.DoorState_DOOR_STATE_OPEN, Phase: "Ready", PlayableSlots: seats, Slots: seats, Forwarding: true,
+		Door: agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN, Phase: "Ready", PlayableSlots: seats, Slots: seats, Forwarding: true,
 	}}
 	n.sizes = map[string]groupSize{"modded": {kind: "External", maxServers: 1}}
 	n.mu.Unlock()
@@ -76,7 +76,7 @@ func (n *network) addExternal(seats int32) (*mctest.Server, func() error) {
 	return game, func() error {
 		terminate()
 		n.eventually("the agent is stopping", func() bool { return !respondsOK(n.ctx, "http://"+address+serverspec.ReadyPath) })
-		n.setDoor(moddedServer, agentv1alpha1.DoorState_DOOR_STATE_MOVING)
+		n.setDoor(moddedServer, agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING)
 		return <-ended
 	}
 }

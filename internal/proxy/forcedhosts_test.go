@@ -92,6 +92,6 @@ func TestForcedHostAppliesOnlyToFirstJoin(t *testing.T) {
 	p := n.startProxy()
 	b := n.connect(p, "Ada", withHost("duels.example.org"))
 	on := n.waitForServer(b, "duels-a", "duels-b")
-	n.setDoor(on, agentv1alpha1.DoorState_DOOR_STATE_MOVING)
+	n.setDoor(on, agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING)
 	n.waitForServer(b, "lobby-a")
 }

@@ -171,7 +171,7 @@ func (n *network) startServer(name string, r serverOptions) *server {
 	group, _, _ := strings.Cut(name, "-")
 	return &server{Server: game, agent: agent, entry: &agentv1alpha1.DirectoryServer{
 		Name: name, Group: group, Address: game.Address(), SeatAddress: agent.Address(),
-		Door: agentv1alpha1.DoorState_DOOR_STATE_OPEN, Players: new(int32(0)), Phase: "Ready",
+		Door: agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN, Players: new(int32(0)), Phase: "Ready",
 		PlayableSlots: int32(r.playable), Slots: int32(r.slots), Forwarding: !r.noForwarding,
 	}}
 }
@@ -185,7 +185,7 @@ func namesOf(game *mctest.Server) []string {
 }
 
 // setDoor sets the door state in a server's directory entry, and publishes the directory.
-func (n *network) setDoor(name string, door agentv1alpha1.DoorState) {
+func (n *network) setDoor(name string, door agentv1alpha1.AdmissionState) {
 	n.mu.Lock()
 	changed := proto.CloneOf(n.servers[name].entry)
 	changed.Door = door

@@ -185,7 +185,7 @@ func TestConcurrentJoinsAreSpread(t *testing.T) {
 	if d := len(a.Players()) - len(b.Players()); d < -4 || d > 4 {
 		t.Errorf("players on the lobbies = %d and %d, want a difference of at most 4", len(a.Players()), len(b.Players()))
 	}
-	if entry := n.servers["lobby-a"].entry; entry.GetDoor() != agentv1alpha1.DoorState_DOOR_STATE_OPEN {
+	if entry := n.servers["lobby-a"].entry; entry.GetDoor() != agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN {
 		t.Errorf("door = %s, want open", entry.GetDoor())
 	}
 }

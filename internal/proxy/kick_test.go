@@ -76,7 +76,7 @@ func TestPlayerIsHeldIfServerMayBecomeAvailable(t *testing.T) {
 			return lobby.Kick("Ada", protocol.Text{Translate: "multiplayer.disconnect.server_full"})
 		},
 		"the server has closed its door": func(n *network, lobby *server) error {
-			n.setDoor("lobby-a", agentv1alpha1.DoorState_DOOR_STATE_BY_NAME)
+			n.setDoor("lobby-a", agentv1alpha1.AdmissionState_ADMISSION_STATE_BY_NAME)
 			return kick(lobby)
 		},
 		"the server is not in a fallback group": func(n *network, lobby *server) error {

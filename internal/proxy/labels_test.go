@@ -25,14 +25,14 @@ func (n *network) setMap(server, name string) {
 // sendToMap orders a move off lobby-a, and expects a refusal with this detail, or success if it is empty.
 func (n *network) sendToMap(p *Proxy, bot *mctest.Bot, to, name, wantRefusal string) {
 	n.t.Helper()
-	id, want := bot.Profile().ID, agentv1alpha1.Verdict_VERDICT_REFUSED
+	id, want := bot.Profile().ID, agentv1alpha1.Result_RESULT_REFUSED
 	if wantRefusal == "" {
-		want = agentv1alpha1.Verdict_VERDICT_DONE
+		want = agentv1alpha1.Result_RESULT_DONE
 	}
 	got := n.sendConnectOrder(n.ctx, p, 1, &agentv1alpha1.ConnectOrder{
 		Id: uuid.NewString(), Player: &agentv1alpha1.Player{Uuid: id[:]}, From: "lobby-a", To: to, Labels: map[string]string{"map": name},
 	})
-	if got.GetVerdict() != want || got.GetDetail() != wantRefusal {
+	if got.GetResult() != want || got.GetDetail() != wantRefusal {
 		n.t.Errorf("result = %v, want %v and %q", got, want, wantRefusal)
 	}
 }

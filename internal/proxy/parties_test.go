@@ -135,26 +135,26 @@ func partyRequest(to string, names ...string) sessions.Request {
 	}
 	return sessions.Request{
 		Pod: sessions.ServerPod{Server: types.NamespacedName{Namespace: "minecraft", Name: "lobby-a"}, Network: "production"},
-		Ask: &agentv1alpha1.Ask{Ask: &agentv1alpha1.Ask_Connect{Connect: &agentv1alpha1.Connect{Party: party, To: to}}},
+		Ask: &agentv1alpha1.PluginRequest{Request: &agentv1alpha1.PluginRequest_Connect{Connect: &agentv1alpha1.Connect{Party: party, To: to}}},
 	}
 }
 
 // move runs a request that must not wait.
-func (f *partyFixture) move(request sessions.Request) *agentv1alpha1.Answer {
+func (f *partyFixture) move(request sessions.Request) *agentv1alpha1.PluginResponse {
 	ctx, cancel := context.WithCancel(f.ctx)
 	defer cancel()
-	return f.manager.store.MoveParty(ctx, request, func(*agentv1alpha1.Answer) {
+	return f.manager.store.MoveParty(ctx, request, func(*agentv1alpha1.PluginResponse) {
 		f.t.Error("the party waits")
 		cancel()
 	})
 }
 
 // beginWait runs a request that must wait, and returns its final result.
-func (f *partyFixture) beginWait(to string, names ...string) <-chan *agentv1alpha1.Answer {
+func (f *partyFixture) beginWait(to string, names ...string) <-chan *agentv1alpha1.PluginResponse {
 	f.t.Helper()
-	answers := make(chan *agentv1alpha1.Answer, 2)
+	answers := make(chan *agentv1alpha1.PluginResponse, 2)
 	f.running.Go(func() {
-		answers <- f.manager.store.MoveParty(f.ctx, partyRequest(to, names...), func(answer *agentv1alpha1.Answer) { answers <- answer })
+		answers <- f.manager.store.MoveParty(f.ctx, partyRequest(to, names...), func(answer *agentv1alpha1.PluginResponse) { answers <- answer })
 	})
 	if first := <-answers; first.GetParty().GetWaitSeconds() == 0 {
 		f.t.Fatalf("first response = %v, want a wait", first)
@@ -165,13 +165,13 @@ func (f *partyFixture) beginWait(to string, names ...string) <-chan *agentv1alph
 	return answers
 }
 
-func (f *partyFixture) expectMoved(answer *agentv1alpha1.Answer, server string) {
+func (f *partyFixture) expectMoved(answer *agentv1alpha1.PluginResponse, server string) {
 	f.t.Helper()
 	if answer.GetParty().GetServer() != server {
 		f.t.Fatalf("response = %v, want seats on %s", answer, server)
 	}
 	for _, member := range answer.GetParty().GetMembers() {
-		if member.GetVerdict() != agentv1alpha1.Verdict_VERDICT_DONE {
+		if member.GetResult() != agentv1alpha1.Result_RESULT_DONE {
 			f.t.Fatalf("member = %v, want DONE", member)
 		}
 		f.waitForServer(f.bots[member.GetPlayer().GetName()], server)
@@ -179,9 +179,9 @@ func (f *partyFixture) expectMoved(answer *agentv1alpha1.Answer, server string) 
 }
 
 // expectRefused also checks that nobody was moved.
-func (f *partyFixture) expectRefused(answer *agentv1alpha1.Answer, text string) {
+func (f *partyFixture) expectRefused(answer *agentv1alpha1.PluginResponse, text string) {
 	f.t.Helper()
-	if answer.GetVerdict() != agentv1alpha1.Verdict_VERDICT_REFUSED || !strings.Contains(answer.GetDetail(), text) {
+	if answer.GetResult() != agentv1alpha1.Result_RESULT_REFUSED || !strings.Contains(answer.GetDetail(), text) {
 		f.t.Errorf("response = %v, want REFUSED with %q", answer, text)
 	}
 	for name, s := range f.servers {
@@ -319,7 +319,7 @@ func TestFailedLoginOfMemberIsReportedAndReleasesSeat(t *testing.T) {
 		t.Fatalf("members = %v, want 2", members)
 	}
 	for _, member := range members {
-		if member.GetVerdict() != agentv1alpha1.Verdict_VERDICT_REFUSED || !strings.Contains(member.GetDetail(), "You are banned.") {
+		if member.GetResult() != agentv1alpha1.Result_RESULT_REFUSED || !strings.Contains(member.GetDetail(), "You are banned.") {
 			t.Errorf("member = %v, want REFUSED with the server's reason", member)
 		}
 		f.expectChat(f.bots[member.GetPlayer().GetName()], "You could not follow your party to arena-a")
@@ -391,7 +391,7 @@ func TestStaffPartyJoinsMemberWhoIsThere(t *testing.T) {
 	party, to := partyRequest("arena-a", "Ada", "Ben", "Cy").Party()
 	f.expectMoved(f.move(sessions.Request{
 		Proxy: sessions.ProxyPod{Pod: types.NamespacedName{Namespace: "minecraft", Name: "a"}, Network: "production"},
-		Cloud: &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_MovePlayers{MovePlayers: &agentv1alpha1.MovePlayers{
+		Cloud: &agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_MovePlayers{MovePlayers: &agentv1alpha1.MovePlayers{
 			Who: &agentv1alpha1.MovePlayers_Party{Party: party}, To: to,
 		}}},
 	}), "arena-a")
@@ -429,7 +429,7 @@ func TestPartiesAndSinglePlayersRaceThroughTwoProxies(t *testing.T) {
 	for i := range servers {
 		f.addArena(fmt.Sprint("arena-", i), playable)
 	}
-	answers := make([]*agentv1alpha1.Answer, len(parties))
+	answers := make([]*agentv1alpha1.PluginResponse, len(parties))
 	var racing sync.WaitGroup
 	for i, party := range parties {
 		racing.Go(func() {
@@ -477,7 +477,7 @@ func TestPartyLearnsWhyItsTargetIsClosed(t *testing.T) {
 		t.Run(want, func(t *testing.T) {
 			f := newPartyFixture(newPatientNetwork(t), change, "Ada", "Ben")
 			retired := f.startServer("arena-a", serverOptions{})
-			retired.entry.Door, retired.entry.Phase = agentv1alpha1.DoorState_DOOR_STATE_CLOSED, "Retiring"
+			retired.entry.Door, retired.entry.Phase = agentv1alpha1.AdmissionState_ADMISSION_STATE_CLOSED, "Retiring"
 			f.list(retired)
 			f.expectRefused(f.move(partyRequest(strings.Fields(want)[0], "Ada", "Ben")), want)
 		})

@@ -17,7 +17,7 @@ func TestAdminSendsPartyThroughManager(t *testing.T) {
 	f.running.Go(func() {
 		if request, err := f.manager.store.NextRequest(f.ctx); err == nil {
 			answer := f.move(request)
-			f.manager.store.RespondCloud(request, &agentv1alpha1.CloudAnswer{Verdict: answer.GetVerdict(), Party: answer.GetParty()})
+			f.manager.store.RespondCloud(request, &agentv1alpha1.CommandResponse{Result: answer.GetResult(), Party: answer.GetParty()})
 		}
 	})
 	request := admin.Request{Verb: admin.SendParty, To: "arena", Party: []string{protocol.OfflineUUID("Ada").String(), protocol.OfflineUUID("Ben").String()}}

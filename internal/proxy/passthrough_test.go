@@ -295,7 +295,7 @@ func TestNobodyIsMovedToOrFromAPassedWorld(t *testing.T) {
 		f.runCommand(b, "server "+target)
 		f.expectChat(b, "survival has a separate login, so you cannot be moved there.")
 	}
-	f.setDoor("lobby-a", agentv1alpha1.DoorState_DOOR_STATE_MOVING)
+	f.setDoor("lobby-a", agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING)
 	f.eventually("Ada finds no seat", func() bool { return f.proxy.drainProgress().GetWithoutSeat() == 1 })
 	if world.agent.Requests() != 0 {
 		t.Error("the proxy has asked the world for a seat")

@@ -60,7 +60,7 @@ func TestServerDrainRespectsJoinPermission(t *testing.T) {
 	p := n.startProxy()
 	b := n.connect(p, "Bob")
 	on := n.waitForServer(b, "lobby-a", "lobby-b")
-	n.setDoor(on, agentv1alpha1.DoorState_DOOR_STATE_MOVING)
+	n.setDoor(on, agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING)
 	other := map[string]string{"lobby-a": "lobby-b", "lobby-b": "lobby-a"}[on]
 	n.waitForServer(b, other)
 }

@@ -72,7 +72,7 @@ func TestOrderOfTheManagerMovesNoStrangerToPrivateWorld(t *testing.T) {
 	f.join(f.proxy, "Ada", "lobby-a")
 	id := f.proxy.player("Ada").Profile().ID
 	order := &agentv1alpha1.ConnectOrder{Id: "1", Player: &agentv1alpha1.Player{Uuid: id[:]}, From: "lobby-a", To: "survival-0", SkipQueue: true}
-	if got := f.sendConnectOrder(f.ctx, f.proxy, 1, order); got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_REFUSED || !strings.Contains(got.GetDetail(), "is private, and the player is not a member") {
+	if got := f.sendConnectOrder(f.ctx, f.proxy, 1, order); got.GetResult() != agentv1alpha1.Result_RESULT_REFUSED || !strings.Contains(got.GetDetail(), "is private, and the player is not a member") {
 		t.Errorf("result = %v, want a refusal", got)
 	}
 }
@@ -85,7 +85,7 @@ func TestPrivateWorldIsNoFallback(t *testing.T) {
 		f.waitForServer(f.connect(f.proxy, name, withHost(survivalHost)), "lobby-a")
 	}
 	f.addServer("lobby-b", serverOptions{})
-	f.setDoor("lobby-a", agentv1alpha1.DoorState_DOOR_STATE_MOVING)
+	f.setDoor("lobby-a", agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING)
 	f.eventually("Eve is moved", func() bool { return f.proxy.player("Eve").Server() == "lobby-b" })
 	if joins := world.Joins(); joins != 0 {
 		t.Errorf("joins of the private world = %d, want 0", joins)
@@ -138,9 +138,9 @@ func TestPartyNeedsEveryPlayerToBeAMember(t *testing.T) {
 	}})
 	f.expectRefused(f.move(partyRequest("arena/ours", "Ada", "Eve")), "Eve: arena-2 "+messagePrivate)
 
-	result := make(chan *agentv1alpha1.Answer, 1)
+	result := make(chan *agentv1alpha1.PluginResponse, 1)
 	f.running.Go(func() {
-		result <- f.manager.store.MoveParty(f.ctx, partyRequest("arena/ours", "Ada", "Ben"), func(*agentv1alpha1.Answer) {})
+		result <- f.manager.store.MoveParty(f.ctx, partyRequest("arena/ours", "Ada", "Ben"), func(*agentv1alpha1.PluginResponse) {})
 	})
 	f.eventually("the world is awaited", func() bool { return slices.Equal(f.manager.store.AwaitedWorlds(arenaKey), []string{"arena-2"}) })
 	f.addArena("arena-2", 4)

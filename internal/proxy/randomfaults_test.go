@@ -175,9 +175,9 @@ func (f *faultTrial) beginMove(ctx context.Context) {
 		case 3:
 			session.RequestTransfer(player.TransferRequest{Hops: 1})
 		case 4:
-			f.manager.store.MoveParty(ctx, partyRequest(to, b.Name(), friend.Name()), func(*agentv1alpha1.Answer) {})
+			f.manager.store.MoveParty(ctx, partyRequest(to, b.Name(), friend.Name()), func(*agentv1alpha1.PluginResponse) {})
 		case 5: // This party is likely to wait.
-			f.manager.store.MoveParty(ctx, partyRequest("arena", b.Name()), func(*agentv1alpha1.Answer) {})
+			f.manager.store.MoveParty(ctx, partyRequest("arena", b.Name()), func(*agentv1alpha1.PluginResponse) {})
 		default:
 			_ = session.Switch(ctx, to)
 		}
@@ -197,7 +197,7 @@ func (f *faultTrial) causeFault() {
 	case s == nil || kind < 22:
 		f.restart(name)
 	case kind < 27:
-		f.setDoor(name, agentv1alpha1.DoorState_DOOR_STATE_MOVING)
+		f.setDoor(name, agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING)
 	case kind < 30:
 		s.Stop() // The directory is late.
 	default:

@@ -140,7 +140,7 @@ func TestWhichRefusalsAreReported(t *testing.T) {
 		"the game's whitelist":          {lobbyRefuses(mctest.AtLogin, protocol.Plain("You are not whitelisted on this server!")), ""},
 		"a full game":                   {lobbyRefuses(mctest.AtLogin, protocol.Text{Translate: "multiplayer.disconnect.server_full"}), ""},
 		"a group that starts":           {func(n *network) { n.removeServer("lobby-a") }, ""},
-		"a round that has begun":        {func(n *network) { n.setDoor("lobby-a", agentv1alpha1.DoorState_DOOR_STATE_BY_NAME) }, ""},
+		"a round that has begun":        {func(n *network) { n.setDoor("lobby-a", agentv1alpha1.AdmissionState_ADMISSION_STATE_BY_NAME) }, ""},
 		"a pin to 0": {func(n *network) {
 			requireLobby(n)
 			n.pins, n.sizes = map[string]*int32{"lobby": new(int32(0))}, map[string]groupSize{"lobby": {kind: "Ephemeral", maxServers: 2}}

@@ -17,7 +17,7 @@ func TestScheduledRestartWarnsThePlayersOfItsServer(t *testing.T) {
 	n.addServer("lobby-a", serverOptions{})
 	p := n.startProxy()
 	warned := n.join(p, "Ada", "lobby-a")
-	n.setDoor("lobby-a", agentv1alpha1.DoorState_DOOR_STATE_CLOSED)
+	n.setDoor("lobby-a", agentv1alpha1.AdmissionState_ADMISSION_STATE_CLOSED)
 	n.addServer("lobby-b", serverOptions{})
 	other := n.join(p, "Ben", "lobby-b")
 	start := startOfDrain()

@@ -46,7 +46,9 @@ func newReturnFixture(t *testing.T, fallback ...string) *returnFixture {
 
 func returnsPlayers(g *agentv1alpha1.DirectoryGroup) { g.Sleeps, g.ReturnSeconds = false, longHold }
 
-func (f *returnFixture) drain() { f.setDoor("survival-0", agentv1alpha1.DoorState_DOOR_STATE_MOVING) }
+func (f *returnFixture) drain() {
+	f.setDoor("survival-0", agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING)
+}
 
 // crash ends the world without a change of the directory.
 func (f *returnFixture) crash() {
@@ -101,7 +103,7 @@ func TestPlayerReturnsToWorld(t *testing.T) {
 		"after the lobby was drained too": func(f *returnFixture) {
 			f.moveOut()
 			f.addServer("lobby-b", serverOptions{})
-			f.setDoor("lobby-a", agentv1alpha1.DoorState_DOOR_STATE_MOVING)
+			f.setDoor("lobby-a", agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING)
 			f.waitForServer(f.ada, "lobby-b")
 		},
 		"after a refused move": func(f *returnFixture) {
@@ -162,7 +164,7 @@ func TestReturnEnds(t *testing.T) {
 		}, "survival is under maintenance."},
 		"when the next server refuses the player": {func(f *returnFixture) {
 			f.world.Refuse(mctest.AtLogin, protocol.Plain("You are banned"))
-			f.setDoor("survival-0", agentv1alpha1.DoorState_DOOR_STATE_OPEN)
+			f.setDoor("survival-0", agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN)
 		}, "Could not connect to survival-0: You are banned"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -360,7 +362,7 @@ func TestReturningPlayersGoBeforeTheQueue(t *testing.T) {
 	f.mu.Lock()
 	f.paused = true // Only the manager sends the directory.
 	f.mu.Unlock()
-	f.setDoor("survival-0", agentv1alpha1.DoorState_DOOR_STATE_MOVING)
+	f.setDoor("survival-0", agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING)
 	for _, b := range f.seated {
 		f.expectChat(b, messageReturn)
 	}

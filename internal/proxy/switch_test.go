@@ -83,14 +83,18 @@ func TestRefusedSwitchKeepsPlayerOnServer(t *testing.T) {
 		target  string
 		want    string
 	}{
-		"the server refuses":               {func(_ *network, s *server) { s.Refuse(mctest.AtLogin, protocol.Plain("VIPs only")) }, "survival-0", "Could not connect to survival-0: VIPs only"},
-		"the server is down":               {func(_ *network, s *server) { s.Stop(); <-s.Done() }, "survival-0", "Could not connect to survival-0: the server is not responding"},
-		"the server is full":               {func(_ *network, s *server) { s.agent.SetRefusal(refusalFull) }, "survival-0", "This round is full."},
-		"the group is full":                {func(_ *network, s *server) { s.agent.SetRefusal(refusalFull) }, "survival", "This round is full."},
-		"the door is closed":               {func(n *network, _ *server) { n.setDoor("survival-0", agentv1alpha1.DoorState_DOOR_STATE_CLOSED) }, "survival-0", "No server is available right now. Please try again in a moment."},
-		"the door needs the server's name": {func(n *network, _ *server) { n.setDoor("survival-0", agentv1alpha1.DoorState_DOOR_STATE_BY_NAME) }, "survival", "No server is available right now. Please try again in a moment."},
-		"the target does not exist":        {func(*network, *server) {}, "survival-7", "There is no server or group named survival-7."},
-		"the player is already there":      {func(*network, *server) {}, "lobby-a", "You are already on lobby-a."},
+		"the server refuses": {func(_ *network, s *server) { s.Refuse(mctest.AtLogin, protocol.Plain("VIPs only")) }, "survival-0", "Could not connect to survival-0: VIPs only"},
+		"the server is down": {func(_ *network, s *server) { s.Stop(); <-s.Done() }, "survival-0", "Could not connect to survival-0: the server is not responding"},
+		"the server is full": {func(_ *network, s *server) { s.agent.SetRefusal(refusalFull) }, "survival-0", "This round is full."},
+		"the group is full":  {func(_ *network, s *server) { s.agent.SetRefusal(refusalFull) }, "survival", "This round is full."},
+		"the door is closed": {func(n *network, _ *server) {
+			n.setDoor("survival-0", agentv1alpha1.AdmissionState_ADMISSION_STATE_CLOSED)
+		}, "survival-0", "No server is available right now. Please try again in a moment."},
+		"the door needs the server's name": {func(n *network, _ *server) {
+			n.setDoor("survival-0", agentv1alpha1.AdmissionState_ADMISSION_STATE_BY_NAME)
+		}, "survival", "No server is available right now. Please try again in a moment."},
+		"the target does not exist":   {func(*network, *server) {}, "survival-7", "There is no server or group named survival-7."},
+		"the player is already there": {func(*network, *server) {}, "lobby-a", "You are already on lobby-a."},
 	} {
 		t.Run(name, func(t *testing.T) {
 			n := newNetwork(t)
@@ -114,7 +118,7 @@ func TestSwitchByNamePassesDoor(t *testing.T) {
 	n := newNetwork(t)
 	n.addServer("lobby-a", serverOptions{})
 	n.addServer("survival-0", serverOptions{})
-	n.setDoor("survival-0", agentv1alpha1.DoorState_DOOR_STATE_BY_NAME)
+	n.setDoor("survival-0", agentv1alpha1.AdmissionState_ADMISSION_STATE_BY_NAME)
 	p := n.startProxy()
 	b := n.join(p, "Ada", "lobby-a")
 	if refused := n.trySwitch(p, "Ada", "survival-0"); refused != "" {
@@ -210,7 +214,7 @@ func TestPlayerRejoinsRestartedServer(t *testing.T) {
 	b := n.join(p, "Ada", "lobby-a")
 	lobby.Stop()
 	n.eventually("the player waits", func() bool { return len(p.report().GetReport().GetWaiting()) == 1 })
-	n.setDoor("lobby-a", agentv1alpha1.DoorState_DOOR_STATE_CLOSED)
+	n.setDoor("lobby-a", agentv1alpha1.AdmissionState_ADMISSION_STATE_CLOSED)
 	// The proxy must notice the closed door before lobby-a opens again. To observe that, change the
 	// fallback group temporarily: once the player waits for limbo, the proxy has also seen the
 	// door.

@@ -493,12 +493,12 @@ func TestTransferredPlayerKeepsSeat(t *testing.T) {
 	for name, row := range map[string]struct {
 		slots int
 		phase string
-		door  agentv1alpha1.DoorState
+		door  agentv1alpha1.AdmissionState
 		want  string
 	}{
-		"on a server that is full": {1, "Ready", agentv1alpha1.DoorState_DOOR_STATE_OPEN, "duels-a"},
-		"on a retiring server":     {9, "Retiring", agentv1alpha1.DoorState_DOOR_STATE_CLOSED, "duels-a"},
-		"not on an unready server": {9, "Starting", agentv1alpha1.DoorState_DOOR_STATE_CLOSED, "lobby-a"},
+		"on a server that is full": {1, "Ready", agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN, "duels-a"},
+		"on a retiring server":     {9, "Retiring", agentv1alpha1.AdmissionState_ADMISSION_STATE_CLOSED, "duels-a"},
+		"not on an unready server": {9, "Starting", agentv1alpha1.AdmissionState_ADMISSION_STATE_CLOSED, "lobby-a"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			n := newNetwork(t)

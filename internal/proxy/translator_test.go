@@ -42,7 +42,7 @@ func TestMessagesAreTranslatedToPlayerLocale(t *testing.T) {
 	n.waitForServer(austrian, "lobby-a")
 	n.waitForServer(dutch, "lobby-a")
 	n.addServer("lobby-b", serverOptions{})
-	n.setDoor("lobby-a", agentv1alpha1.DoorState_DOOR_STATE_MOVING)
+	n.setDoor("lobby-a", agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING)
 	n.waitForServer(austrian, "lobby-b")
 	n.waitForServer(dutch, "lobby-b")
 	n.expectChat(austrian, "Von lobby-a hierher gebracht: sie schließt")

@@ -301,7 +301,7 @@ func TestUpstreamRolloutsReturnPlayersToTheirServers(t *testing.T) {
 	b := u.forward("Ada", func(s *mctest.BotSettings) { s.Velocity.Entries, s.Moves = 2, 20 })
 	u.waitForServer(b, "lobby-a")
 	u.switchTo(b, "survival-0")
-	u.setDoor("survival-0", agentv1alpha1.DoorState_DOOR_STATE_BY_NAME)
+	u.setDoor("survival-0", agentv1alpha1.AdmissionState_ADMISSION_STATE_BY_NAME)
 	for i := range 3 {
 		u.rollOut()
 		u.waitForFailovers(b, i+1, "survival-0")

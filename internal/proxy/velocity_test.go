@@ -205,10 +205,10 @@ func TestRealVelocityWithBots(t *testing.T) {
 	}
 
 	t.Log("a hold that is longer than Velocity's read timeout, with a rollout")
-	v.setDoor("lobby-a", agentv1alpha1.DoorState_DOOR_STATE_CLOSED)
+	v.setDoor("lobby-a", agentv1alpha1.AdmissionState_ADMISSION_STATE_CLOSED)
 	v.manager.publish()
 	v.eventually("the door is closed", func() bool {
-		return v.current().store.View().Server("lobby-a").GetDoor() == agentv1alpha1.DoorState_DOOR_STATE_CLOSED
+		return v.current().store.View().Server("lobby-a").GetDoor() == agentv1alpha1.AdmissionState_ADMISSION_STATE_CLOSED
 	})
 	held := v.connectPlayer("Held")
 	v.waitUntilHeld("Held")
@@ -216,7 +216,7 @@ func TestRealVelocityWithBots(t *testing.T) {
 	v.waitUntilHeld("Held")
 	packets := held.Stats().Packets
 	v.eventually("seven keep-alives have arrived", func() bool { return held.Stats().Packets >= packets+7 || held.Err() != nil })
-	v.setDoor("lobby-a", agentv1alpha1.DoorState_DOOR_STATE_OPEN)
+	v.setDoor("lobby-a", agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN)
 	v.manager.publish()
 	v.waitForServer(held, "lobby-a")
 	v.expectNoViolations()

@@ -87,10 +87,10 @@ func TestEveryKindOfMoveWakesSleepingGroup(t *testing.T) {
 		"ConnectOther": func(f *wakeFixture) { f.sendFromPlugin(f.lobby, "Ada", bungeeMessage("ConnectOther", "Ada", "duels")) },
 		"ConnectOther from another proxy": func(f *wakeFixture) {
 			request := &agentv1alpha1.SendPlayer{Player: &agentv1alpha1.Player{Name: "Ada"}, To: "duels"}
-			order := &agentv1alpha1.ProxyOrder_Errand{Errand: &agentv1alpha1.Errand{Errand: &agentv1alpha1.Errand_SendPlayer{SendPlayer: request}}}
-			results := make(chan *agentv1alpha1.ErrandResult, 1)
-			f.proxy.peer().OnOrder(f.ctx, &agentv1alpha1.ProxyOrder{Order: order}, func(m *agentv1alpha1.ProxyMessage) { results <- m.GetErrandResult() })
-			if got := <-results; got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_DONE {
+			order := &agentv1alpha1.ProxyOrder_RelayRequest{RelayRequest: &agentv1alpha1.RelayRequest{Request: &agentv1alpha1.RelayRequest_SendPlayer{SendPlayer: request}}}
+			results := make(chan *agentv1alpha1.RelayResponse, 1)
+			f.proxy.peer().OnOrder(f.ctx, &agentv1alpha1.ProxyOrder{Order: order}, func(m *agentv1alpha1.ProxyMessage) { results <- m.GetRelayResponse() })
+			if got := <-results; got.GetResult() != agentv1alpha1.Result_RESULT_DONE {
 				f.t.Errorf("result = %v, want DONE", got)
 			}
 		},
@@ -98,7 +98,7 @@ func TestEveryKindOfMoveWakesSleepingGroup(t *testing.T) {
 			id := f.proxy.player("Ada").Profile().ID
 			got := f.sendConnectOrder(f.ctx, f.proxy, 2, &agentv1alpha1.ConnectOrder{Id: "1", Player: &agentv1alpha1.Player{Uuid: id[:]}, From: "lobby-a", To: "duels"})
 			const want = "group duels is starting; the player will be moved if a server is ready within 30 seconds"
-			if got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_FAILED || got.GetDetail() != want {
+			if got.GetResult() != agentv1alpha1.Result_RESULT_FAILED || got.GetDetail() != want {
 				f.t.Errorf("result = %v, want FAILED with %q", got, want)
 			}
 		},
@@ -237,7 +237,7 @@ func TestWaitOutlastsFullServerAndRefusedMove(t *testing.T) {
 func TestGroupThatCannotStartServerIsRefusedAtOnce(t *testing.T) {
 	addClosedRound := func(f *wakeFixture, name string) {
 		f.addServer(name, serverOptions{})
-		f.setDoor(name, agentv1alpha1.DoorState_DOOR_STATE_BY_NAME)
+		f.setDoor(name, agentv1alpha1.AdmissionState_ADMISSION_STATE_BY_NAME)
 	}
 	for name, tt := range map[string]struct {
 		prepare func(f *wakeFixture)

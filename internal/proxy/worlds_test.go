@@ -146,7 +146,7 @@ func TestEveryKindOfMoveWakesWorld(t *testing.T) {
 		}, "survival-1"},
 		"a drain without another seat": {func(f *worldFixture, _ *mctest.Bot) {
 			f.configure(func(s *agentv1alpha1.ProxySettings) { s.FallbackGroups = []string{"lobby", "survival"} })
-			f.setDoor("lobby-a", agentv1alpha1.DoorState_DOOR_STATE_MOVING)
+			f.setDoor("lobby-a", agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING)
 		}, "survival-0"},
 		"from another world of the group": {func(f *worldFixture, ada *mctest.Bot) {
 			f.runCommand(ada, "server survival-0")
@@ -432,7 +432,7 @@ func TestPlayerWhoArrivesAsWorldStopsWaitsForTheNextPod(t *testing.T) {
 	for name, stop := range map[string]func(f *worldFixture, world *server){
 		"kicked": func(_ *worldFixture, world *server) { world.Stop() },
 		"drained": func(f *worldFixture, _ *server) {
-			f.setDoor("survival-1", agentv1alpha1.DoorState_DOOR_STATE_MOVING)
+			f.setDoor("survival-1", agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING)
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -40,7 +40,7 @@ type proxy struct {
 // directoryEntry is one server in the directory.
 type directoryEntry struct {
 	listed       bool
-	door         agentv1alpha1.DoorState
+	door         agentv1alpha1.AdmissionState
 	seats        model.Seats
 	counts       model.CountState
 	secondChoice bool
@@ -135,7 +135,7 @@ func (p *proxy) updateEntry(s *server) {
 		return
 	}
 	p.retryHeld()
-	if s.entry.door == agentv1alpha1.DoorState_DOOR_STATE_MOVING {
+	if s.entry.door == agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING {
 		p.drain(s)
 	}
 }
@@ -176,11 +176,11 @@ func (p *proxy) routingServer(s *server) (routing.Server, bool) {
 		Name: s.name, Seats: s.entry.seats, Players: len(s.pod.players), InFlight: s.pod.incoming, Counts: s.entry.counts,
 		SecondChoice: s.entry.secondChoice,
 	}
-	if s.entry.door == agentv1alpha1.DoorState_DOOR_STATE_BY_NAME {
+	if s.entry.door == agentv1alpha1.AdmissionState_ADMISSION_STATE_BY_NAME {
 		described.Door = model.DoorClosed
 		return described, true
 	}
-	return described, s.entry.door == agentv1alpha1.DoorState_DOOR_STATE_OPEN
+	return described, s.entry.door == agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN
 }
 
 func (p *proxy) fallback() *group { return p.w.groups[p.w.scenario.Fallback] }
@@ -329,7 +329,7 @@ func (p *proxy) completeJoin(pl *player, pod *pod) {
 	p.w.emit(&event{kind: playerJoined, group: pod.server.group, server: pod.server, player: pl})
 	pl.claim = routing.ByChoice
 	p.scheduleNextStop(pl)
-	if pod.server.entry.door == agentv1alpha1.DoorState_DOOR_STATE_MOVING {
+	if pod.server.entry.door == agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING {
 		p.w.after(seatRetryDelay, func() { p.drain(pod.server) })
 	}
 }
@@ -373,7 +373,7 @@ func (p *proxy) switchGroup(pl *player, attempts int) {
 // drain moves players off a draining server, and repeats until the server is empty.
 func (p *proxy) drain(s *server) {
 	pod := s.pod
-	if pod == nil || pod.gone || s.entry.door != agentv1alpha1.DoorState_DOOR_STATE_MOVING {
+	if pod == nil || pod.gone || s.entry.door != agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING {
 		return
 	}
 	for _, pl := range slices.Clone(pod.players) {

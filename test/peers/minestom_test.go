@@ -114,7 +114,7 @@ func TestNpmClientPlaysOnMinestomThroughProxy(t *testing.T) {
 		t.Errorf("the client knows the commands %v, want Minestom's /play and the proxy's /server", tree.Names)
 	}
 	expectReply(t, client, "/server survival", "Welcome to survival-0")
-	f.setDoor("survival-0", agentv1alpha1.DoorState_DOOR_STATE_MOVING)
+	f.setDoor("survival-0", agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING)
 	expectWelcome(t, client, "lobby-1", 2)
 	for _, e := range client.Events() {
 		if e.Kind == "error" || e.Kind == "disconnect" {
@@ -169,6 +169,6 @@ func TestAuthenticatedPlayerPlaysOnNewestMinestom(t *testing.T) {
 		t.Fatal(err)
 	}
 	expectArrival("survival-0")
-	f.setDoor("survival-0", agentv1alpha1.DoorState_DOOR_STATE_MOVING)
+	f.setDoor("survival-0", agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING)
 	expectArrival("lobby-1")
 }

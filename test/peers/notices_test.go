@@ -112,7 +112,7 @@ func (f *staffFixture) serve(pod sessions.ProxyPod, stream agentv1alpha1.Channel
 }
 
 // setDoor publishes the lobby, and waits until both proxies know it.
-func (f *staffFixture) setDoor(door agentv1alpha1.DoorState) {
+func (f *staffFixture) setDoor(door agentv1alpha1.AdmissionState) {
 	f.t.Helper()
 	revision := func(uid types.UID) uint64 { return f.store.Proxy(uid).Report.GetDirectoryRevision() }
 	before := max(revision("edge-a"), revision("edge-b"))
@@ -128,9 +128,9 @@ func (f *staffFixture) setDoor(door agentv1alpha1.DoorState) {
 
 // location returns nil for a player who is not on the network.
 func (f *staffFixture) location(name string) *agentv1alpha1.PlayerLocation {
-	find := &agentv1alpha1.CloudAsk_FindPlayer{FindPlayer: &agentv1alpha1.FindPlayer{Player: &agentv1alpha1.Player{Name: name}}}
+	find := &agentv1alpha1.CommandRequest_FindPlayer{FindPlayer: &agentv1alpha1.FindPlayer{Player: &agentv1alpha1.Player{Name: name}}}
 	return f.store.FindPlayer(sessions.Request{
-		Proxy: sessions.ProxyPod{Pod: production, Network: production.Name}, Cloud: &agentv1alpha1.CloudAsk{Ask: find},
+		Proxy: sessions.ProxyPod{Pod: production, Network: production.Name}, Cloud: &agentv1alpha1.CommandRequest{Request: find},
 	}).GetLocation()
 }
 
@@ -175,10 +175,10 @@ func TestStaffKickAndAnnounceAcrossTwoProxies(t *testing.T) {
 		t.Run(version, func(t *testing.T) {
 			t.Parallel()
 			f := newStaffFixture(t, version)
-			f.setDoor(agentv1alpha1.DoorState_DOOR_STATE_OPEN)
+			f.setDoor(agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN)
 			staff, playing, rude := f.join(0, "npmplayer"), f.join(1, "playing"), f.join(1, "rude")
 			expectWelcome(t, staff, "lobby-1", 1)
-			f.setDoor(agentv1alpha1.DoorState_DOOR_STATE_CLOSED)
+			f.setDoor(agentv1alpha1.AdmissionState_ADMISSION_STATE_CLOSED)
 			waiting, hasty, pushy := f.join(1, "waiting"), f.join(1, "hasty"), f.join(0, "pushy")
 			expectReply(t, staff, "/cloud find hasty", "  Waiting for lobby")
 			expectReply(t, staff, "/kick rude", "You ran /kick")
@@ -203,7 +203,7 @@ func TestStaffKickAndAnnounceAcrossTwoProxies(t *testing.T) {
 			f.ask(admin.Request{Verb: admin.KickPlayer, Player: "pushy", Text: "<b>Bye pushy"})
 			f.expectKicked(pushy, "pushy")
 
-			f.setDoor(agentv1alpha1.DoorState_DOOR_STATE_OPEN)
+			f.setDoor(agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN)
 			expectWelcome(t, waiting, "lobby-1", 1)
 			// Lines keep their order, so a duplicate would arrive before this one.
 			expectReply(t, staff, "/cloud announce The end", "The announcement reached 3 players.")

@@ -110,7 +110,7 @@ func (f *proxyFixture) register(server *agentv1alpha1.DirectoryServer) {
 	}
 	f.t.Cleanup(agent.Close)
 	server.Group, _, _ = strings.Cut(server.GetName(), "-")
-	server.SeatAddress, server.Phase, server.Door = agent.Address(), "Ready", agentv1alpha1.DoorState_DOOR_STATE_OPEN
+	server.SeatAddress, server.Phase, server.Door = agent.Address(), "Ready", agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN
 	server.Players, server.Slots, server.PlayableSlots = new(int32(0)), 20, 20
 	f.directory.Servers = append(f.directory.Servers, server)
 	f.publish()
@@ -127,7 +127,7 @@ func (f *proxyFixture) publish() {
 	}
 }
 
-func (f *proxyFixture) setDoor(name string, door agentv1alpha1.DoorState) {
+func (f *proxyFixture) setDoor(name string, door agentv1alpha1.AdmissionState) {
 	f.t.Helper()
 	for i, s := range f.directory.GetServers() {
 		if s.GetName() == name {
@@ -175,10 +175,10 @@ func TestNpmClientPlaysOnNpmServersThroughProxy(t *testing.T) {
 			f.connect("npmplayer", "survival-0", "lobby-1")
 			expectWelcome(t, client, "lobby-1", 2)
 
-			f.setDoor("lobby-1", agentv1alpha1.DoorState_DOOR_STATE_MOVING)
+			f.setDoor("lobby-1", agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING)
 			expectWelcome(t, client, "survival-0", 2)
 			expectEvent(t, client, "chat", "You were moved here from lobby-1: the server is shutting down")
-			f.setDoor("lobby-1", agentv1alpha1.DoorState_DOOR_STATE_OPEN)
+			f.setDoor("lobby-1", agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN)
 			survival.Kill()
 			expectWelcome(t, client, "lobby-1", 3)
 			expectEvent(t, client, "chat", "You were moved here from survival-0: the connection was lost")

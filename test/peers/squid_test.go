@@ -61,7 +61,7 @@ func TestMineflayerLoadsFlyingSquidWorldsThroughProxy(t *testing.T) {
 		t.Fatal(err)
 	}
 	expectEvent(t, player, "chat", "<Flyer> hello")
-	f.setDoor("lobby-1", agentv1alpha1.DoorState_DOOR_STATE_MOVING)
+	f.setDoor("lobby-1", agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING)
 	expectEvent(t, survival, "join", "")
 	expectEvent(t, lobby, "leave", "")
 	expectEvent(t, player, "chat", "You were moved here from lobby-1: the server is shutting down")

@@ -164,7 +164,7 @@ func (t *testbed) startManager() (*managertest.Manager, error) {
 		Revision: 1, Full: true, Groups: []*agentv1alpha1.DirectoryGroup{group},
 		Servers: []*agentv1alpha1.DirectoryServer{{
 			Name: "lobby-0", Group: "lobby", Address: t.server.Address(), SeatAddress: agent.Address(),
-			Door: agentv1alpha1.DoorState_DOOR_STATE_OPEN, Phase: "Ready", Forwarding: true, GameAuthenticates: t.load.passed,
+			Door: agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN, Phase: "Ready", Forwarding: true, GameAuthenticates: t.load.passed,
 			Players: new(int32(0)), PlayableSlots: int32(seats), Slots: int32(seats),
 		}},
 	})

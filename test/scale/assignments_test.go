@@ -160,9 +160,9 @@ func (p *pool) raceRound(ctx context.Context, first int32) error {
 }
 
 // askTwice lets two servers ask for one title at once, for different players. Both must get the same response.
-func (p *pool) askTwice(ctx context.Context, pair int, title string) (*agentv1alpha1.Answer, error) {
+func (p *pool) askTwice(ctx context.Context, pair int, title string) (*agentv1alpha1.PluginResponse, error) {
 	var racing errgroup.Group
-	var answers [2]*agentv1alpha1.Answer
+	var answers [2]*agentv1alpha1.PluginResponse
 	for i := range answers {
 		racing.Go(func() error {
 			var err error

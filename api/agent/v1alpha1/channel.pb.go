@@ -35,71 +35,71 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// Verdict is the result of a request.
-type Verdict int32
+// Result is the outcome of a request.
+type Result int32
 
 const (
-	Verdict_VERDICT_UNSPECIFIED Verdict = 0
+	Result_RESULT_UNSPECIFIED Result = 0
 	// The request succeeded, now or in an earlier attempt.
-	Verdict_VERDICT_DONE Verdict = 1
+	Result_RESULT_DONE Result = 1
 	// The request is invalid.
-	Verdict_VERDICT_MALFORMED Verdict = 2
+	Result_RESULT_MALFORMED Result = 2
 	// The request exceeds a limit.
-	Verdict_VERDICT_REFUSED Verdict = 3
+	Result_RESULT_REFUSED Result = 3
 	// The object or player in the request does not exist.
-	Verdict_VERDICT_NOT_FOUND Verdict = 4
+	Result_RESULT_NOT_FOUND Result = 4
 	// The request was rate limited. It may succeed later.
-	Verdict_VERDICT_TOO_OFTEN Verdict = 5
+	Result_RESULT_TOO_OFTEN Result = 5
 	// The request failed, but it may still have been applied.
-	Verdict_VERDICT_FAILED Verdict = 6
+	Result_RESULT_FAILED Result = 6
 )
 
-// Enum value maps for Verdict.
+// Enum value maps for Result.
 var (
-	Verdict_name = map[int32]string{
-		0: "VERDICT_UNSPECIFIED",
-		1: "VERDICT_DONE",
-		2: "VERDICT_MALFORMED",
-		3: "VERDICT_REFUSED",
-		4: "VERDICT_NOT_FOUND",
-		5: "VERDICT_TOO_OFTEN",
-		6: "VERDICT_FAILED",
+	Result_name = map[int32]string{
+		0: "RESULT_UNSPECIFIED",
+		1: "RESULT_DONE",
+		2: "RESULT_MALFORMED",
+		3: "RESULT_REFUSED",
+		4: "RESULT_NOT_FOUND",
+		5: "RESULT_TOO_OFTEN",
+		6: "RESULT_FAILED",
 	}
-	Verdict_value = map[string]int32{
-		"VERDICT_UNSPECIFIED": 0,
-		"VERDICT_DONE":        1,
-		"VERDICT_MALFORMED":   2,
-		"VERDICT_REFUSED":     3,
-		"VERDICT_NOT_FOUND":   4,
-		"VERDICT_TOO_OFTEN":   5,
-		"VERDICT_FAILED":      6,
+	Result_value = map[string]int32{
+		"RESULT_UNSPECIFIED": 0,
+		"RESULT_DONE":        1,
+		"RESULT_MALFORMED":   2,
+		"RESULT_REFUSED":     3,
+		"RESULT_NOT_FOUND":   4,
+		"RESULT_TOO_OFTEN":   5,
+		"RESULT_FAILED":      6,
 	}
 )
 
-func (x Verdict) Enum() *Verdict {
-	p := new(Verdict)
+func (x Result) Enum() *Result {
+	p := new(Result)
 	*p = x
 	return p
 }
 
-func (x Verdict) String() string {
+func (x Result) String() string {
 	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
 }
 
-func (Verdict) Descriptor() protoreflect.EnumDescriptor {
+func (Result) Descriptor() protoreflect.EnumDescriptor {
 	return file_api_agent_v1alpha1_channel_proto_enumTypes[0].Descriptor()
 }
 
-func (Verdict) Type() protoreflect.EnumType {
+func (Result) Type() protoreflect.EnumType {
 	return &file_api_agent_v1alpha1_channel_proto_enumTypes[0]
 }
 
-func (x Verdict) Number() protoreflect.EnumNumber {
+func (x Result) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
-// Deprecated: Use Verdict.Descriptor instead.
-func (Verdict) EnumDescriptor() ([]byte, []int) {
+// Deprecated: Use Result.Descriptor instead.
+func (Result) EnumDescriptor() ([]byte, []int) {
 	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{0}
 }
 
@@ -344,63 +344,63 @@ func (Precedence) EnumDescriptor() ([]byte, []int) {
 	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{4}
 }
 
-// Way is the result of a check for a duplicate session.
-type Way int32
+// LoginClaimResult is the result of a check for a duplicate session.
+type LoginClaimResult int32
 
 const (
-	Way_WAY_UNSPECIFIED Way = 0
+	LoginClaimResult_LOGIN_CLAIM_RESULT_UNSPECIFIED LoginClaimResult = 0
 	// There is no duplicate session, or it has ended.
-	Way_WAY_FREE Way = 1
+	LoginClaimResult_LOGIN_CLAIM_RESULT_FREE LoginClaimResult = 1
 	// There is a duplicate session, and the proxy is still checking whether to keep it.
-	Way_WAY_TRYING Way = 2
+	LoginClaimResult_LOGIN_CLAIM_RESULT_TRYING LoginClaimResult = 2
 	// There is a duplicate session, and it is kept.
-	Way_WAY_TAKEN Way = 3
+	LoginClaimResult_LOGIN_CLAIM_RESULT_TAKEN LoginClaimResult = 3
 	// A newer login on another proxy has superseded this claim.
-	Way_WAY_OVERTAKEN Way = 4
+	LoginClaimResult_LOGIN_CLAIM_RESULT_OVERTAKEN LoginClaimResult = 4
 )
 
-// Enum value maps for Way.
+// Enum value maps for LoginClaimResult.
 var (
-	Way_name = map[int32]string{
-		0: "WAY_UNSPECIFIED",
-		1: "WAY_FREE",
-		2: "WAY_TRYING",
-		3: "WAY_TAKEN",
-		4: "WAY_OVERTAKEN",
+	LoginClaimResult_name = map[int32]string{
+		0: "LOGIN_CLAIM_RESULT_UNSPECIFIED",
+		1: "LOGIN_CLAIM_RESULT_FREE",
+		2: "LOGIN_CLAIM_RESULT_TRYING",
+		3: "LOGIN_CLAIM_RESULT_TAKEN",
+		4: "LOGIN_CLAIM_RESULT_OVERTAKEN",
 	}
-	Way_value = map[string]int32{
-		"WAY_UNSPECIFIED": 0,
-		"WAY_FREE":        1,
-		"WAY_TRYING":      2,
-		"WAY_TAKEN":       3,
-		"WAY_OVERTAKEN":   4,
+	LoginClaimResult_value = map[string]int32{
+		"LOGIN_CLAIM_RESULT_UNSPECIFIED": 0,
+		"LOGIN_CLAIM_RESULT_FREE":        1,
+		"LOGIN_CLAIM_RESULT_TRYING":      2,
+		"LOGIN_CLAIM_RESULT_TAKEN":       3,
+		"LOGIN_CLAIM_RESULT_OVERTAKEN":   4,
 	}
 )
 
-func (x Way) Enum() *Way {
-	p := new(Way)
+func (x LoginClaimResult) Enum() *LoginClaimResult {
+	p := new(LoginClaimResult)
 	*p = x
 	return p
 }
 
-func (x Way) String() string {
+func (x LoginClaimResult) String() string {
 	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
 }
 
-func (Way) Descriptor() protoreflect.EnumDescriptor {
+func (LoginClaimResult) Descriptor() protoreflect.EnumDescriptor {
 	return file_api_agent_v1alpha1_channel_proto_enumTypes[5].Descriptor()
 }
 
-func (Way) Type() protoreflect.EnumType {
+func (LoginClaimResult) Type() protoreflect.EnumType {
 	return &file_api_agent_v1alpha1_channel_proto_enumTypes[5]
 }
 
-func (x Way) Number() protoreflect.EnumNumber {
+func (x LoginClaimResult) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
-// Deprecated: Use Way.Descriptor instead.
-func (Way) EnumDescriptor() ([]byte, []int) {
+// Deprecated: Use LoginClaimResult.Descriptor instead.
+func (LoginClaimResult) EnumDescriptor() ([]byte, []int) {
 	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{5}
 }
 
@@ -933,63 +933,63 @@ func (JoinMode) EnumDescriptor() ([]byte, []int) {
 	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{14}
 }
 
-// DoorState selects which players a proxy may send to a server.
-type DoorState int32
+// AdmissionState selects which players a proxy may send to a server.
+type AdmissionState int32
 
 const (
-	DoorState_DOOR_STATE_UNSPECIFIED DoorState = 0
+	AdmissionState_ADMISSION_STATE_UNSPECIFIED AdmissionState = 0
 	// Any player may be sent to the server.
-	DoorState_DOOR_STATE_OPEN DoorState = 1
+	AdmissionState_ADMISSION_STATE_OPEN AdmissionState = 1
 	// Only players who are sent to the server by name may join.
-	DoorState_DOOR_STATE_BY_NAME DoorState = 2
+	AdmissionState_ADMISSION_STATE_BY_NAME AdmissionState = 2
 	// No new players may join. Current players stay.
-	DoorState_DOOR_STATE_CLOSED DoorState = 3
+	AdmissionState_ADMISSION_STATE_CLOSED AdmissionState = 3
 	// No new players may join. Current players are moved to the fallback groups.
-	DoorState_DOOR_STATE_MOVING DoorState = 4
+	AdmissionState_ADMISSION_STATE_MOVING AdmissionState = 4
 )
 
-// Enum value maps for DoorState.
+// Enum value maps for AdmissionState.
 var (
-	DoorState_name = map[int32]string{
-		0: "DOOR_STATE_UNSPECIFIED",
-		1: "DOOR_STATE_OPEN",
-		2: "DOOR_STATE_BY_NAME",
-		3: "DOOR_STATE_CLOSED",
-		4: "DOOR_STATE_MOVING",
+	AdmissionState_name = map[int32]string{
+		0: "ADMISSION_STATE_UNSPECIFIED",
+		1: "ADMISSION_STATE_OPEN",
+		2: "ADMISSION_STATE_BY_NAME",
+		3: "ADMISSION_STATE_CLOSED",
+		4: "ADMISSION_STATE_MOVING",
 	}
-	DoorState_value = map[string]int32{
-		"DOOR_STATE_UNSPECIFIED": 0,
-		"DOOR_STATE_OPEN":        1,
-		"DOOR_STATE_BY_NAME":     2,
-		"DOOR_STATE_CLOSED":      3,
-		"DOOR_STATE_MOVING":      4,
+	AdmissionState_value = map[string]int32{
+		"ADMISSION_STATE_UNSPECIFIED": 0,
+		"ADMISSION_STATE_OPEN":        1,
+		"ADMISSION_STATE_BY_NAME":     2,
+		"ADMISSION_STATE_CLOSED":      3,
+		"ADMISSION_STATE_MOVING":      4,
 	}
 )
 
-func (x DoorState) Enum() *DoorState {
-	p := new(DoorState)
+func (x AdmissionState) Enum() *AdmissionState {
+	p := new(AdmissionState)
 	*p = x
 	return p
 }
 
-func (x DoorState) String() string {
+func (x AdmissionState) String() string {
 	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
 }
 
-func (DoorState) Descriptor() protoreflect.EnumDescriptor {
+func (AdmissionState) Descriptor() protoreflect.EnumDescriptor {
 	return file_api_agent_v1alpha1_channel_proto_enumTypes[15].Descriptor()
 }
 
-func (DoorState) Type() protoreflect.EnumType {
+func (AdmissionState) Type() protoreflect.EnumType {
 	return &file_api_agent_v1alpha1_channel_proto_enumTypes[15]
 }
 
-func (x DoorState) Number() protoreflect.EnumNumber {
+func (x AdmissionState) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
-// Deprecated: Use DoorState.Descriptor instead.
-func (DoorState) EnumDescriptor() ([]byte, []int) {
+// Deprecated: Use AdmissionState.Descriptor instead.
+func (AdmissionState) EnumDescriptor() ([]byte, []int) {
 	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{15}
 }
 
@@ -1247,7 +1247,7 @@ type ServerMessage struct {
 	//	*ServerMessage_Hello
 	//	*ServerMessage_Report
 	//	*ServerMessage_SaveResult
-	//	*ServerMessage_Ask
+	//	*ServerMessage_PluginRequest
 	Message       isServerMessage_Message `protobuf_oneof:"message"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1317,10 +1317,10 @@ func (x *ServerMessage) GetSaveResult() *SaveResult {
 	return nil
 }
 
-func (x *ServerMessage) GetAsk() *Ask {
+func (x *ServerMessage) GetPluginRequest() *PluginRequest {
 	if x != nil {
-		if x, ok := x.Message.(*ServerMessage_Ask); ok {
-			return x.Ask
+		if x, ok := x.Message.(*ServerMessage_PluginRequest); ok {
+			return x.PluginRequest
 		}
 	}
 	return nil
@@ -1342,9 +1342,9 @@ type ServerMessage_SaveResult struct {
 	SaveResult *SaveResult `protobuf:"bytes,3,opt,name=save_result,json=saveResult,proto3,oneof"`
 }
 
-type ServerMessage_Ask struct {
+type ServerMessage_PluginRequest struct {
 	// Sent only if the manager announced the capability that the request requires.
-	Ask *Ask `protobuf:"bytes,4,opt,name=ask,proto3,oneof"`
+	PluginRequest *PluginRequest `protobuf:"bytes,4,opt,name=plugin_request,json=pluginRequest,proto3,oneof"`
 }
 
 func (*ServerMessage_Hello) isServerMessage_Message() {}
@@ -1353,42 +1353,42 @@ func (*ServerMessage_Report) isServerMessage_Message() {}
 
 func (*ServerMessage_SaveResult) isServerMessage_Message() {}
 
-func (*ServerMessage_Ask) isServerMessage_Message() {}
+func (*ServerMessage_PluginRequest) isServerMessage_Message() {}
 
-// Ask is a request from a plugin to the manager. It always applies to the sender's server and
+// PluginRequest is a request from a plugin to the manager. It always applies to the sender's server and
 // group. It is executed only once, even if it is resent or reaches another manager. The response is
-// an Answer with the same id.
-type Ask struct {
+// a PluginResponse with the same id.
+type PluginRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The request ID, at most 64 bytes and unique within the pod. A retry uses the same ID.
 	Id string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
-	// Types that are valid to be assigned to Ask:
+	// Types that are valid to be assigned to Request:
 	//
-	//	*Ask_AddBoost
-	//	*Ask_ListBoosts
-	//	*Ask_EndBoost
-	//	*Ask_AssignWorld
-	//	*Ask_Retire
-	//	*Ask_Connect
-	Ask           isAsk_Ask `protobuf_oneof:"ask"`
+	//	*PluginRequest_AddBoost
+	//	*PluginRequest_ListBoosts
+	//	*PluginRequest_EndBoost
+	//	*PluginRequest_AssignWorld
+	//	*PluginRequest_Retire
+	//	*PluginRequest_Connect
+	Request       isPluginRequest_Request `protobuf_oneof:"request"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *Ask) Reset() {
-	*x = Ask{}
+func (x *PluginRequest) Reset() {
+	*x = PluginRequest{}
 	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *Ask) String() string {
+func (x *PluginRequest) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*Ask) ProtoMessage() {}
+func (*PluginRequest) ProtoMessage() {}
 
-func (x *Ask) ProtoReflect() protoreflect.Message {
+func (x *PluginRequest) ProtoReflect() protoreflect.Message {
 	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -1400,122 +1400,122 @@ func (x *Ask) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use Ask.ProtoReflect.Descriptor instead.
-func (*Ask) Descriptor() ([]byte, []int) {
+// Deprecated: Use PluginRequest.ProtoReflect.Descriptor instead.
+func (*PluginRequest) Descriptor() ([]byte, []int) {
 	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{4}
 }
 
-func (x *Ask) GetId() string {
+func (x *PluginRequest) GetId() string {
 	if x != nil {
 		return x.Id
 	}
 	return ""
 }
 
-func (x *Ask) GetAsk() isAsk_Ask {
+func (x *PluginRequest) GetRequest() isPluginRequest_Request {
 	if x != nil {
-		return x.Ask
+		return x.Request
 	}
 	return nil
 }
 
-func (x *Ask) GetAddBoost() *AddBoost {
+func (x *PluginRequest) GetAddBoost() *AddBoost {
 	if x != nil {
-		if x, ok := x.Ask.(*Ask_AddBoost); ok {
+		if x, ok := x.Request.(*PluginRequest_AddBoost); ok {
 			return x.AddBoost
 		}
 	}
 	return nil
 }
 
-func (x *Ask) GetListBoosts() *ListBoosts {
+func (x *PluginRequest) GetListBoosts() *ListBoosts {
 	if x != nil {
-		if x, ok := x.Ask.(*Ask_ListBoosts); ok {
+		if x, ok := x.Request.(*PluginRequest_ListBoosts); ok {
 			return x.ListBoosts
 		}
 	}
 	return nil
 }
 
-func (x *Ask) GetEndBoost() *EndBoost {
+func (x *PluginRequest) GetEndBoost() *EndBoost {
 	if x != nil {
-		if x, ok := x.Ask.(*Ask_EndBoost); ok {
+		if x, ok := x.Request.(*PluginRequest_EndBoost); ok {
 			return x.EndBoost
 		}
 	}
 	return nil
 }
 
-func (x *Ask) GetAssignWorld() *AssignWorld {
+func (x *PluginRequest) GetAssignWorld() *AssignWorld {
 	if x != nil {
-		if x, ok := x.Ask.(*Ask_AssignWorld); ok {
+		if x, ok := x.Request.(*PluginRequest_AssignWorld); ok {
 			return x.AssignWorld
 		}
 	}
 	return nil
 }
 
-func (x *Ask) GetRetire() *Retire {
+func (x *PluginRequest) GetRetire() *Retire {
 	if x != nil {
-		if x, ok := x.Ask.(*Ask_Retire); ok {
+		if x, ok := x.Request.(*PluginRequest_Retire); ok {
 			return x.Retire
 		}
 	}
 	return nil
 }
 
-func (x *Ask) GetConnect() *Connect {
+func (x *PluginRequest) GetConnect() *Connect {
 	if x != nil {
-		if x, ok := x.Ask.(*Ask_Connect); ok {
+		if x, ok := x.Request.(*PluginRequest_Connect); ok {
 			return x.Connect
 		}
 	}
 	return nil
 }
 
-type isAsk_Ask interface {
-	isAsk_Ask()
+type isPluginRequest_Request interface {
+	isPluginRequest_Request()
 }
 
-type Ask_AddBoost struct {
+type PluginRequest_AddBoost struct {
 	// The three boost requests require the capability "boosts".
 	AddBoost *AddBoost `protobuf:"bytes,2,opt,name=add_boost,json=addBoost,proto3,oneof"`
 }
 
-type Ask_ListBoosts struct {
+type PluginRequest_ListBoosts struct {
 	ListBoosts *ListBoosts `protobuf:"bytes,3,opt,name=list_boosts,json=listBoosts,proto3,oneof"`
 }
 
-type Ask_EndBoost struct {
+type PluginRequest_EndBoost struct {
 	EndBoost *EndBoost `protobuf:"bytes,4,opt,name=end_boost,json=endBoost,proto3,oneof"`
 }
 
-type Ask_AssignWorld struct {
+type PluginRequest_AssignWorld struct {
 	// Requires the capability "private-worlds".
 	AssignWorld *AssignWorld `protobuf:"bytes,140,opt,name=assign_world,json=assignWorld,proto3,oneof"`
 }
 
-type Ask_Retire struct {
+type PluginRequest_Retire struct {
 	// Requires the capability "retire".
 	Retire *Retire `protobuf:"bytes,5,opt,name=retire,proto3,oneof"`
 }
 
-type Ask_Connect struct {
+type PluginRequest_Connect struct {
 	// Requires the capability "connect".
 	Connect *Connect `protobuf:"bytes,6,opt,name=connect,proto3,oneof"`
 }
 
-func (*Ask_AddBoost) isAsk_Ask() {}
+func (*PluginRequest_AddBoost) isPluginRequest_Request() {}
 
-func (*Ask_ListBoosts) isAsk_Ask() {}
+func (*PluginRequest_ListBoosts) isPluginRequest_Request() {}
 
-func (*Ask_EndBoost) isAsk_Ask() {}
+func (*PluginRequest_EndBoost) isPluginRequest_Request() {}
 
-func (*Ask_AssignWorld) isAsk_Ask() {}
+func (*PluginRequest_AssignWorld) isPluginRequest_Request() {}
 
-func (*Ask_Retire) isAsk_Ask() {}
+func (*PluginRequest_Retire) isPluginRequest_Request() {}
 
-func (*Ask_Connect) isAsk_Ask() {}
+func (*PluginRequest_Connect) isPluginRequest_Request() {}
 
 // AddBoost temporarily raises the minimum size of the server's group.
 type AddBoost struct {
@@ -1882,7 +1882,7 @@ type PartyMember struct {
 	Player *Player                `protobuf:"bytes,1,opt,name=player,proto3" json:"player,omitempty"`
 	// DONE if the player was moved, and FAILED if the player may still be moved. Any other value means
 	// that the player stays. It is unset while the party waits.
-	Verdict Verdict `protobuf:"varint,2,opt,name=verdict,proto3,enum=spawnery.agent.v1alpha1.Verdict" json:"verdict,omitempty"`
+	Result Result `protobuf:"varint,2,opt,name=result,proto3,enum=spawnery.agent.v1alpha1.Result" json:"result,omitempty"`
 	// A human-readable explanation of why the player was not moved.
 	Detail        string `protobuf:"bytes,3,opt,name=detail,proto3" json:"detail,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -1926,11 +1926,11 @@ func (x *PartyMember) GetPlayer() *Player {
 	return nil
 }
 
-func (x *PartyMember) GetVerdict() Verdict {
+func (x *PartyMember) GetResult() Result {
 	if x != nil {
-		return x.Verdict
+		return x.Result
 	}
-	return Verdict_VERDICT_UNSPECIFIED
+	return Result_RESULT_UNSPECIFIED
 }
 
 func (x *PartyMember) GetDetail() string {
@@ -2076,18 +2076,18 @@ func (x *PrivateWorld) GetPlayers() []string {
 	return nil
 }
 
-// Answer is the response to an Ask.
-type Answer struct {
+// PluginResponse is the response to a PluginRequest.
+type PluginResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The ID of the Ask.
-	Id      string  `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
-	Verdict Verdict `protobuf:"varint,2,opt,name=verdict,proto3,enum=spawnery.agent.v1alpha1.Verdict" json:"verdict,omitempty"`
+	// The ID of the PluginRequest.
+	Id     string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	Result Result `protobuf:"varint,2,opt,name=result,proto3,enum=spawnery.agent.v1alpha1.Result" json:"result,omitempty"`
 	// A human-readable explanation. It may be empty.
 	Detail string `protobuf:"bytes,3,opt,name=detail,proto3" json:"detail,omitempty"`
 	// For AddBoost, the new boost. For ListBoosts and EndBoost, the active boosts that this server
 	// has created.
 	Boosts []*OwnBoost `protobuf:"bytes,4,rep,name=boosts,proto3" json:"boosts,omitempty"`
-	// For a Connect with a party, if the verdict is DONE.
+	// For a Connect with a party, if the result is DONE.
 	Party *PartyResult `protobuf:"bytes,120,opt,name=party,proto3" json:"party,omitempty"`
 	// For AssignWorld, the world, and whether this request has assigned it.
 	World         *PrivateWorld `protobuf:"bytes,140,opt,name=world,proto3" json:"world,omitempty"`
@@ -2096,20 +2096,20 @@ type Answer struct {
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *Answer) Reset() {
-	*x = Answer{}
+func (x *PluginResponse) Reset() {
+	*x = PluginResponse{}
 	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *Answer) String() string {
+func (x *PluginResponse) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*Answer) ProtoMessage() {}
+func (*PluginResponse) ProtoMessage() {}
 
-func (x *Answer) ProtoReflect() protoreflect.Message {
+func (x *PluginResponse) ProtoReflect() protoreflect.Message {
 	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -2121,54 +2121,54 @@ func (x *Answer) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use Answer.ProtoReflect.Descriptor instead.
-func (*Answer) Descriptor() ([]byte, []int) {
+// Deprecated: Use PluginResponse.ProtoReflect.Descriptor instead.
+func (*PluginResponse) Descriptor() ([]byte, []int) {
 	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{15}
 }
 
-func (x *Answer) GetId() string {
+func (x *PluginResponse) GetId() string {
 	if x != nil {
 		return x.Id
 	}
 	return ""
 }
 
-func (x *Answer) GetVerdict() Verdict {
+func (x *PluginResponse) GetResult() Result {
 	if x != nil {
-		return x.Verdict
+		return x.Result
 	}
-	return Verdict_VERDICT_UNSPECIFIED
+	return Result_RESULT_UNSPECIFIED
 }
 
-func (x *Answer) GetDetail() string {
+func (x *PluginResponse) GetDetail() string {
 	if x != nil {
 		return x.Detail
 	}
 	return ""
 }
 
-func (x *Answer) GetBoosts() []*OwnBoost {
+func (x *PluginResponse) GetBoosts() []*OwnBoost {
 	if x != nil {
 		return x.Boosts
 	}
 	return nil
 }
 
-func (x *Answer) GetParty() *PartyResult {
+func (x *PluginResponse) GetParty() *PartyResult {
 	if x != nil {
 		return x.Party
 	}
 	return nil
 }
 
-func (x *Answer) GetWorld() *PrivateWorld {
+func (x *PluginResponse) GetWorld() *PrivateWorld {
 	if x != nil {
 		return x.World
 	}
 	return nil
 }
 
-func (x *Answer) GetCreated() bool {
+func (x *PluginResponse) GetCreated() bool {
 	if x != nil {
 		return x.Created
 	}
@@ -2912,9 +2912,9 @@ type ServerOrder struct {
 	//	*ServerOrder_Welcome
 	//	*ServerOrder_Settings
 	//	*ServerOrder_Save
-	//	*ServerOrder_Watchers
+	//	*ServerOrder_Spectators
 	//	*ServerOrder_Network
-	//	*ServerOrder_Answer
+	//	*ServerOrder_PluginResponse
 	Order         isServerOrder_Order `protobuf_oneof:"order"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2984,10 +2984,10 @@ func (x *ServerOrder) GetSave() *SaveOrder {
 	return nil
 }
 
-func (x *ServerOrder) GetWatchers() *Watchers {
+func (x *ServerOrder) GetSpectators() *Spectators {
 	if x != nil {
-		if x, ok := x.Order.(*ServerOrder_Watchers); ok {
-			return x.Watchers
+		if x, ok := x.Order.(*ServerOrder_Spectators); ok {
+			return x.Spectators
 		}
 	}
 	return nil
@@ -3002,10 +3002,10 @@ func (x *ServerOrder) GetNetwork() *Directory {
 	return nil
 }
 
-func (x *ServerOrder) GetAnswer() *Answer {
+func (x *ServerOrder) GetPluginResponse() *PluginResponse {
 	if x != nil {
-		if x, ok := x.Order.(*ServerOrder_Answer); ok {
-			return x.Answer
+		if x, ok := x.Order.(*ServerOrder_PluginResponse); ok {
+			return x.PluginResponse
 		}
 	}
 	return nil
@@ -3027,9 +3027,9 @@ type ServerOrder_Save struct {
 	Save *SaveOrder `protobuf:"bytes,3,opt,name=save,proto3,oneof"`
 }
 
-type ServerOrder_Watchers struct {
+type ServerOrder_Spectators struct {
 	// Sent only to agents that announced the capability "watchers".
-	Watchers *Watchers `protobuf:"bytes,4,opt,name=watchers,proto3,oneof"`
+	Spectators *Spectators `protobuf:"bytes,4,opt,name=spectators,proto3,oneof"`
 }
 
 type ServerOrder_Network struct {
@@ -3038,8 +3038,8 @@ type ServerOrder_Network struct {
 	Network *Directory `protobuf:"bytes,5,opt,name=network,proto3,oneof"`
 }
 
-type ServerOrder_Answer struct {
-	Answer *Answer `protobuf:"bytes,6,opt,name=answer,proto3,oneof"`
+type ServerOrder_PluginResponse struct {
+	PluginResponse *PluginResponse `protobuf:"bytes,6,opt,name=plugin_response,json=pluginResponse,proto3,oneof"`
 }
 
 func (*ServerOrder_Welcome) isServerOrder_Order() {}
@@ -3048,11 +3048,11 @@ func (*ServerOrder_Settings) isServerOrder_Order() {}
 
 func (*ServerOrder_Save) isServerOrder_Order() {}
 
-func (*ServerOrder_Watchers) isServerOrder_Order() {}
+func (*ServerOrder_Spectators) isServerOrder_Order() {}
 
 func (*ServerOrder_Network) isServerOrder_Order() {}
 
-func (*ServerOrder_Answer) isServerOrder_Order() {}
+func (*ServerOrder_PluginResponse) isServerOrder_Order() {}
 
 // ServerSettings holds the agent's settings that can change while the pod runs.
 type ServerSettings struct {
@@ -3212,31 +3212,31 @@ func (x *ServerSettings) GetRetiring() bool {
 	return false
 }
 
-// Watchers lists the spectators on the server, as reported by all proxies. A spectator is a player
+// Spectators lists the spectators on the server, as reported by all proxies. A spectator is a player
 // who joined with the permission to join full servers. A restarted agent counts every player
 // against the playable seats until it receives this list. If the agent granted a player's seat
 // itself, it trusts its own record instead of this list.
-type Watchers struct {
+type Spectators struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Players       []*Player              `protobuf:"bytes,1,rep,name=players,proto3" json:"players,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *Watchers) Reset() {
-	*x = Watchers{}
+func (x *Spectators) Reset() {
+	*x = Spectators{}
 	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *Watchers) String() string {
+func (x *Spectators) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*Watchers) ProtoMessage() {}
+func (*Spectators) ProtoMessage() {}
 
-func (x *Watchers) ProtoReflect() protoreflect.Message {
+func (x *Spectators) ProtoReflect() protoreflect.Message {
 	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -3248,12 +3248,12 @@ func (x *Watchers) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use Watchers.ProtoReflect.Descriptor instead.
-func (*Watchers) Descriptor() ([]byte, []int) {
+// Deprecated: Use Spectators.ProtoReflect.Descriptor instead.
+func (*Spectators) Descriptor() ([]byte, []int) {
 	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{24}
 }
 
-func (x *Watchers) GetPlayers() []*Player {
+func (x *Spectators) GetPlayers() []*Player {
 	if x != nil {
 		return x.Players
 	}
@@ -3314,11 +3314,11 @@ type ProxyMessage struct {
 	//	*ProxyMessage_Hello
 	//	*ProxyMessage_Report
 	//	*ProxyMessage_ConnectResult
-	//	*ProxyMessage_CloudAsk
-	//	*ProxyMessage_Newcomer
-	//	*ProxyMessage_MakeWayResult
-	//	*ProxyMessage_Errand
-	//	*ProxyMessage_ErrandResult
+	//	*ProxyMessage_CommandRequest
+	//	*ProxyMessage_LoginClaim
+	//	*ProxyMessage_EvictSessionResponse
+	//	*ProxyMessage_RelayRequest
+	//	*ProxyMessage_RelayResponse
 	//	*ProxyMessage_TicketUse
 	//	*ProxyMessage_PutHandover
 	//	*ProxyMessage_TakeHandover
@@ -3391,46 +3391,46 @@ func (x *ProxyMessage) GetConnectResult() *ConnectResult {
 	return nil
 }
 
-func (x *ProxyMessage) GetCloudAsk() *CloudAsk {
+func (x *ProxyMessage) GetCommandRequest() *CommandRequest {
 	if x != nil {
-		if x, ok := x.Message.(*ProxyMessage_CloudAsk); ok {
-			return x.CloudAsk
+		if x, ok := x.Message.(*ProxyMessage_CommandRequest); ok {
+			return x.CommandRequest
 		}
 	}
 	return nil
 }
 
-func (x *ProxyMessage) GetNewcomer() *Newcomer {
+func (x *ProxyMessage) GetLoginClaim() *LoginClaim {
 	if x != nil {
-		if x, ok := x.Message.(*ProxyMessage_Newcomer); ok {
-			return x.Newcomer
+		if x, ok := x.Message.(*ProxyMessage_LoginClaim); ok {
+			return x.LoginClaim
 		}
 	}
 	return nil
 }
 
-func (x *ProxyMessage) GetMakeWayResult() *MakeWayResult {
+func (x *ProxyMessage) GetEvictSessionResponse() *EvictSessionResponse {
 	if x != nil {
-		if x, ok := x.Message.(*ProxyMessage_MakeWayResult); ok {
-			return x.MakeWayResult
+		if x, ok := x.Message.(*ProxyMessage_EvictSessionResponse); ok {
+			return x.EvictSessionResponse
 		}
 	}
 	return nil
 }
 
-func (x *ProxyMessage) GetErrand() *Errand {
+func (x *ProxyMessage) GetRelayRequest() *RelayRequest {
 	if x != nil {
-		if x, ok := x.Message.(*ProxyMessage_Errand); ok {
-			return x.Errand
+		if x, ok := x.Message.(*ProxyMessage_RelayRequest); ok {
+			return x.RelayRequest
 		}
 	}
 	return nil
 }
 
-func (x *ProxyMessage) GetErrandResult() *ErrandResult {
+func (x *ProxyMessage) GetRelayResponse() *RelayResponse {
 	if x != nil {
-		if x, ok := x.Message.(*ProxyMessage_ErrandResult); ok {
-			return x.ErrandResult
+		if x, ok := x.Message.(*ProxyMessage_RelayResponse); ok {
+			return x.RelayResponse
 		}
 	}
 	return nil
@@ -3479,27 +3479,27 @@ type ProxyMessage_ConnectResult struct {
 	ConnectResult *ConnectResult `protobuf:"bytes,3,opt,name=connect_result,json=connectResult,proto3,oneof"`
 }
 
-type ProxyMessage_CloudAsk struct {
+type ProxyMessage_CommandRequest struct {
 	// Sent only to managers that announced the capability "cloud".
-	CloudAsk *CloudAsk `protobuf:"bytes,40,opt,name=cloud_ask,json=cloudAsk,proto3,oneof"`
+	CommandRequest *CommandRequest `protobuf:"bytes,40,opt,name=command_request,json=commandRequest,proto3,oneof"`
 }
 
-type ProxyMessage_Newcomer struct {
+type ProxyMessage_LoginClaim struct {
 	// Sent only to managers that announced the capability "newcomers".
-	Newcomer *Newcomer `protobuf:"bytes,10,opt,name=newcomer,proto3,oneof"`
+	LoginClaim *LoginClaim `protobuf:"bytes,10,opt,name=login_claim,json=loginClaim,proto3,oneof"`
 }
 
-type ProxyMessage_MakeWayResult struct {
-	MakeWayResult *MakeWayResult `protobuf:"bytes,11,opt,name=make_way_result,json=makeWayResult,proto3,oneof"`
+type ProxyMessage_EvictSessionResponse struct {
+	EvictSessionResponse *EvictSessionResponse `protobuf:"bytes,11,opt,name=evict_session_response,json=evictSessionResponse,proto3,oneof"`
 }
 
-type ProxyMessage_Errand struct {
+type ProxyMessage_RelayRequest struct {
 	// Sent only to managers that announced the capability "errands".
-	Errand *Errand `protobuf:"bytes,20,opt,name=errand,proto3,oneof"`
+	RelayRequest *RelayRequest `protobuf:"bytes,20,opt,name=relay_request,json=relayRequest,proto3,oneof"`
 }
 
-type ProxyMessage_ErrandResult struct {
-	ErrandResult *ErrandResult `protobuf:"bytes,21,opt,name=errand_result,json=errandResult,proto3,oneof"`
+type ProxyMessage_RelayResponse struct {
+	RelayResponse *RelayResponse `protobuf:"bytes,21,opt,name=relay_response,json=relayResponse,proto3,oneof"`
 }
 
 type ProxyMessage_TicketUse struct {
@@ -3522,15 +3522,15 @@ func (*ProxyMessage_Report) isProxyMessage_Message() {}
 
 func (*ProxyMessage_ConnectResult) isProxyMessage_Message() {}
 
-func (*ProxyMessage_CloudAsk) isProxyMessage_Message() {}
+func (*ProxyMessage_CommandRequest) isProxyMessage_Message() {}
 
-func (*ProxyMessage_Newcomer) isProxyMessage_Message() {}
+func (*ProxyMessage_LoginClaim) isProxyMessage_Message() {}
 
-func (*ProxyMessage_MakeWayResult) isProxyMessage_Message() {}
+func (*ProxyMessage_EvictSessionResponse) isProxyMessage_Message() {}
 
-func (*ProxyMessage_Errand) isProxyMessage_Message() {}
+func (*ProxyMessage_RelayRequest) isProxyMessage_Message() {}
 
-func (*ProxyMessage_ErrandResult) isProxyMessage_Message() {}
+func (*ProxyMessage_RelayResponse) isProxyMessage_Message() {}
 
 func (*ProxyMessage_TicketUse) isProxyMessage_Message() {}
 
@@ -3538,11 +3538,11 @@ func (*ProxyMessage_PutHandover) isProxyMessage_Message() {}
 
 func (*ProxyMessage_TakeHandover) isProxyMessage_Message() {}
 
-// Newcomer is a login claim: a proxy asks whether a player who is logging in already has a session
+// LoginClaim is how a proxy asks whether a player who is logging in already has a session
 // on another proxy. The proxy sends it only if the player has no session on this proxy, and then
-// waits for the NewcomerAnswer with the same id. The proxy admits the player if no response arrives
+// waits for the LoginClaimResponse with the same id. The proxy admits the player if no response arrives
 // in time or no manager is connected.
-type Newcomer struct {
+type LoginClaim struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The claim ID, at most 64 bytes and unique within the pod. A retry uses the same ID.
 	Id         string     `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -3554,20 +3554,20 @@ type Newcomer struct {
 	sizeCache      protoimpl.SizeCache
 }
 
-func (x *Newcomer) Reset() {
-	*x = Newcomer{}
+func (x *LoginClaim) Reset() {
+	*x = LoginClaim{}
 	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *Newcomer) String() string {
+func (x *LoginClaim) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*Newcomer) ProtoMessage() {}
+func (*LoginClaim) ProtoMessage() {}
 
-func (x *Newcomer) ProtoReflect() protoreflect.Message {
+func (x *LoginClaim) ProtoReflect() protoreflect.Message {
 	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -3579,33 +3579,33 @@ func (x *Newcomer) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use Newcomer.ProtoReflect.Descriptor instead.
-func (*Newcomer) Descriptor() ([]byte, []int) {
+// Deprecated: Use LoginClaim.ProtoReflect.Descriptor instead.
+func (*LoginClaim) Descriptor() ([]byte, []int) {
 	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{27}
 }
 
-func (x *Newcomer) GetId() string {
+func (x *LoginClaim) GetId() string {
 	if x != nil {
 		return x.Id
 	}
 	return ""
 }
 
-func (x *Newcomer) GetPlayer() *Player {
+func (x *LoginClaim) GetPlayer() *Player {
 	if x != nil {
 		return x.Player
 	}
 	return nil
 }
 
-func (x *Newcomer) GetPrecedence() Precedence {
+func (x *LoginClaim) GetPrecedence() Precedence {
 	if x != nil {
 		return x.Precedence
 	}
 	return Precedence_PRECEDENCE_UNSPECIFIED
 }
 
-func (x *Newcomer) GetUpstreamSwitch() *UpstreamSwitch {
+func (x *LoginClaim) GetUpstreamSwitch() *UpstreamSwitch {
 	if x != nil {
 		return x.UpstreamSwitch
 	}
@@ -3668,35 +3668,35 @@ func (x *UpstreamSwitch) GetAddress() string {
 	return ""
 }
 
-// NewcomerAnswer is the response to a Newcomer.
-type NewcomerAnswer struct {
+// LoginClaimResponse is the response to a LoginClaim.
+type LoginClaimResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The ID of the Newcomer.
+	// The ID of the LoginClaim.
 	Id string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
 	// FREE, TAKEN or OVERTAKEN.
-	Way Way `protobuf:"varint,2,opt,name=way,proto3,enum=spawnery.agent.v1alpha1.Way" json:"way,omitempty"`
-	// The player name of the session that is kept. It is set only if way is TAKEN.
+	Result LoginClaimResult `protobuf:"varint,2,opt,name=result,proto3,enum=spawnery.agent.v1alpha1.LoginClaimResult" json:"result,omitempty"`
+	// The player name of the session that is kept. It is set only if the result is TAKEN.
 	Name string `protobuf:"bytes,3,opt,name=name,proto3" json:"name,omitempty"`
-	// Copied from the MakeWayResult.
+	// Copied from the EvictSessionResponse.
 	Handover      *Handover `protobuf:"bytes,4,opt,name=handover,proto3" json:"handover,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *NewcomerAnswer) Reset() {
-	*x = NewcomerAnswer{}
+func (x *LoginClaimResponse) Reset() {
+	*x = LoginClaimResponse{}
 	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *NewcomerAnswer) String() string {
+func (x *LoginClaimResponse) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*NewcomerAnswer) ProtoMessage() {}
+func (*LoginClaimResponse) ProtoMessage() {}
 
-func (x *NewcomerAnswer) ProtoReflect() protoreflect.Message {
+func (x *LoginClaimResponse) ProtoReflect() protoreflect.Message {
 	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -3708,68 +3708,68 @@ func (x *NewcomerAnswer) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use NewcomerAnswer.ProtoReflect.Descriptor instead.
-func (*NewcomerAnswer) Descriptor() ([]byte, []int) {
+// Deprecated: Use LoginClaimResponse.ProtoReflect.Descriptor instead.
+func (*LoginClaimResponse) Descriptor() ([]byte, []int) {
 	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{29}
 }
 
-func (x *NewcomerAnswer) GetId() string {
+func (x *LoginClaimResponse) GetId() string {
 	if x != nil {
 		return x.Id
 	}
 	return ""
 }
 
-func (x *NewcomerAnswer) GetWay() Way {
+func (x *LoginClaimResponse) GetResult() LoginClaimResult {
 	if x != nil {
-		return x.Way
+		return x.Result
 	}
-	return Way_WAY_UNSPECIFIED
+	return LoginClaimResult_LOGIN_CLAIM_RESULT_UNSPECIFIED
 }
 
-func (x *NewcomerAnswer) GetName() string {
+func (x *LoginClaimResponse) GetName() string {
 	if x != nil {
 		return x.Name
 	}
 	return ""
 }
 
-func (x *NewcomerAnswer) GetHandover() *Handover {
+func (x *LoginClaimResponse) GetHandover() *Handover {
 	if x != nil {
 		return x.Handover
 	}
 	return nil
 }
 
-// MakeWay orders a proxy to evict a duplicate session, because the player is logging in on another
+// EvictSession orders a proxy to evict a duplicate session, because the player is logging in on another
 // proxy. Sessions match by UUID or by case-insensitive name.
-type MakeWay struct {
+type EvictSession struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The order ID, chosen by the manager and repeated in each MakeWayResult. A retry uses the same
+	// The order ID, chosen by the manager and repeated in each EvictSessionResponse. A retry uses the same
 	// ID.
 	Id         string     `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
 	Player     *Player    `protobuf:"bytes,2,opt,name=player,proto3" json:"player,omitempty"`
 	Precedence Precedence `protobuf:"varint,3,opt,name=precedence,proto3,enum=spawnery.agent.v1alpha1.Precedence" json:"precedence,omitempty"`
-	// Copied from the Newcomer.
+	// Copied from the LoginClaim.
 	UpstreamSwitch *UpstreamSwitch `protobuf:"bytes,4,opt,name=upstream_switch,json=upstreamSwitch,proto3" json:"upstream_switch,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
 
-func (x *MakeWay) Reset() {
-	*x = MakeWay{}
+func (x *EvictSession) Reset() {
+	*x = EvictSession{}
 	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *MakeWay) String() string {
+func (x *EvictSession) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*MakeWay) ProtoMessage() {}
+func (*EvictSession) ProtoMessage() {}
 
-func (x *MakeWay) ProtoReflect() protoreflect.Message {
+func (x *EvictSession) ProtoReflect() protoreflect.Message {
 	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -3781,69 +3781,69 @@ func (x *MakeWay) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use MakeWay.ProtoReflect.Descriptor instead.
-func (*MakeWay) Descriptor() ([]byte, []int) {
+// Deprecated: Use EvictSession.ProtoReflect.Descriptor instead.
+func (*EvictSession) Descriptor() ([]byte, []int) {
 	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{30}
 }
 
-func (x *MakeWay) GetId() string {
+func (x *EvictSession) GetId() string {
 	if x != nil {
 		return x.Id
 	}
 	return ""
 }
 
-func (x *MakeWay) GetPlayer() *Player {
+func (x *EvictSession) GetPlayer() *Player {
 	if x != nil {
 		return x.Player
 	}
 	return nil
 }
 
-func (x *MakeWay) GetPrecedence() Precedence {
+func (x *EvictSession) GetPrecedence() Precedence {
 	if x != nil {
 		return x.Precedence
 	}
 	return Precedence_PRECEDENCE_UNSPECIFIED
 }
 
-func (x *MakeWay) GetUpstreamSwitch() *UpstreamSwitch {
+func (x *EvictSession) GetUpstreamSwitch() *UpstreamSwitch {
 	if x != nil {
 		return x.UpstreamSwitch
 	}
 	return nil
 }
 
-// MakeWayResult is the response to a MakeWay. The final result is FREE or TAKEN. If the check takes
+// EvictSessionResponse is the response to an EvictSession. The final result is FREE or TAKEN. If the check takes
 // time, the proxy sends TRYING first.
-type MakeWayResult struct {
+type EvictSessionResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The ID of the MakeWay.
-	Id  string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
-	Way Way    `protobuf:"varint,2,opt,name=way,proto3,enum=spawnery.agent.v1alpha1.Way" json:"way,omitempty"`
-	// The player name of the session that is kept. It is set only if way is TAKEN.
+	// The ID of the EvictSession.
+	Id     string           `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	Result LoginClaimResult `protobuf:"varint,2,opt,name=result,proto3,enum=spawnery.agent.v1alpha1.LoginClaimResult" json:"result,omitempty"`
+	// The player name of the session that is kept. It is set only if the result is TAKEN.
 	Name string `protobuf:"bytes,3,opt,name=name,proto3" json:"name,omitempty"`
-	// The older session's response to an UpstreamSwitch, with the way TAKEN. It applies only to this
+	// The older session's response to an UpstreamSwitch, with the result TAKEN. It applies only to this
 	// login.
 	Handover      *Handover `protobuf:"bytes,4,opt,name=handover,proto3" json:"handover,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *MakeWayResult) Reset() {
-	*x = MakeWayResult{}
+func (x *EvictSessionResponse) Reset() {
+	*x = EvictSessionResponse{}
 	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *MakeWayResult) String() string {
+func (x *EvictSessionResponse) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*MakeWayResult) ProtoMessage() {}
+func (*EvictSessionResponse) ProtoMessage() {}
 
-func (x *MakeWayResult) ProtoReflect() protoreflect.Message {
+func (x *EvictSessionResponse) ProtoReflect() protoreflect.Message {
 	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -3855,33 +3855,33 @@ func (x *MakeWayResult) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use MakeWayResult.ProtoReflect.Descriptor instead.
-func (*MakeWayResult) Descriptor() ([]byte, []int) {
+// Deprecated: Use EvictSessionResponse.ProtoReflect.Descriptor instead.
+func (*EvictSessionResponse) Descriptor() ([]byte, []int) {
 	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{31}
 }
 
-func (x *MakeWayResult) GetId() string {
+func (x *EvictSessionResponse) GetId() string {
 	if x != nil {
 		return x.Id
 	}
 	return ""
 }
 
-func (x *MakeWayResult) GetWay() Way {
+func (x *EvictSessionResponse) GetResult() LoginClaimResult {
 	if x != nil {
-		return x.Way
+		return x.Result
 	}
-	return Way_WAY_UNSPECIFIED
+	return LoginClaimResult_LOGIN_CLAIM_RESULT_UNSPECIFIED
 }
 
-func (x *MakeWayResult) GetName() string {
+func (x *EvictSessionResponse) GetName() string {
 	if x != nil {
 		return x.Name
 	}
 	return ""
 }
 
-func (x *MakeWayResult) GetHandover() *Handover {
+func (x *EvictSessionResponse) GetHandover() *Handover {
 	if x != nil {
 		return x.Handover
 	}
@@ -3889,7 +3889,7 @@ func (x *MakeWayResult) GetHandover() *Handover {
 }
 
 // TicketUse asks the manager whether the ticket of a transferred player has been used before. The
-// response is a TicketAnswer with the same id. The proxy relies on its own records if no response
+// response is a TicketResponse with the same id. The proxy relies on its own records if no response
 // arrives in time or no manager is connected.
 type TicketUse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -3947,8 +3947,8 @@ func (x *TicketUse) GetTicket() []byte {
 	return nil
 }
 
-// TicketAnswer is the response to a TicketUse.
-type TicketAnswer struct {
+// TicketResponse is the response to a TicketUse.
+type TicketResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The ID of the TicketUse.
 	Id            string      `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -3957,20 +3957,20 @@ type TicketAnswer struct {
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *TicketAnswer) Reset() {
-	*x = TicketAnswer{}
+func (x *TicketResponse) Reset() {
+	*x = TicketResponse{}
 	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *TicketAnswer) String() string {
+func (x *TicketResponse) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*TicketAnswer) ProtoMessage() {}
+func (*TicketResponse) ProtoMessage() {}
 
-func (x *TicketAnswer) ProtoReflect() protoreflect.Message {
+func (x *TicketResponse) ProtoReflect() protoreflect.Message {
 	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -3982,19 +3982,19 @@ func (x *TicketAnswer) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use TicketAnswer.ProtoReflect.Descriptor instead.
-func (*TicketAnswer) Descriptor() ([]byte, []int) {
+// Deprecated: Use TicketResponse.ProtoReflect.Descriptor instead.
+func (*TicketResponse) Descriptor() ([]byte, []int) {
 	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{33}
 }
 
-func (x *TicketAnswer) GetId() string {
+func (x *TicketResponse) GetId() string {
 	if x != nil {
 		return x.Id
 	}
 	return ""
 }
 
-func (x *TicketAnswer) GetState() TicketState {
+func (x *TicketResponse) GetState() TicketState {
 	if x != nil {
 		return x.State
 	}
@@ -4059,7 +4059,7 @@ func (x *Handover) GetFinal() bool {
 }
 
 // PutHandover stores a Handover and replaces the player's earlier one. The response is an empty
-// HandoverAnswer with the same id.
+// HandoverResponse with the same id.
 type PutHandover struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The request ID, at most 64 bytes and unique within the pod. A retry uses the same ID.
@@ -4123,7 +4123,7 @@ func (x *PutHandover) GetHandover() *Handover {
 }
 
 // TakeHandover requests the Handover of a player who is logging in. The response is a
-// HandoverAnswer with the same id.
+// HandoverResponse with the same id.
 type TakeHandover struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The request ID, at most 64 bytes and unique within the pod. A retry uses the same ID and gets
@@ -4179,8 +4179,8 @@ func (x *TakeHandover) GetUuid() []byte {
 	return nil
 }
 
-// HandoverAnswer is the response to a PutHandover or a TakeHandover.
-type HandoverAnswer struct {
+// HandoverResponse is the response to a PutHandover or a TakeHandover.
+type HandoverResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The ID of the request.
 	Id string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -4190,20 +4190,20 @@ type HandoverAnswer struct {
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *HandoverAnswer) Reset() {
-	*x = HandoverAnswer{}
+func (x *HandoverResponse) Reset() {
+	*x = HandoverResponse{}
 	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *HandoverAnswer) String() string {
+func (x *HandoverResponse) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*HandoverAnswer) ProtoMessage() {}
+func (*HandoverResponse) ProtoMessage() {}
 
-func (x *HandoverAnswer) ProtoReflect() protoreflect.Message {
+func (x *HandoverResponse) ProtoReflect() protoreflect.Message {
 	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -4215,59 +4215,59 @@ func (x *HandoverAnswer) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use HandoverAnswer.ProtoReflect.Descriptor instead.
-func (*HandoverAnswer) Descriptor() ([]byte, []int) {
+// Deprecated: Use HandoverResponse.ProtoReflect.Descriptor instead.
+func (*HandoverResponse) Descriptor() ([]byte, []int) {
 	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{37}
 }
 
-func (x *HandoverAnswer) GetId() string {
+func (x *HandoverResponse) GetId() string {
 	if x != nil {
 		return x.Id
 	}
 	return ""
 }
 
-func (x *HandoverAnswer) GetHandover() *Handover {
+func (x *HandoverResponse) GetHandover() *Handover {
 	if x != nil {
 		return x.Handover
 	}
 	return nil
 }
 
-// Errand is a request about players on other proxies. A proxy sends it to the manager. The manager
+// RelayRequest is a request about players on other proxies. A proxy sends it to the manager. The manager
 // either responds itself or relays the request to the proxies of those players. The request is
 // executed at most once and is never retried.
-type Errand struct {
+type RelayRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The request ID, 1 to 128 bytes, chosen by the sender and repeated in the ErrandResult.
+	// The request ID, 1 to 128 bytes, chosen by the sender and repeated in the RelayResponse.
 	Id string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
-	// Types that are valid to be assigned to Errand:
+	// Types that are valid to be assigned to Request:
 	//
-	//	*Errand_ListPlayers
-	//	*Errand_FindPlayer
-	//	*Errand_SendPlayer
-	//	*Errand_TellPlayers
-	//	*Errand_DisconnectPlayer
-	//	*Errand_PluginPayload
-	Errand        isErrand_Errand `protobuf_oneof:"errand"`
+	//	*RelayRequest_ListPlayers
+	//	*RelayRequest_FindPlayer
+	//	*RelayRequest_SendPlayer
+	//	*RelayRequest_TellPlayers
+	//	*RelayRequest_DisconnectPlayer
+	//	*RelayRequest_PluginPayload
+	Request       isRelayRequest_Request `protobuf_oneof:"request"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *Errand) Reset() {
-	*x = Errand{}
+func (x *RelayRequest) Reset() {
+	*x = RelayRequest{}
 	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *Errand) String() string {
+func (x *RelayRequest) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*Errand) ProtoMessage() {}
+func (*RelayRequest) ProtoMessage() {}
 
-func (x *Errand) ProtoReflect() protoreflect.Message {
+func (x *RelayRequest) ProtoReflect() protoreflect.Message {
 	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -4279,119 +4279,119 @@ func (x *Errand) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use Errand.ProtoReflect.Descriptor instead.
-func (*Errand) Descriptor() ([]byte, []int) {
+// Deprecated: Use RelayRequest.ProtoReflect.Descriptor instead.
+func (*RelayRequest) Descriptor() ([]byte, []int) {
 	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{38}
 }
 
-func (x *Errand) GetId() string {
+func (x *RelayRequest) GetId() string {
 	if x != nil {
 		return x.Id
 	}
 	return ""
 }
 
-func (x *Errand) GetErrand() isErrand_Errand {
+func (x *RelayRequest) GetRequest() isRelayRequest_Request {
 	if x != nil {
-		return x.Errand
+		return x.Request
 	}
 	return nil
 }
 
-func (x *Errand) GetListPlayers() *ListPlayers {
+func (x *RelayRequest) GetListPlayers() *ListPlayers {
 	if x != nil {
-		if x, ok := x.Errand.(*Errand_ListPlayers); ok {
+		if x, ok := x.Request.(*RelayRequest_ListPlayers); ok {
 			return x.ListPlayers
 		}
 	}
 	return nil
 }
 
-func (x *Errand) GetFindPlayer() *FindPlayer {
+func (x *RelayRequest) GetFindPlayer() *FindPlayer {
 	if x != nil {
-		if x, ok := x.Errand.(*Errand_FindPlayer); ok {
+		if x, ok := x.Request.(*RelayRequest_FindPlayer); ok {
 			return x.FindPlayer
 		}
 	}
 	return nil
 }
 
-func (x *Errand) GetSendPlayer() *SendPlayer {
+func (x *RelayRequest) GetSendPlayer() *SendPlayer {
 	if x != nil {
-		if x, ok := x.Errand.(*Errand_SendPlayer); ok {
+		if x, ok := x.Request.(*RelayRequest_SendPlayer); ok {
 			return x.SendPlayer
 		}
 	}
 	return nil
 }
 
-func (x *Errand) GetTellPlayers() *TellPlayers {
+func (x *RelayRequest) GetTellPlayers() *TellPlayers {
 	if x != nil {
-		if x, ok := x.Errand.(*Errand_TellPlayers); ok {
+		if x, ok := x.Request.(*RelayRequest_TellPlayers); ok {
 			return x.TellPlayers
 		}
 	}
 	return nil
 }
 
-func (x *Errand) GetDisconnectPlayer() *DisconnectPlayer {
+func (x *RelayRequest) GetDisconnectPlayer() *DisconnectPlayer {
 	if x != nil {
-		if x, ok := x.Errand.(*Errand_DisconnectPlayer); ok {
+		if x, ok := x.Request.(*RelayRequest_DisconnectPlayer); ok {
 			return x.DisconnectPlayer
 		}
 	}
 	return nil
 }
 
-func (x *Errand) GetPluginPayload() *PluginPayload {
+func (x *RelayRequest) GetPluginPayload() *PluginPayload {
 	if x != nil {
-		if x, ok := x.Errand.(*Errand_PluginPayload); ok {
+		if x, ok := x.Request.(*RelayRequest_PluginPayload); ok {
 			return x.PluginPayload
 		}
 	}
 	return nil
 }
 
-type isErrand_Errand interface {
-	isErrand_Errand()
+type isRelayRequest_Request interface {
+	isRelayRequest_Request()
 }
 
-type Errand_ListPlayers struct {
+type RelayRequest_ListPlayers struct {
 	// The manager responds to this request itself.
 	ListPlayers *ListPlayers `protobuf:"bytes,2,opt,name=list_players,json=listPlayers,proto3,oneof"`
 }
 
-type Errand_FindPlayer struct {
+type RelayRequest_FindPlayer struct {
 	FindPlayer *FindPlayer `protobuf:"bytes,3,opt,name=find_player,json=findPlayer,proto3,oneof"`
 }
 
-type Errand_SendPlayer struct {
+type RelayRequest_SendPlayer struct {
 	SendPlayer *SendPlayer `protobuf:"bytes,4,opt,name=send_player,json=sendPlayer,proto3,oneof"`
 }
 
-type Errand_TellPlayers struct {
+type RelayRequest_TellPlayers struct {
 	TellPlayers *TellPlayers `protobuf:"bytes,5,opt,name=tell_players,json=tellPlayers,proto3,oneof"`
 }
 
-type Errand_DisconnectPlayer struct {
+type RelayRequest_DisconnectPlayer struct {
 	DisconnectPlayer *DisconnectPlayer `protobuf:"bytes,6,opt,name=disconnect_player,json=disconnectPlayer,proto3,oneof"`
 }
 
-type Errand_PluginPayload struct {
+type RelayRequest_PluginPayload struct {
 	PluginPayload *PluginPayload `protobuf:"bytes,7,opt,name=plugin_payload,json=pluginPayload,proto3,oneof"`
 }
 
-func (*Errand_ListPlayers) isErrand_Errand() {}
+func (*RelayRequest_ListPlayers) isRelayRequest_Request() {}
 
-func (*Errand_FindPlayer) isErrand_Errand() {}
+func (*RelayRequest_FindPlayer) isRelayRequest_Request() {}
 
-func (*Errand_SendPlayer) isErrand_Errand() {}
+func (*RelayRequest_SendPlayer) isRelayRequest_Request() {}
 
-func (*Errand_TellPlayers) isErrand_Errand() {}
+func (*RelayRequest_TellPlayers) isRelayRequest_Request() {}
 
-func (*Errand_DisconnectPlayer) isErrand_Errand() {}
+func (*RelayRequest_DisconnectPlayer) isRelayRequest_Request() {}
 
-func (*Errand_PluginPayload) isErrand_Errand() {}
+func (*RelayRequest_PluginPayload) isRelayRequest_Request() {}
 
 // ListPlayers requests the players on the network's other proxies.
 type ListPlayers struct {
@@ -4719,13 +4719,13 @@ func (x *PluginPayload) GetPayload() []byte {
 	return nil
 }
 
-// ErrandResult is the response to an Errand. A request that is addressed to several proxies
+// RelayResponse is the response to a RelayRequest. A request that is addressed to several proxies
 // succeeds when it has been relayed to at least one of them.
-type ErrandResult struct {
+type RelayResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The ID of the Errand.
-	Id      string  `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
-	Verdict Verdict `protobuf:"varint,2,opt,name=verdict,proto3,enum=spawnery.agent.v1alpha1.Verdict" json:"verdict,omitempty"`
+	// The ID of the RelayRequest.
+	Id     string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	Result Result `protobuf:"varint,2,opt,name=result,proto3,enum=spawnery.agent.v1alpha1.Result" json:"result,omitempty"`
 	// A human-readable explanation. It may be empty.
 	Detail string `protobuf:"bytes,3,opt,name=detail,proto3" json:"detail,omitempty"`
 	// For ListPlayers, the players on all other proxies that have reported recently.
@@ -4741,20 +4741,20 @@ type ErrandResult struct {
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *ErrandResult) Reset() {
-	*x = ErrandResult{}
+func (x *RelayResponse) Reset() {
+	*x = RelayResponse{}
 	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *ErrandResult) String() string {
+func (x *RelayResponse) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*ErrandResult) ProtoMessage() {}
+func (*RelayResponse) ProtoMessage() {}
 
-func (x *ErrandResult) ProtoReflect() protoreflect.Message {
+func (x *RelayResponse) ProtoReflect() protoreflect.Message {
 	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -4766,106 +4766,106 @@ func (x *ErrandResult) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use ErrandResult.ProtoReflect.Descriptor instead.
-func (*ErrandResult) Descriptor() ([]byte, []int) {
+// Deprecated: Use RelayResponse.ProtoReflect.Descriptor instead.
+func (*RelayResponse) Descriptor() ([]byte, []int) {
 	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{45}
 }
 
-func (x *ErrandResult) GetId() string {
+func (x *RelayResponse) GetId() string {
 	if x != nil {
 		return x.Id
 	}
 	return ""
 }
 
-func (x *ErrandResult) GetVerdict() Verdict {
+func (x *RelayResponse) GetResult() Result {
 	if x != nil {
-		return x.Verdict
+		return x.Result
 	}
-	return Verdict_VERDICT_UNSPECIFIED
+	return Result_RESULT_UNSPECIFIED
 }
 
-func (x *ErrandResult) GetDetail() string {
+func (x *RelayResponse) GetDetail() string {
 	if x != nil {
 		return x.Detail
 	}
 	return ""
 }
 
-func (x *ErrandResult) GetRoster() []*RosterEntry {
+func (x *RelayResponse) GetRoster() []*RosterEntry {
 	if x != nil {
 		return x.Roster
 	}
 	return nil
 }
 
-func (x *ErrandResult) GetAddress() string {
+func (x *RelayResponse) GetAddress() string {
 	if x != nil {
 		return x.Address
 	}
 	return ""
 }
 
-func (x *ErrandResult) GetReached() int32 {
+func (x *RelayResponse) GetReached() int32 {
 	if x != nil && x.Reached != nil {
 		return *x.Reached
 	}
 	return 0
 }
 
-func (x *ErrandResult) GetMissed() []string {
+func (x *RelayResponse) GetMissed() []string {
 	if x != nil {
 		return x.Missed
 	}
 	return nil
 }
 
-// CloudAsk is the request that a proxy sends when a player runs a /cloud command. The proxy has
+// CommandRequest is the request that a proxy sends when a player runs a /cloud command. The proxy has
 // already checked the player's permission. The manager enforces its own limits and records an event
-// with the player's name. The request is executed only once. The response is a CloudAnswer with the
+// with the player's name. The request is executed only once. The response is a CommandResponse with the
 // same id.
-type CloudAsk struct {
+type CommandRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The request ID, at most 64 bytes and unique within the pod. A retry uses the same ID.
 	Id string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
 	// The player who ran the command.
 	By *Player `protobuf:"bytes,2,opt,name=by,proto3" json:"by,omitempty"`
-	// Types that are valid to be assigned to Ask:
+	// Types that are valid to be assigned to Request:
 	//
-	//	*CloudAsk_ScaleGroup
-	//	*CloudAsk_StartServers
-	//	*CloudAsk_ResetGroup
-	//	*CloudAsk_StopBoosts
-	//	*CloudAsk_RetireServer
-	//	*CloudAsk_UnretireServer
-	//	*CloudAsk_MovePlayers
-	//	*CloudAsk_NamePlayers
-	//	*CloudAsk_AssignWorld
-	//	*CloudAsk_AddRule
-	//	*CloudAsk_RemoveRule
-	//	*CloudAsk_IdentifyBan
-	//	*CloudAsk_KickPlayer
-	//	*CloudAsk_Announce
-	//	*CloudAsk_FindPlayer
-	Ask           isCloudAsk_Ask `protobuf_oneof:"ask"`
+	//	*CommandRequest_ScaleGroup
+	//	*CommandRequest_StartServers
+	//	*CommandRequest_ResetGroup
+	//	*CommandRequest_StopBoosts
+	//	*CommandRequest_RetireServer
+	//	*CommandRequest_UnretireServer
+	//	*CommandRequest_MovePlayers
+	//	*CommandRequest_NamePlayers
+	//	*CommandRequest_AssignWorld
+	//	*CommandRequest_AddRule
+	//	*CommandRequest_RemoveRule
+	//	*CommandRequest_IdentifyBan
+	//	*CommandRequest_KickPlayer
+	//	*CommandRequest_Announce
+	//	*CommandRequest_FindPlayer
+	Request       isCommandRequest_Request `protobuf_oneof:"request"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *CloudAsk) Reset() {
-	*x = CloudAsk{}
+func (x *CommandRequest) Reset() {
+	*x = CommandRequest{}
 	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *CloudAsk) String() string {
+func (x *CommandRequest) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*CloudAsk) ProtoMessage() {}
+func (*CommandRequest) ProtoMessage() {}
 
-func (x *CloudAsk) ProtoReflect() protoreflect.Message {
+func (x *CommandRequest) ProtoReflect() protoreflect.Message {
 	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -4877,274 +4877,274 @@ func (x *CloudAsk) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use CloudAsk.ProtoReflect.Descriptor instead.
-func (*CloudAsk) Descriptor() ([]byte, []int) {
+// Deprecated: Use CommandRequest.ProtoReflect.Descriptor instead.
+func (*CommandRequest) Descriptor() ([]byte, []int) {
 	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{46}
 }
 
-func (x *CloudAsk) GetId() string {
+func (x *CommandRequest) GetId() string {
 	if x != nil {
 		return x.Id
 	}
 	return ""
 }
 
-func (x *CloudAsk) GetBy() *Player {
+func (x *CommandRequest) GetBy() *Player {
 	if x != nil {
 		return x.By
 	}
 	return nil
 }
 
-func (x *CloudAsk) GetAsk() isCloudAsk_Ask {
+func (x *CommandRequest) GetRequest() isCommandRequest_Request {
 	if x != nil {
-		return x.Ask
+		return x.Request
 	}
 	return nil
 }
 
-func (x *CloudAsk) GetScaleGroup() *ScaleGroup {
+func (x *CommandRequest) GetScaleGroup() *ScaleGroup {
 	if x != nil {
-		if x, ok := x.Ask.(*CloudAsk_ScaleGroup); ok {
+		if x, ok := x.Request.(*CommandRequest_ScaleGroup); ok {
 			return x.ScaleGroup
 		}
 	}
 	return nil
 }
 
-func (x *CloudAsk) GetStartServers() *ScaleGroup {
+func (x *CommandRequest) GetStartServers() *ScaleGroup {
 	if x != nil {
-		if x, ok := x.Ask.(*CloudAsk_StartServers); ok {
+		if x, ok := x.Request.(*CommandRequest_StartServers); ok {
 			return x.StartServers
 		}
 	}
 	return nil
 }
 
-func (x *CloudAsk) GetResetGroup() *GroupName {
+func (x *CommandRequest) GetResetGroup() *GroupName {
 	if x != nil {
-		if x, ok := x.Ask.(*CloudAsk_ResetGroup); ok {
+		if x, ok := x.Request.(*CommandRequest_ResetGroup); ok {
 			return x.ResetGroup
 		}
 	}
 	return nil
 }
 
-func (x *CloudAsk) GetStopBoosts() *GroupName {
+func (x *CommandRequest) GetStopBoosts() *GroupName {
 	if x != nil {
-		if x, ok := x.Ask.(*CloudAsk_StopBoosts); ok {
+		if x, ok := x.Request.(*CommandRequest_StopBoosts); ok {
 			return x.StopBoosts
 		}
 	}
 	return nil
 }
 
-func (x *CloudAsk) GetRetireServer() *ServerName {
+func (x *CommandRequest) GetRetireServer() *ServerName {
 	if x != nil {
-		if x, ok := x.Ask.(*CloudAsk_RetireServer); ok {
+		if x, ok := x.Request.(*CommandRequest_RetireServer); ok {
 			return x.RetireServer
 		}
 	}
 	return nil
 }
 
-func (x *CloudAsk) GetUnretireServer() *ServerName {
+func (x *CommandRequest) GetUnretireServer() *ServerName {
 	if x != nil {
-		if x, ok := x.Ask.(*CloudAsk_UnretireServer); ok {
+		if x, ok := x.Request.(*CommandRequest_UnretireServer); ok {
 			return x.UnretireServer
 		}
 	}
 	return nil
 }
 
-func (x *CloudAsk) GetMovePlayers() *MovePlayers {
+func (x *CommandRequest) GetMovePlayers() *MovePlayers {
 	if x != nil {
-		if x, ok := x.Ask.(*CloudAsk_MovePlayers); ok {
+		if x, ok := x.Request.(*CommandRequest_MovePlayers); ok {
 			return x.MovePlayers
 		}
 	}
 	return nil
 }
 
-func (x *CloudAsk) GetNamePlayers() *NamePlayers {
+func (x *CommandRequest) GetNamePlayers() *NamePlayers {
 	if x != nil {
-		if x, ok := x.Ask.(*CloudAsk_NamePlayers); ok {
+		if x, ok := x.Request.(*CommandRequest_NamePlayers); ok {
 			return x.NamePlayers
 		}
 	}
 	return nil
 }
 
-func (x *CloudAsk) GetAssignWorld() *AssignWorld {
+func (x *CommandRequest) GetAssignWorld() *AssignWorld {
 	if x != nil {
-		if x, ok := x.Ask.(*CloudAsk_AssignWorld); ok {
+		if x, ok := x.Request.(*CommandRequest_AssignWorld); ok {
 			return x.AssignWorld
 		}
 	}
 	return nil
 }
 
-func (x *CloudAsk) GetAddRule() *RuleChange {
+func (x *CommandRequest) GetAddRule() *RuleChange {
 	if x != nil {
-		if x, ok := x.Ask.(*CloudAsk_AddRule); ok {
+		if x, ok := x.Request.(*CommandRequest_AddRule); ok {
 			return x.AddRule
 		}
 	}
 	return nil
 }
 
-func (x *CloudAsk) GetRemoveRule() *RuleChange {
+func (x *CommandRequest) GetRemoveRule() *RuleChange {
 	if x != nil {
-		if x, ok := x.Ask.(*CloudAsk_RemoveRule); ok {
+		if x, ok := x.Request.(*CommandRequest_RemoveRule); ok {
 			return x.RemoveRule
 		}
 	}
 	return nil
 }
 
-func (x *CloudAsk) GetIdentifyBan() *IdentifyBan {
+func (x *CommandRequest) GetIdentifyBan() *IdentifyBan {
 	if x != nil {
-		if x, ok := x.Ask.(*CloudAsk_IdentifyBan); ok {
+		if x, ok := x.Request.(*CommandRequest_IdentifyBan); ok {
 			return x.IdentifyBan
 		}
 	}
 	return nil
 }
 
-func (x *CloudAsk) GetKickPlayer() *KickPlayer {
+func (x *CommandRequest) GetKickPlayer() *KickPlayer {
 	if x != nil {
-		if x, ok := x.Ask.(*CloudAsk_KickPlayer); ok {
+		if x, ok := x.Request.(*CommandRequest_KickPlayer); ok {
 			return x.KickPlayer
 		}
 	}
 	return nil
 }
 
-func (x *CloudAsk) GetAnnounce() *Announce {
+func (x *CommandRequest) GetAnnounce() *Announce {
 	if x != nil {
-		if x, ok := x.Ask.(*CloudAsk_Announce); ok {
+		if x, ok := x.Request.(*CommandRequest_Announce); ok {
 			return x.Announce
 		}
 	}
 	return nil
 }
 
-func (x *CloudAsk) GetFindPlayer() *FindPlayer {
+func (x *CommandRequest) GetFindPlayer() *FindPlayer {
 	if x != nil {
-		if x, ok := x.Ask.(*CloudAsk_FindPlayer); ok {
+		if x, ok := x.Request.(*CommandRequest_FindPlayer); ok {
 			return x.FindPlayer
 		}
 	}
 	return nil
 }
 
-type isCloudAsk_Ask interface {
-	isCloudAsk_Ask()
+type isCommandRequest_Request interface {
+	isCommandRequest_Request()
 }
 
-type CloudAsk_ScaleGroup struct {
+type CommandRequest_ScaleGroup struct {
 	// Temporarily pins a group to a number of servers.
 	ScaleGroup *ScaleGroup `protobuf:"bytes,3,opt,name=scale_group,json=scaleGroup,proto3,oneof"`
 }
 
-type CloudAsk_StartServers struct {
+type CommandRequest_StartServers struct {
 	// Temporarily adds servers to a group.
 	StartServers *ScaleGroup `protobuf:"bytes,4,opt,name=start_servers,json=startServers,proto3,oneof"`
 }
 
-type CloudAsk_ResetGroup struct {
+type CommandRequest_ResetGroup struct {
 	// Deletes the pins of a group.
 	ResetGroup *GroupName `protobuf:"bytes,5,opt,name=reset_group,json=resetGroup,proto3,oneof"`
 }
 
-type CloudAsk_StopBoosts struct {
+type CommandRequest_StopBoosts struct {
 	// Deletes all boosts of a group.
 	StopBoosts *GroupName `protobuf:"bytes,6,opt,name=stop_boosts,json=stopBoosts,proto3,oneof"`
 }
 
-type CloudAsk_RetireServer struct {
+type CommandRequest_RetireServer struct {
 	// Retires a server, so that it gets no new players and is deleted when empty.
 	RetireServer *ServerName `protobuf:"bytes,7,opt,name=retire_server,json=retireServer,proto3,oneof"`
 }
 
-type CloudAsk_UnretireServer struct {
+type CommandRequest_UnretireServer struct {
 	// Cancels the retirement of a server.
 	UnretireServer *ServerName `protobuf:"bytes,8,opt,name=unretire_server,json=unretireServer,proto3,oneof"`
 }
 
-type CloudAsk_MovePlayers struct {
+type CommandRequest_MovePlayers struct {
 	MovePlayers *MovePlayers `protobuf:"bytes,9,opt,name=move_players,json=movePlayers,proto3,oneof"`
 }
 
-type CloudAsk_NamePlayers struct {
+type CommandRequest_NamePlayers struct {
 	// Lists the players and their servers.
 	NamePlayers *NamePlayers `protobuf:"bytes,10,opt,name=name_players,json=namePlayers,proto3,oneof"`
 }
 
-type CloudAsk_AssignWorld struct {
+type CommandRequest_AssignWorld struct {
 	AssignWorld *AssignWorld `protobuf:"bytes,140,opt,name=assign_world,json=assignWorld,proto3,oneof"`
 }
 
-type CloudAsk_AddRule struct {
+type CommandRequest_AddRule struct {
 	// Creates a JoinRule. It replaces an earlier rule from the game with the same subject.
 	AddRule *RuleChange `protobuf:"bytes,70,opt,name=add_rule,json=addRule,proto3,oneof"`
 }
 
-type CloudAsk_RemoveRule struct {
+type CommandRequest_RemoveRule struct {
 	// Deletes the JoinRules from the game that have this subject.
 	RemoveRule *RuleChange `protobuf:"bytes,71,opt,name=remove_rule,json=removeRule,proto3,oneof"`
 }
 
-type CloudAsk_IdentifyBan struct {
+type CommandRequest_IdentifyBan struct {
 	// Adds the UUID of "by" to the ban of that player's name. The proxy sends it by itself, when such a ban
 	// has refused a player who is authenticated.
 	IdentifyBan *IdentifyBan `protobuf:"bytes,72,opt,name=identify_ban,json=identifyBan,proto3,oneof"`
 }
 
-type CloudAsk_KickPlayer struct {
+type CommandRequest_KickPlayer struct {
 	KickPlayer *KickPlayer `protobuf:"bytes,11,opt,name=kick_player,json=kickPlayer,proto3,oneof"`
 }
 
-type CloudAsk_Announce struct {
+type CommandRequest_Announce struct {
 	Announce *Announce `protobuf:"bytes,12,opt,name=announce,proto3,oneof"`
 }
 
-type CloudAsk_FindPlayer struct {
+type CommandRequest_FindPlayer struct {
 	// Requests the player's location, but not the address.
 	FindPlayer *FindPlayer `protobuf:"bytes,13,opt,name=find_player,json=findPlayer,proto3,oneof"`
 }
 
-func (*CloudAsk_ScaleGroup) isCloudAsk_Ask() {}
+func (*CommandRequest_ScaleGroup) isCommandRequest_Request() {}
 
-func (*CloudAsk_StartServers) isCloudAsk_Ask() {}
+func (*CommandRequest_StartServers) isCommandRequest_Request() {}
 
-func (*CloudAsk_ResetGroup) isCloudAsk_Ask() {}
+func (*CommandRequest_ResetGroup) isCommandRequest_Request() {}
 
-func (*CloudAsk_StopBoosts) isCloudAsk_Ask() {}
+func (*CommandRequest_StopBoosts) isCommandRequest_Request() {}
 
-func (*CloudAsk_RetireServer) isCloudAsk_Ask() {}
+func (*CommandRequest_RetireServer) isCommandRequest_Request() {}
 
-func (*CloudAsk_UnretireServer) isCloudAsk_Ask() {}
+func (*CommandRequest_UnretireServer) isCommandRequest_Request() {}
 
-func (*CloudAsk_MovePlayers) isCloudAsk_Ask() {}
+func (*CommandRequest_MovePlayers) isCommandRequest_Request() {}
 
-func (*CloudAsk_NamePlayers) isCloudAsk_Ask() {}
+func (*CommandRequest_NamePlayers) isCommandRequest_Request() {}
 
-func (*CloudAsk_AssignWorld) isCloudAsk_Ask() {}
+func (*CommandRequest_AssignWorld) isCommandRequest_Request() {}
 
-func (*CloudAsk_AddRule) isCloudAsk_Ask() {}
+func (*CommandRequest_AddRule) isCommandRequest_Request() {}
 
-func (*CloudAsk_RemoveRule) isCloudAsk_Ask() {}
+func (*CommandRequest_RemoveRule) isCommandRequest_Request() {}
 
-func (*CloudAsk_IdentifyBan) isCloudAsk_Ask() {}
+func (*CommandRequest_IdentifyBan) isCommandRequest_Request() {}
 
-func (*CloudAsk_KickPlayer) isCloudAsk_Ask() {}
+func (*CommandRequest_KickPlayer) isCommandRequest_Request() {}
 
-func (*CloudAsk_Announce) isCloudAsk_Ask() {}
+func (*CommandRequest_Announce) isCommandRequest_Request() {}
 
-func (*CloudAsk_FindPlayer) isCloudAsk_Ask() {}
+func (*CommandRequest_FindPlayer) isCommandRequest_Request() {}
 
-// IdentifyBan needs only the player of its CloudAsk.
+// IdentifyBan needs only the player of its CommandRequest.
 type IdentifyBan struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -6017,12 +6017,12 @@ func (*NamePlayers) Descriptor() ([]byte, []int) {
 	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{60}
 }
 
-// CloudAnswer is the response to a CloudAsk.
-type CloudAnswer struct {
+// CommandResponse is the response to a CommandRequest.
+type CommandResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The ID of the CloudAsk.
-	Id      string  `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
-	Verdict Verdict `protobuf:"varint,2,opt,name=verdict,proto3,enum=spawnery.agent.v1alpha1.Verdict" json:"verdict,omitempty"`
+	// The ID of the CommandRequest.
+	Id     string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	Result Result `protobuf:"varint,2,opt,name=result,proto3,enum=spawnery.agent.v1alpha1.Result" json:"result,omitempty"`
 	// A human-readable explanation. It may be empty.
 	Detail string `protobuf:"bytes,3,opt,name=detail,proto3" json:"detail,omitempty"`
 	// The boost that was created, or the boosts that were deleted.
@@ -6039,7 +6039,7 @@ type CloudAnswer struct {
 	Created bool          `protobuf:"varint,141,opt,name=created,proto3" json:"created,omitempty"`
 	// The JoinRule that was created, or the JoinRules that were deleted.
 	Rules []*JoinRule `protobuf:"bytes,70,rep,name=rules,proto3" json:"rules,omitempty"`
-	// For a MovePlayers with a party, if the verdict is DONE.
+	// For a MovePlayers with a party, if the result is DONE.
 	Party *PartyResult `protobuf:"bytes,120,opt,name=party,proto3" json:"party,omitempty"`
 	// For KickPlayer and Announce, the number of players who were reached, and the other players.
 	Reached   int32               `protobuf:"varint,9,opt,name=reached,proto3" json:"reached,omitempty"`
@@ -6050,20 +6050,20 @@ type CloudAnswer struct {
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *CloudAnswer) Reset() {
-	*x = CloudAnswer{}
+func (x *CommandResponse) Reset() {
+	*x = CommandResponse{}
 	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *CloudAnswer) String() string {
+func (x *CommandResponse) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*CloudAnswer) ProtoMessage() {}
+func (*CommandResponse) ProtoMessage() {}
 
-func (x *CloudAnswer) ProtoReflect() protoreflect.Message {
+func (x *CommandResponse) ProtoReflect() protoreflect.Message {
 	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -6075,110 +6075,110 @@ func (x *CloudAnswer) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use CloudAnswer.ProtoReflect.Descriptor instead.
-func (*CloudAnswer) Descriptor() ([]byte, []int) {
+// Deprecated: Use CommandResponse.ProtoReflect.Descriptor instead.
+func (*CommandResponse) Descriptor() ([]byte, []int) {
 	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{61}
 }
 
-func (x *CloudAnswer) GetId() string {
+func (x *CommandResponse) GetId() string {
 	if x != nil {
 		return x.Id
 	}
 	return ""
 }
 
-func (x *CloudAnswer) GetVerdict() Verdict {
+func (x *CommandResponse) GetResult() Result {
 	if x != nil {
-		return x.Verdict
+		return x.Result
 	}
-	return Verdict_VERDICT_UNSPECIFIED
+	return Result_RESULT_UNSPECIFIED
 }
 
-func (x *CloudAnswer) GetDetail() string {
+func (x *CommandResponse) GetDetail() string {
 	if x != nil {
 		return x.Detail
 	}
 	return ""
 }
 
-func (x *CloudAnswer) GetBoosts() []*OwnBoost {
+func (x *CommandResponse) GetBoosts() []*OwnBoost {
 	if x != nil {
 		return x.Boosts
 	}
 	return nil
 }
 
-func (x *CloudAnswer) GetByHand() []string {
+func (x *CommandResponse) GetByHand() []string {
 	if x != nil {
 		return x.ByHand
 	}
 	return nil
 }
 
-func (x *CloudAnswer) GetMoved() int32 {
+func (x *CommandResponse) GetMoved() int32 {
 	if x != nil {
 		return x.Moved
 	}
 	return 0
 }
 
-func (x *CloudAnswer) GetStayed() int32 {
+func (x *CommandResponse) GetStayed() int32 {
 	if x != nil {
 		return x.Stayed
 	}
 	return 0
 }
 
-func (x *CloudAnswer) GetPlayers() []*RosterEntry {
+func (x *CommandResponse) GetPlayers() []*RosterEntry {
 	if x != nil {
 		return x.Players
 	}
 	return nil
 }
 
-func (x *CloudAnswer) GetWorld() *PrivateWorld {
+func (x *CommandResponse) GetWorld() *PrivateWorld {
 	if x != nil {
 		return x.World
 	}
 	return nil
 }
 
-func (x *CloudAnswer) GetCreated() bool {
+func (x *CommandResponse) GetCreated() bool {
 	if x != nil {
 		return x.Created
 	}
 	return false
 }
 
-func (x *CloudAnswer) GetRules() []*JoinRule {
+func (x *CommandResponse) GetRules() []*JoinRule {
 	if x != nil {
 		return x.Rules
 	}
 	return nil
 }
 
-func (x *CloudAnswer) GetParty() *PartyResult {
+func (x *CommandResponse) GetParty() *PartyResult {
 	if x != nil {
 		return x.Party
 	}
 	return nil
 }
 
-func (x *CloudAnswer) GetReached() int32 {
+func (x *CommandResponse) GetReached() int32 {
 	if x != nil {
 		return x.Reached
 	}
 	return 0
 }
 
-func (x *CloudAnswer) GetUnreached() []*UnreachedPlayers {
+func (x *CommandResponse) GetUnreached() []*UnreachedPlayers {
 	if x != nil {
 		return x.Unreached
 	}
 	return nil
 }
 
-func (x *CloudAnswer) GetLocation() *PlayerLocation {
+func (x *CommandResponse) GetLocation() *PlayerLocation {
 	if x != nil {
 		return x.Location
 	}
@@ -6350,8 +6350,8 @@ func (x *PlayerLocation) GetQueuePosition() int32 {
 type ConnectResult struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The ID of the ConnectOrder.
-	Id      string  `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
-	Verdict Verdict `protobuf:"varint,2,opt,name=verdict,proto3,enum=spawnery.agent.v1alpha1.Verdict" json:"verdict,omitempty"`
+	Id     string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	Result Result `protobuf:"varint,2,opt,name=result,proto3,enum=spawnery.agent.v1alpha1.Result" json:"result,omitempty"`
 	// A human-readable explanation of why the player was not moved.
 	Detail string `protobuf:"bytes,3,opt,name=detail,proto3" json:"detail,omitempty"`
 	// The result of a search for a party's seats.
@@ -6397,11 +6397,11 @@ func (x *ConnectResult) GetId() string {
 	return ""
 }
 
-func (x *ConnectResult) GetVerdict() Verdict {
+func (x *ConnectResult) GetResult() Result {
 	if x != nil {
-		return x.Verdict
+		return x.Result
 	}
-	return Verdict_VERDICT_UNSPECIFIED
+	return Result_RESULT_UNSPECIFIED
 }
 
 func (x *ConnectResult) GetDetail() string {
@@ -7820,15 +7820,15 @@ type ProxyOrder struct {
 	//	*ProxyOrder_Settings
 	//	*ProxyOrder_Directory
 	//	*ProxyOrder_Connect
-	//	*ProxyOrder_CloudAnswer
-	//	*ProxyOrder_NewcomerAnswer
-	//	*ProxyOrder_MakeWay
-	//	*ProxyOrder_Errand
-	//	*ProxyOrder_ErrandResult
-	//	*ProxyOrder_TicketAnswer
+	//	*ProxyOrder_CommandResponse
+	//	*ProxyOrder_LoginClaimResponse
+	//	*ProxyOrder_EvictSession
+	//	*ProxyOrder_RelayRequest
+	//	*ProxyOrder_RelayResponse
+	//	*ProxyOrder_TicketResponse
 	//	*ProxyOrder_JoinRules
 	//	*ProxyOrder_JoinRulesDelta
-	//	*ProxyOrder_HandoverAnswer
+	//	*ProxyOrder_HandoverResponse
 	//	*ProxyOrder_ResendRoster
 	//	*ProxyOrder_Queues
 	Order         isProxyOrder_Order `protobuf_oneof:"order"`
@@ -7909,55 +7909,55 @@ func (x *ProxyOrder) GetConnect() *ConnectOrder {
 	return nil
 }
 
-func (x *ProxyOrder) GetCloudAnswer() *CloudAnswer {
+func (x *ProxyOrder) GetCommandResponse() *CommandResponse {
 	if x != nil {
-		if x, ok := x.Order.(*ProxyOrder_CloudAnswer); ok {
-			return x.CloudAnswer
+		if x, ok := x.Order.(*ProxyOrder_CommandResponse); ok {
+			return x.CommandResponse
 		}
 	}
 	return nil
 }
 
-func (x *ProxyOrder) GetNewcomerAnswer() *NewcomerAnswer {
+func (x *ProxyOrder) GetLoginClaimResponse() *LoginClaimResponse {
 	if x != nil {
-		if x, ok := x.Order.(*ProxyOrder_NewcomerAnswer); ok {
-			return x.NewcomerAnswer
+		if x, ok := x.Order.(*ProxyOrder_LoginClaimResponse); ok {
+			return x.LoginClaimResponse
 		}
 	}
 	return nil
 }
 
-func (x *ProxyOrder) GetMakeWay() *MakeWay {
+func (x *ProxyOrder) GetEvictSession() *EvictSession {
 	if x != nil {
-		if x, ok := x.Order.(*ProxyOrder_MakeWay); ok {
-			return x.MakeWay
+		if x, ok := x.Order.(*ProxyOrder_EvictSession); ok {
+			return x.EvictSession
 		}
 	}
 	return nil
 }
 
-func (x *ProxyOrder) GetErrand() *Errand {
+func (x *ProxyOrder) GetRelayRequest() *RelayRequest {
 	if x != nil {
-		if x, ok := x.Order.(*ProxyOrder_Errand); ok {
-			return x.Errand
+		if x, ok := x.Order.(*ProxyOrder_RelayRequest); ok {
+			return x.RelayRequest
 		}
 	}
 	return nil
 }
 
-func (x *ProxyOrder) GetErrandResult() *ErrandResult {
+func (x *ProxyOrder) GetRelayResponse() *RelayResponse {
 	if x != nil {
-		if x, ok := x.Order.(*ProxyOrder_ErrandResult); ok {
-			return x.ErrandResult
+		if x, ok := x.Order.(*ProxyOrder_RelayResponse); ok {
+			return x.RelayResponse
 		}
 	}
 	return nil
 }
 
-func (x *ProxyOrder) GetTicketAnswer() *TicketAnswer {
+func (x *ProxyOrder) GetTicketResponse() *TicketResponse {
 	if x != nil {
-		if x, ok := x.Order.(*ProxyOrder_TicketAnswer); ok {
-			return x.TicketAnswer
+		if x, ok := x.Order.(*ProxyOrder_TicketResponse); ok {
+			return x.TicketResponse
 		}
 	}
 	return nil
@@ -7981,10 +7981,10 @@ func (x *ProxyOrder) GetJoinRulesDelta() *JoinRulesDelta {
 	return nil
 }
 
-func (x *ProxyOrder) GetHandoverAnswer() *HandoverAnswer {
+func (x *ProxyOrder) GetHandoverResponse() *HandoverResponse {
 	if x != nil {
-		if x, ok := x.Order.(*ProxyOrder_HandoverAnswer); ok {
-			return x.HandoverAnswer
+		if x, ok := x.Order.(*ProxyOrder_HandoverResponse); ok {
+			return x.HandoverResponse
 		}
 	}
 	return nil
@@ -8029,32 +8029,32 @@ type ProxyOrder_Connect struct {
 	Connect *ConnectOrder `protobuf:"bytes,4,opt,name=connect,proto3,oneof"`
 }
 
-type ProxyOrder_CloudAnswer struct {
-	CloudAnswer *CloudAnswer `protobuf:"bytes,40,opt,name=cloud_answer,json=cloudAnswer,proto3,oneof"`
+type ProxyOrder_CommandResponse struct {
+	CommandResponse *CommandResponse `protobuf:"bytes,40,opt,name=command_response,json=commandResponse,proto3,oneof"`
 }
 
-type ProxyOrder_NewcomerAnswer struct {
-	NewcomerAnswer *NewcomerAnswer `protobuf:"bytes,10,opt,name=newcomer_answer,json=newcomerAnswer,proto3,oneof"`
+type ProxyOrder_LoginClaimResponse struct {
+	LoginClaimResponse *LoginClaimResponse `protobuf:"bytes,10,opt,name=login_claim_response,json=loginClaimResponse,proto3,oneof"`
 }
 
-type ProxyOrder_MakeWay struct {
+type ProxyOrder_EvictSession struct {
 	// Sent only to proxies that announced the capability "newcomers".
-	MakeWay *MakeWay `protobuf:"bytes,11,opt,name=make_way,json=makeWay,proto3,oneof"`
+	EvictSession *EvictSession `protobuf:"bytes,11,opt,name=evict_session,json=evictSession,proto3,oneof"`
 }
 
-type ProxyOrder_Errand struct {
+type ProxyOrder_RelayRequest struct {
 	// A request that the manager relays from another proxy. The result is returned to that proxy.
 	// Sent only to proxies that announced the capability "errands".
-	Errand *Errand `protobuf:"bytes,20,opt,name=errand,proto3,oneof"`
+	RelayRequest *RelayRequest `protobuf:"bytes,20,opt,name=relay_request,json=relayRequest,proto3,oneof"`
 }
 
-type ProxyOrder_ErrandResult struct {
-	// The response to an Errand that this proxy sent.
-	ErrandResult *ErrandResult `protobuf:"bytes,21,opt,name=errand_result,json=errandResult,proto3,oneof"`
+type ProxyOrder_RelayResponse struct {
+	// The response to a RelayRequest that this proxy sent.
+	RelayResponse *RelayResponse `protobuf:"bytes,21,opt,name=relay_response,json=relayResponse,proto3,oneof"`
 }
 
-type ProxyOrder_TicketAnswer struct {
-	TicketAnswer *TicketAnswer `protobuf:"bytes,30,opt,name=ticket_answer,json=ticketAnswer,proto3,oneof"`
+type ProxyOrder_TicketResponse struct {
+	TicketResponse *TicketResponse `protobuf:"bytes,30,opt,name=ticket_response,json=ticketResponse,proto3,oneof"`
 }
 
 type ProxyOrder_JoinRules struct {
@@ -8067,8 +8067,8 @@ type ProxyOrder_JoinRulesDelta struct {
 	JoinRulesDelta *JoinRulesDelta `protobuf:"bytes,71,opt,name=join_rules_delta,json=joinRulesDelta,proto3,oneof"`
 }
 
-type ProxyOrder_HandoverAnswer struct {
-	HandoverAnswer *HandoverAnswer `protobuf:"bytes,50,opt,name=handover_answer,json=handoverAnswer,proto3,oneof"`
+type ProxyOrder_HandoverResponse struct {
+	HandoverResponse *HandoverResponse `protobuf:"bytes,50,opt,name=handover_response,json=handoverResponse,proto3,oneof"`
 }
 
 type ProxyOrder_ResendRoster struct {
@@ -8089,23 +8089,23 @@ func (*ProxyOrder_Directory) isProxyOrder_Order() {}
 
 func (*ProxyOrder_Connect) isProxyOrder_Order() {}
 
-func (*ProxyOrder_CloudAnswer) isProxyOrder_Order() {}
+func (*ProxyOrder_CommandResponse) isProxyOrder_Order() {}
 
-func (*ProxyOrder_NewcomerAnswer) isProxyOrder_Order() {}
+func (*ProxyOrder_LoginClaimResponse) isProxyOrder_Order() {}
 
-func (*ProxyOrder_MakeWay) isProxyOrder_Order() {}
+func (*ProxyOrder_EvictSession) isProxyOrder_Order() {}
 
-func (*ProxyOrder_Errand) isProxyOrder_Order() {}
+func (*ProxyOrder_RelayRequest) isProxyOrder_Order() {}
 
-func (*ProxyOrder_ErrandResult) isProxyOrder_Order() {}
+func (*ProxyOrder_RelayResponse) isProxyOrder_Order() {}
 
-func (*ProxyOrder_TicketAnswer) isProxyOrder_Order() {}
+func (*ProxyOrder_TicketResponse) isProxyOrder_Order() {}
 
 func (*ProxyOrder_JoinRules) isProxyOrder_Order() {}
 
 func (*ProxyOrder_JoinRulesDelta) isProxyOrder_Order() {}
 
-func (*ProxyOrder_HandoverAnswer) isProxyOrder_Order() {}
+func (*ProxyOrder_HandoverResponse) isProxyOrder_Order() {}
 
 func (*ProxyOrder_ResendRoster) isProxyOrder_Order() {}
 
@@ -9691,8 +9691,8 @@ type DirectoryServer struct {
 	// The host:port of the game.
 	Address string `protobuf:"bytes,3,opt,name=address,proto3" json:"address,omitempty"`
 	// The host:port at which the agent accepts seat requests.
-	SeatAddress string    `protobuf:"bytes,4,opt,name=seat_address,json=seatAddress,proto3" json:"seat_address,omitempty"`
-	Door        DoorState `protobuf:"varint,5,opt,name=door,proto3,enum=spawnery.agent.v1alpha1.DoorState" json:"door,omitempty"`
+	SeatAddress string         `protobuf:"bytes,4,opt,name=seat_address,json=seatAddress,proto3" json:"seat_address,omitempty"`
+	Door        AdmissionState `protobuf:"varint,5,opt,name=door,proto3,enum=spawnery.agent.v1alpha1.AdmissionState" json:"door,omitempty"`
 	// The number of players, counted across all proxies. It is unset while the count is unknown.
 	Players *int32 `protobuf:"varint,6,opt,name=players,proto3,oneof" json:"players,omitempty"`
 	Slots   int32  `protobuf:"varint,7,opt,name=slots,proto3" json:"slots,omitempty"`
@@ -9705,7 +9705,7 @@ type DirectoryServer struct {
 	// The labels that the server's plugins have published.
 	Labels map[string]string `protobuf:"bytes,130,rep,name=labels,proto3" json:"labels,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	// The time at which the server stops, even if it still has players. It is set only while the door
-	// is DOOR_STATE_MOVING. An older proxy that ignores this field does not warn the players.
+	// is ADMISSION_STATE_MOVING. An older proxy that ignores this field does not warn the players.
 	DrainDeadline *timestamppb.Timestamp `protobuf:"bytes,11,opt,name=drain_deadline,json=drainDeadline,proto3" json:"drain_deadline,omitempty"`
 	// True if the game logs its players in. A proxy without the capability "pass-through" gets the server
 	// without addresses.
@@ -9775,11 +9775,11 @@ func (x *DirectoryServer) GetSeatAddress() string {
 	return ""
 }
 
-func (x *DirectoryServer) GetDoor() DoorState {
+func (x *DirectoryServer) GetDoor() AdmissionState {
 	if x != nil {
 		return x.Door
 	}
-	return DoorState_DOOR_STATE_UNSPECIFIED
+	return AdmissionState_ADMISSION_STATE_UNSPECIFIED
 }
 
 func (x *DirectoryServer) GetPlayers() int32 {
@@ -10188,15 +10188,15 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x17report_interval_seconds\x18\x03 \x01(\x05R\x15reportIntervalSeconds\"0\n" +
 	"\x06Player\x12\x12\n" +
 	"\x04uuid\x18\x01 \x01(\fR\x04uuid\x12\x12\n" +
-	"\x04name\x18\x02 \x01(\tR\x04name\"\x8d\x02\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\"\xac\x02\n" +
 	"\rServerMessage\x126\n" +
 	"\x05hello\x18\x01 \x01(\v2\x1e.spawnery.agent.v1alpha1.HelloH\x00R\x05hello\x12?\n" +
 	"\x06report\x18\x02 \x01(\v2%.spawnery.agent.v1alpha1.ServerReportH\x00R\x06report\x12F\n" +
 	"\vsave_result\x18\x03 \x01(\v2#.spawnery.agent.v1alpha1.SaveResultH\x00R\n" +
-	"saveResult\x120\n" +
-	"\x03ask\x18\x04 \x01(\v2\x1c.spawnery.agent.v1alpha1.AskH\x00R\x03askB\t\n" +
-	"\amessage\"\xad\x03\n" +
-	"\x03Ask\x12\x0e\n" +
+	"saveResult\x12O\n" +
+	"\x0eplugin_request\x18\x04 \x01(\v2&.spawnery.agent.v1alpha1.PluginRequestH\x00R\rpluginRequestB\t\n" +
+	"\amessage\"\xbb\x03\n" +
+	"\rPluginRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12@\n" +
 	"\tadd_boost\x18\x02 \x01(\v2!.spawnery.agent.v1alpha1.AddBoostH\x00R\baddBoost\x12F\n" +
 	"\vlist_boosts\x18\x03 \x01(\v2#.spawnery.agent.v1alpha1.ListBoostsH\x00R\n" +
@@ -10204,8 +10204,8 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\tend_boost\x18\x04 \x01(\v2!.spawnery.agent.v1alpha1.EndBoostH\x00R\bendBoost\x12J\n" +
 	"\fassign_world\x18\x8c\x01 \x01(\v2$.spawnery.agent.v1alpha1.AssignWorldH\x00R\vassignWorld\x129\n" +
 	"\x06retire\x18\x05 \x01(\v2\x1f.spawnery.agent.v1alpha1.RetireH\x00R\x06retire\x12<\n" +
-	"\aconnect\x18\x06 \x01(\v2 .spawnery.agent.v1alpha1.ConnectH\x00R\aconnectB\x05\n" +
-	"\x03ask\"@\n" +
+	"\aconnect\x18\x06 \x01(\v2 .spawnery.agent.v1alpha1.ConnectH\x00R\aconnectB\t\n" +
+	"\arequest\"@\n" +
 	"\bAddBoost\x12\x1a\n" +
 	"\breplicas\x18\x01 \x01(\x05R\breplicas\x12\x18\n" +
 	"\aseconds\x18\x02 \x01(\x03R\aseconds\"\f\n" +
@@ -10227,10 +10227,10 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\vPartyResult\x12\x16\n" +
 	"\x06server\x18\x01 \x01(\tR\x06server\x12!\n" +
 	"\fwait_seconds\x18\x02 \x01(\x05R\vwaitSeconds\x12>\n" +
-	"\amembers\x18\x03 \x03(\v2$.spawnery.agent.v1alpha1.PartyMemberR\amembers\"\x9a\x01\n" +
+	"\amembers\x18\x03 \x03(\v2$.spawnery.agent.v1alpha1.PartyMemberR\amembers\"\x97\x01\n" +
 	"\vPartyMember\x127\n" +
-	"\x06player\x18\x01 \x01(\v2\x1f.spawnery.agent.v1alpha1.PlayerR\x06player\x12:\n" +
-	"\averdict\x18\x02 \x01(\x0e2 .spawnery.agent.v1alpha1.VerdictR\averdict\x12\x16\n" +
+	"\x06player\x18\x01 \x01(\v2\x1f.spawnery.agent.v1alpha1.PlayerR\x06player\x127\n" +
+	"\x06result\x18\x02 \x01(\x0e2\x1f.spawnery.agent.v1alpha1.ResultR\x06result\x12\x16\n" +
 	"\x06detail\x18\x03 \x01(\tR\x06detail\"S\n" +
 	"\vAssignWorld\x12\x14\n" +
 	"\x05group\x18\x01 \x01(\tR\x05group\x12\x14\n" +
@@ -10240,10 +10240,10 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
 	"\x05group\x18\x02 \x01(\tR\x05group\x12\x14\n" +
 	"\x05title\x18\x03 \x01(\tR\x05title\x12\x18\n" +
-	"\aplayers\x18\x04 \x03(\tR\aplayers\"\xbc\x02\n" +
-	"\x06Answer\x12\x0e\n" +
-	"\x02id\x18\x01 \x01(\tR\x02id\x12:\n" +
-	"\averdict\x18\x02 \x01(\x0e2 .spawnery.agent.v1alpha1.VerdictR\averdict\x12\x16\n" +
+	"\aplayers\x18\x04 \x03(\tR\aplayers\"\xc1\x02\n" +
+	"\x0ePluginResponse\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x127\n" +
+	"\x06result\x18\x02 \x01(\x0e2\x1f.spawnery.agent.v1alpha1.ResultR\x06result\x12\x16\n" +
 	"\x06detail\x18\x03 \x01(\tR\x06detail\x129\n" +
 	"\x06boosts\x18\x04 \x03(\v2!.spawnery.agent.v1alpha1.OwnBoostR\x06boosts\x12:\n" +
 	"\x05party\x18x \x01(\v2$.spawnery.agent.v1alpha1.PartyResultR\x05party\x12<\n" +
@@ -10327,14 +10327,16 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\n" +
 	"SaveResult\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x14\n" +
-	"\x05error\x18\x02 \x01(\tR\x05error\"\x91\x03\n" +
+	"\x05error\x18\x02 \x01(\tR\x05error\"\xb0\x03\n" +
 	"\vServerOrder\x12<\n" +
 	"\awelcome\x18\x01 \x01(\v2 .spawnery.agent.v1alpha1.WelcomeH\x00R\awelcome\x12E\n" +
 	"\bsettings\x18\x02 \x01(\v2'.spawnery.agent.v1alpha1.ServerSettingsH\x00R\bsettings\x128\n" +
-	"\x04save\x18\x03 \x01(\v2\".spawnery.agent.v1alpha1.SaveOrderH\x00R\x04save\x12?\n" +
-	"\bwatchers\x18\x04 \x01(\v2!.spawnery.agent.v1alpha1.WatchersH\x00R\bwatchers\x12>\n" +
-	"\anetwork\x18\x05 \x01(\v2\".spawnery.agent.v1alpha1.DirectoryH\x00R\anetwork\x129\n" +
-	"\x06answer\x18\x06 \x01(\v2\x1f.spawnery.agent.v1alpha1.AnswerH\x00R\x06answerB\a\n" +
+	"\x04save\x18\x03 \x01(\v2\".spawnery.agent.v1alpha1.SaveOrderH\x00R\x04save\x12E\n" +
+	"\n" +
+	"spectators\x18\x04 \x01(\v2#.spawnery.agent.v1alpha1.SpectatorsH\x00R\n" +
+	"spectators\x12>\n" +
+	"\anetwork\x18\x05 \x01(\v2\".spawnery.agent.v1alpha1.DirectoryH\x00R\anetwork\x12R\n" +
+	"\x0fplugin_response\x18\x06 \x01(\v2'.spawnery.agent.v1alpha1.PluginResponseH\x00R\x0epluginResponseB\a\n" +
 	"\x05order\"\xbd\x04\n" +
 	"\x0eServerSettings\x12\x16\n" +
 	"\x06server\x18\x01 \x01(\tR\x06server\x12\x14\n" +
@@ -10353,27 +10355,30 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"superseded\x18\xbf\x01 \x01(\bR\n" +
 	"superseded\x12\x1b\n" +
 	"\bretiring\x18\xc0\x01 \x01(\bR\bretiringB\x11\n" +
-	"\x0f_playable_slots\"E\n" +
-	"\bWatchers\x129\n" +
+	"\x0f_playable_slots\"G\n" +
+	"\n" +
+	"Spectators\x129\n" +
 	"\aplayers\x18\x01 \x03(\v2\x1f.spawnery.agent.v1alpha1.PlayerR\aplayers\"\x1b\n" +
 	"\tSaveOrder\x12\x0e\n" +
-	"\x02id\x18\x01 \x01(\tR\x02id\"\x9e\x06\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\"\xe2\x06\n" +
 	"\fProxyMessage\x126\n" +
 	"\x05hello\x18\x01 \x01(\v2\x1e.spawnery.agent.v1alpha1.HelloH\x00R\x05hello\x12>\n" +
 	"\x06report\x18\x02 \x01(\v2$.spawnery.agent.v1alpha1.ProxyReportH\x00R\x06report\x12O\n" +
-	"\x0econnect_result\x18\x03 \x01(\v2&.spawnery.agent.v1alpha1.ConnectResultH\x00R\rconnectResult\x12@\n" +
-	"\tcloud_ask\x18( \x01(\v2!.spawnery.agent.v1alpha1.CloudAskH\x00R\bcloudAsk\x12?\n" +
-	"\bnewcomer\x18\n" +
-	" \x01(\v2!.spawnery.agent.v1alpha1.NewcomerH\x00R\bnewcomer\x12P\n" +
-	"\x0fmake_way_result\x18\v \x01(\v2&.spawnery.agent.v1alpha1.MakeWayResultH\x00R\rmakeWayResult\x129\n" +
-	"\x06errand\x18\x14 \x01(\v2\x1f.spawnery.agent.v1alpha1.ErrandH\x00R\x06errand\x12L\n" +
-	"\rerrand_result\x18\x15 \x01(\v2%.spawnery.agent.v1alpha1.ErrandResultH\x00R\ferrandResult\x12C\n" +
+	"\x0econnect_result\x18\x03 \x01(\v2&.spawnery.agent.v1alpha1.ConnectResultH\x00R\rconnectResult\x12R\n" +
+	"\x0fcommand_request\x18( \x01(\v2'.spawnery.agent.v1alpha1.CommandRequestH\x00R\x0ecommandRequest\x12F\n" +
+	"\vlogin_claim\x18\n" +
+	" \x01(\v2#.spawnery.agent.v1alpha1.LoginClaimH\x00R\n" +
+	"loginClaim\x12e\n" +
+	"\x16evict_session_response\x18\v \x01(\v2-.spawnery.agent.v1alpha1.EvictSessionResponseH\x00R\x14evictSessionResponse\x12L\n" +
+	"\rrelay_request\x18\x14 \x01(\v2%.spawnery.agent.v1alpha1.RelayRequestH\x00R\frelayRequest\x12O\n" +
+	"\x0erelay_response\x18\x15 \x01(\v2&.spawnery.agent.v1alpha1.RelayResponseH\x00R\rrelayResponse\x12C\n" +
 	"\n" +
 	"ticket_use\x18\x1e \x01(\v2\".spawnery.agent.v1alpha1.TicketUseH\x00R\tticketUse\x12I\n" +
 	"\fput_handover\x182 \x01(\v2$.spawnery.agent.v1alpha1.PutHandoverH\x00R\vputHandover\x12L\n" +
 	"\rtake_handover\x183 \x01(\v2%.spawnery.agent.v1alpha1.TakeHandoverH\x00R\ftakeHandoverB\t\n" +
-	"\amessage\"\xea\x01\n" +
-	"\bNewcomer\x12\x0e\n" +
+	"\amessage\"\xec\x01\n" +
+	"\n" +
+	"LoginClaim\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x127\n" +
 	"\x06player\x18\x02 \x01(\v2\x1f.spawnery.agent.v1alpha1.PlayerR\x06player\x12C\n" +
 	"\n" +
@@ -10382,28 +10387,28 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x0fupstream_switch\x18\x04 \x01(\v2'.spawnery.agent.v1alpha1.UpstreamSwitchR\x0eupstreamSwitch\"@\n" +
 	"\x0eUpstreamSwitch\x12\x14\n" +
 	"\x05group\x18\x01 \x01(\tR\x05group\x12\x18\n" +
-	"\aaddress\x18\x02 \x01(\tR\aaddress\"\xa3\x01\n" +
-	"\x0eNewcomerAnswer\x12\x0e\n" +
-	"\x02id\x18\x01 \x01(\tR\x02id\x12.\n" +
-	"\x03way\x18\x02 \x01(\x0e2\x1c.spawnery.agent.v1alpha1.WayR\x03way\x12\x12\n" +
+	"\aaddress\x18\x02 \x01(\tR\aaddress\"\xba\x01\n" +
+	"\x12LoginClaimResponse\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12A\n" +
+	"\x06result\x18\x02 \x01(\x0e2).spawnery.agent.v1alpha1.LoginClaimResultR\x06result\x12\x12\n" +
 	"\x04name\x18\x03 \x01(\tR\x04name\x12=\n" +
-	"\bhandover\x18\x04 \x01(\v2!.spawnery.agent.v1alpha1.HandoverR\bhandover\"\xe9\x01\n" +
-	"\aMakeWay\x12\x0e\n" +
+	"\bhandover\x18\x04 \x01(\v2!.spawnery.agent.v1alpha1.HandoverR\bhandover\"\xee\x01\n" +
+	"\fEvictSession\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x127\n" +
 	"\x06player\x18\x02 \x01(\v2\x1f.spawnery.agent.v1alpha1.PlayerR\x06player\x12C\n" +
 	"\n" +
 	"precedence\x18\x03 \x01(\x0e2#.spawnery.agent.v1alpha1.PrecedenceR\n" +
 	"precedence\x12P\n" +
-	"\x0fupstream_switch\x18\x04 \x01(\v2'.spawnery.agent.v1alpha1.UpstreamSwitchR\x0eupstreamSwitch\"\xa2\x01\n" +
-	"\rMakeWayResult\x12\x0e\n" +
-	"\x02id\x18\x01 \x01(\tR\x02id\x12.\n" +
-	"\x03way\x18\x02 \x01(\x0e2\x1c.spawnery.agent.v1alpha1.WayR\x03way\x12\x12\n" +
+	"\x0fupstream_switch\x18\x04 \x01(\v2'.spawnery.agent.v1alpha1.UpstreamSwitchR\x0eupstreamSwitch\"\xbc\x01\n" +
+	"\x14EvictSessionResponse\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12A\n" +
+	"\x06result\x18\x02 \x01(\x0e2).spawnery.agent.v1alpha1.LoginClaimResultR\x06result\x12\x12\n" +
 	"\x04name\x18\x03 \x01(\tR\x04name\x12=\n" +
 	"\bhandover\x18\x04 \x01(\v2!.spawnery.agent.v1alpha1.HandoverR\bhandover\"3\n" +
 	"\tTicketUse\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x16\n" +
-	"\x06ticket\x18\x02 \x01(\fR\x06ticket\"Z\n" +
-	"\fTicketAnswer\x12\x0e\n" +
+	"\x06ticket\x18\x02 \x01(\fR\x06ticket\"\\\n" +
+	"\x0eTicketResponse\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12:\n" +
 	"\x05state\x18\x02 \x01(\x0e2$.spawnery.agent.v1alpha1.TicketStateR\x05state\"8\n" +
 	"\bHandover\x12\x16\n" +
@@ -10415,11 +10420,11 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\bhandover\x18\x03 \x01(\v2!.spawnery.agent.v1alpha1.HandoverR\bhandover\"2\n" +
 	"\fTakeHandover\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
-	"\x04uuid\x18\x02 \x01(\fR\x04uuid\"_\n" +
-	"\x0eHandoverAnswer\x12\x0e\n" +
+	"\x04uuid\x18\x02 \x01(\fR\x04uuid\"a\n" +
+	"\x10HandoverResponse\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12=\n" +
-	"\bhandover\x18\x02 \x01(\v2!.spawnery.agent.v1alpha1.HandoverR\bhandover\"\xf3\x03\n" +
-	"\x06Errand\x12\x0e\n" +
+	"\bhandover\x18\x02 \x01(\v2!.spawnery.agent.v1alpha1.HandoverR\bhandover\"\xfa\x03\n" +
+	"\fRelayRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12I\n" +
 	"\flist_players\x18\x02 \x01(\v2$.spawnery.agent.v1alpha1.ListPlayersH\x00R\vlistPlayers\x12F\n" +
 	"\vfind_player\x18\x03 \x01(\v2#.spawnery.agent.v1alpha1.FindPlayerH\x00R\n" +
@@ -10428,8 +10433,8 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"sendPlayer\x12I\n" +
 	"\ftell_players\x18\x05 \x01(\v2$.spawnery.agent.v1alpha1.TellPlayersH\x00R\vtellPlayers\x12X\n" +
 	"\x11disconnect_player\x18\x06 \x01(\v2).spawnery.agent.v1alpha1.DisconnectPlayerH\x00R\x10disconnectPlayer\x12O\n" +
-	"\x0eplugin_payload\x18\a \x01(\v2&.spawnery.agent.v1alpha1.PluginPayloadH\x00R\rpluginPayloadB\b\n" +
-	"\x06errand\"\r\n" +
+	"\x0eplugin_payload\x18\a \x01(\v2&.spawnery.agent.v1alpha1.PluginPayloadH\x00R\rpluginPayloadB\t\n" +
+	"\arequest\"\r\n" +
 	"\vListPlayers\"E\n" +
 	"\n" +
 	"FindPlayer\x127\n" +
@@ -10448,18 +10453,18 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\rPluginPayload\x127\n" +
 	"\x06player\x18\x01 \x01(\v2\x1f.spawnery.agent.v1alpha1.PlayerR\x06player\x12\x18\n" +
 	"\aservers\x18\x02 \x03(\tR\aservers\x12\x18\n" +
-	"\apayload\x18\x03 \x01(\fR\apayload\"\x8d\x02\n" +
-	"\fErrandResult\x12\x0e\n" +
-	"\x02id\x18\x01 \x01(\tR\x02id\x12:\n" +
-	"\averdict\x18\x02 \x01(\x0e2 .spawnery.agent.v1alpha1.VerdictR\averdict\x12\x16\n" +
+	"\apayload\x18\x03 \x01(\fR\apayload\"\x8b\x02\n" +
+	"\rRelayResponse\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x127\n" +
+	"\x06result\x18\x02 \x01(\x0e2\x1f.spawnery.agent.v1alpha1.ResultR\x06result\x12\x16\n" +
 	"\x06detail\x18\x03 \x01(\tR\x06detail\x12<\n" +
 	"\x06roster\x18\x04 \x03(\v2$.spawnery.agent.v1alpha1.RosterEntryR\x06roster\x12\x18\n" +
 	"\aaddress\x18\x05 \x01(\tR\aaddress\x12\x1d\n" +
 	"\areached\x18\x06 \x01(\x05H\x00R\areached\x88\x01\x01\x12\x16\n" +
 	"\x06missed\x18\a \x03(\tR\x06missedB\n" +
 	"\n" +
-	"\b_reached\"\x98\t\n" +
-	"\bCloudAsk\x12\x0e\n" +
+	"\b_reached\"\xa2\t\n" +
+	"\x0eCommandRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12/\n" +
 	"\x02by\x18\x02 \x01(\v2\x1f.spawnery.agent.v1alpha1.PlayerR\x02by\x12F\n" +
 	"\vscale_group\x18\x03 \x01(\v2#.spawnery.agent.v1alpha1.ScaleGroupH\x00R\n" +
@@ -10483,8 +10488,8 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"kickPlayer\x12?\n" +
 	"\bannounce\x18\f \x01(\v2!.spawnery.agent.v1alpha1.AnnounceH\x00R\bannounce\x12F\n" +
 	"\vfind_player\x18\r \x01(\v2#.spawnery.agent.v1alpha1.FindPlayerH\x00R\n" +
-	"findPlayerB\x05\n" +
-	"\x03ask\"\r\n" +
+	"findPlayerB\t\n" +
+	"\arequest\"\r\n" +
 	"\vIdentifyBan\"]\n" +
 	"\n" +
 	"KickPlayer\x127\n" +
@@ -10540,10 +10545,10 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x02to\x18\x04 \x01(\tR\x02toB\x05\n" +
 	"\x03who\"\v\n" +
 	"\tEverybody\"\r\n" +
-	"\vNamePlayers\"\xa9\x05\n" +
-	"\vCloudAnswer\x12\x0e\n" +
-	"\x02id\x18\x01 \x01(\tR\x02id\x12:\n" +
-	"\averdict\x18\x02 \x01(\x0e2 .spawnery.agent.v1alpha1.VerdictR\averdict\x12\x16\n" +
+	"\vNamePlayers\"\xaa\x05\n" +
+	"\x0fCommandResponse\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x127\n" +
+	"\x06result\x18\x02 \x01(\x0e2\x1f.spawnery.agent.v1alpha1.ResultR\x06result\x12\x16\n" +
 	"\x06detail\x18\x03 \x01(\tR\x06detail\x129\n" +
 	"\x06boosts\x18\x04 \x03(\v2!.spawnery.agent.v1alpha1.OwnBoostR\x06boosts\x12\x17\n" +
 	"\aby_hand\x18\x05 \x03(\tR\x06byHand\x12\x14\n" +
@@ -10570,10 +10575,10 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\vdestination\x18\x05 \x01(\tR\vdestination\x12\x1f\n" +
 	"\vwaiting_for\x18\x06 \x01(\tR\n" +
 	"waitingFor\x12%\n" +
-	"\x0equeue_position\x18\a \x01(\x05R\rqueuePosition\"\xae\x01\n" +
+	"\x0equeue_position\x18\a \x01(\x05R\rqueuePosition\"\xab\x01\n" +
 	"\rConnectResult\x12\x0e\n" +
-	"\x02id\x18\x01 \x01(\tR\x02id\x12:\n" +
-	"\averdict\x18\x02 \x01(\x0e2 .spawnery.agent.v1alpha1.VerdictR\averdict\x12\x16\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x127\n" +
+	"\x06result\x18\x02 \x01(\x0e2\x1f.spawnery.agent.v1alpha1.ResultR\x06result\x12\x16\n" +
 	"\x06detail\x18\x03 \x01(\tR\x06detail\x129\n" +
 	"\x05party\x18x \x01(\v2#.spawnery.agent.v1alpha1.PartySeatsR\x05party\"z\n" +
 	"\n" +
@@ -10677,24 +10682,24 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\fwithout_seat\x18\x03 \x01(\x05R\vwithoutSeat\"k\n" +
 	"\x11ForwardingProblem\x12\x16\n" +
 	"\x06server\x18\x01 \x01(\tR\x06server\x12>\n" +
-	"\x05state\x18\x02 \x01(\x0e2(.spawnery.agent.v1alpha1.ForwardingStateR\x05state\"\xcc\b\n" +
+	"\x05state\x18\x02 \x01(\x0e2(.spawnery.agent.v1alpha1.ForwardingStateR\x05state\"\x96\t\n" +
 	"\n" +
 	"ProxyOrder\x12<\n" +
 	"\awelcome\x18\x01 \x01(\v2 .spawnery.agent.v1alpha1.WelcomeH\x00R\awelcome\x12D\n" +
 	"\bsettings\x18\x02 \x01(\v2&.spawnery.agent.v1alpha1.ProxySettingsH\x00R\bsettings\x12B\n" +
 	"\tdirectory\x18\x03 \x01(\v2\".spawnery.agent.v1alpha1.DirectoryH\x00R\tdirectory\x12A\n" +
-	"\aconnect\x18\x04 \x01(\v2%.spawnery.agent.v1alpha1.ConnectOrderH\x00R\aconnect\x12I\n" +
-	"\fcloud_answer\x18( \x01(\v2$.spawnery.agent.v1alpha1.CloudAnswerH\x00R\vcloudAnswer\x12R\n" +
-	"\x0fnewcomer_answer\x18\n" +
-	" \x01(\v2'.spawnery.agent.v1alpha1.NewcomerAnswerH\x00R\x0enewcomerAnswer\x12=\n" +
-	"\bmake_way\x18\v \x01(\v2 .spawnery.agent.v1alpha1.MakeWayH\x00R\amakeWay\x129\n" +
-	"\x06errand\x18\x14 \x01(\v2\x1f.spawnery.agent.v1alpha1.ErrandH\x00R\x06errand\x12L\n" +
-	"\rerrand_result\x18\x15 \x01(\v2%.spawnery.agent.v1alpha1.ErrandResultH\x00R\ferrandResult\x12L\n" +
-	"\rticket_answer\x18\x1e \x01(\v2%.spawnery.agent.v1alpha1.TicketAnswerH\x00R\fticketAnswer\x12C\n" +
+	"\aconnect\x18\x04 \x01(\v2%.spawnery.agent.v1alpha1.ConnectOrderH\x00R\aconnect\x12U\n" +
+	"\x10command_response\x18( \x01(\v2(.spawnery.agent.v1alpha1.CommandResponseH\x00R\x0fcommandResponse\x12_\n" +
+	"\x14login_claim_response\x18\n" +
+	" \x01(\v2+.spawnery.agent.v1alpha1.LoginClaimResponseH\x00R\x12loginClaimResponse\x12L\n" +
+	"\revict_session\x18\v \x01(\v2%.spawnery.agent.v1alpha1.EvictSessionH\x00R\fevictSession\x12L\n" +
+	"\rrelay_request\x18\x14 \x01(\v2%.spawnery.agent.v1alpha1.RelayRequestH\x00R\frelayRequest\x12O\n" +
+	"\x0erelay_response\x18\x15 \x01(\v2&.spawnery.agent.v1alpha1.RelayResponseH\x00R\rrelayResponse\x12R\n" +
+	"\x0fticket_response\x18\x1e \x01(\v2'.spawnery.agent.v1alpha1.TicketResponseH\x00R\x0eticketResponse\x12C\n" +
 	"\n" +
 	"join_rules\x18F \x01(\v2\".spawnery.agent.v1alpha1.JoinRulesH\x00R\tjoinRules\x12S\n" +
-	"\x10join_rules_delta\x18G \x01(\v2'.spawnery.agent.v1alpha1.JoinRulesDeltaH\x00R\x0ejoinRulesDelta\x12R\n" +
-	"\x0fhandover_answer\x182 \x01(\v2'.spawnery.agent.v1alpha1.HandoverAnswerH\x00R\x0ehandoverAnswer\x12L\n" +
+	"\x10join_rules_delta\x18G \x01(\v2'.spawnery.agent.v1alpha1.JoinRulesDeltaH\x00R\x0ejoinRulesDelta\x12X\n" +
+	"\x11handover_response\x182 \x01(\v2).spawnery.agent.v1alpha1.HandoverResponseH\x00R\x10handoverResponse\x12L\n" +
 	"\rresend_roster\x18\x05 \x01(\v2%.spawnery.agent.v1alpha1.ResendRosterH\x00R\fresendRoster\x129\n" +
 	"\x06queues\x18P \x01(\v2\x1f.spawnery.agent.v1alpha1.QueuesH\x00R\x06queuesB\a\n" +
 	"\x05order\"\xdc\x02\n" +
@@ -10835,13 +10840,13 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x05delay\x18\x02 \x01(\x0e2\".spawnery.agent.v1alpha1.WakeDelayR\x05delay\"[\n" +
 	"\x0eJoinPermission\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x125\n" +
-	"\x04mode\x18\x02 \x01(\x0e2!.spawnery.agent.v1alpha1.JoinModeR\x04mode\"\xf1\x04\n" +
+	"\x04mode\x18\x02 \x01(\x0e2!.spawnery.agent.v1alpha1.JoinModeR\x04mode\"\xf6\x04\n" +
 	"\x0fDirectoryServer\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
 	"\x05group\x18\x02 \x01(\tR\x05group\x12\x18\n" +
 	"\aaddress\x18\x03 \x01(\tR\aaddress\x12!\n" +
-	"\fseat_address\x18\x04 \x01(\tR\vseatAddress\x126\n" +
-	"\x04door\x18\x05 \x01(\x0e2\".spawnery.agent.v1alpha1.DoorStateR\x04door\x12\x1d\n" +
+	"\fseat_address\x18\x04 \x01(\tR\vseatAddress\x12;\n" +
+	"\x04door\x18\x05 \x01(\x0e2'.spawnery.agent.v1alpha1.AdmissionStateR\x04door\x12\x1d\n" +
 	"\aplayers\x18\x06 \x01(\x05H\x00R\aplayers\x88\x01\x01\x12\x14\n" +
 	"\x05slots\x18\a \x01(\x05R\x05slots\x12%\n" +
 	"\x0eplayable_slots\x18\b \x01(\x05R\rplayableSlots\x12\x1e\n" +
@@ -10881,15 +10886,15 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\bTickRate\x128\n" +
 	"\x05state\x18\x01 \x01(\x0e2\".spawnery.agent.v1alpha1.TickStateR\x05state\x12\x16\n" +
 	"\x06actual\x18\x02 \x01(\x05R\x06actual\x12\x16\n" +
-	"\x06target\x18\x03 \x01(\x05R\x06target*\xa2\x01\n" +
-	"\aVerdict\x12\x17\n" +
-	"\x13VERDICT_UNSPECIFIED\x10\x00\x12\x10\n" +
-	"\fVERDICT_DONE\x10\x01\x12\x15\n" +
-	"\x11VERDICT_MALFORMED\x10\x02\x12\x13\n" +
-	"\x0fVERDICT_REFUSED\x10\x03\x12\x15\n" +
-	"\x11VERDICT_NOT_FOUND\x10\x04\x12\x15\n" +
-	"\x11VERDICT_TOO_OFTEN\x10\x05\x12\x12\n" +
-	"\x0eVERDICT_FAILED\x10\x06*\x8d\x01\n" +
+	"\x06target\x18\x03 \x01(\x05R\x06target*\x9a\x01\n" +
+	"\x06Result\x12\x16\n" +
+	"\x12RESULT_UNSPECIFIED\x10\x00\x12\x0f\n" +
+	"\vRESULT_DONE\x10\x01\x12\x14\n" +
+	"\x10RESULT_MALFORMED\x10\x02\x12\x12\n" +
+	"\x0eRESULT_REFUSED\x10\x03\x12\x14\n" +
+	"\x10RESULT_NOT_FOUND\x10\x04\x12\x14\n" +
+	"\x10RESULT_TOO_OFTEN\x10\x05\x12\x11\n" +
+	"\rRESULT_FAILED\x10\x06*\x8d\x01\n" +
 	"\tGameState\x12\x1a\n" +
 	"\x16GAME_STATE_UNSPECIFIED\x10\x00\x12\x17\n" +
 	"\x13GAME_STATE_STARTING\x10\x01\x12\x14\n" +
@@ -10914,14 +10919,13 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"Precedence\x12\x1a\n" +
 	"\x16PRECEDENCE_UNSPECIFIED\x10\x00\x12\x1a\n" +
 	"\x16PRECEDENCE_OLDER_STAYS\x10\x01\x12\x1a\n" +
-	"\x16PRECEDENCE_NEWEST_WINS\x10\x02*Z\n" +
-	"\x03Way\x12\x13\n" +
-	"\x0fWAY_UNSPECIFIED\x10\x00\x12\f\n" +
-	"\bWAY_FREE\x10\x01\x12\x0e\n" +
-	"\n" +
-	"WAY_TRYING\x10\x02\x12\r\n" +
-	"\tWAY_TAKEN\x10\x03\x12\x11\n" +
-	"\rWAY_OVERTAKEN\x10\x04*Z\n" +
+	"\x16PRECEDENCE_NEWEST_WINS\x10\x02*\xb2\x01\n" +
+	"\x10LoginClaimResult\x12\"\n" +
+	"\x1eLOGIN_CLAIM_RESULT_UNSPECIFIED\x10\x00\x12\x1b\n" +
+	"\x17LOGIN_CLAIM_RESULT_FREE\x10\x01\x12\x1d\n" +
+	"\x19LOGIN_CLAIM_RESULT_TRYING\x10\x02\x12\x1c\n" +
+	"\x18LOGIN_CLAIM_RESULT_TAKEN\x10\x03\x12 \n" +
+	"\x1cLOGIN_CLAIM_RESULT_OVERTAKEN\x10\x04*Z\n" +
 	"\vTicketState\x12\x1c\n" +
 	"\x18TICKET_STATE_UNSPECIFIED\x10\x00\x12\x16\n" +
 	"\x12TICKET_STATE_FIRST\x10\x01\x12\x15\n" +
@@ -10974,13 +10978,13 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\bJoinMode\x12\x19\n" +
 	"\x15JOIN_MODE_UNSPECIFIED\x10\x00\x12\x16\n" +
 	"\x12JOIN_MODE_REQUIRED\x10\x01\x12\x17\n" +
-	"\x13JOIN_MODE_DENY_ONLY\x10\x02*\x82\x01\n" +
-	"\tDoorState\x12\x1a\n" +
-	"\x16DOOR_STATE_UNSPECIFIED\x10\x00\x12\x13\n" +
-	"\x0fDOOR_STATE_OPEN\x10\x01\x12\x16\n" +
-	"\x12DOOR_STATE_BY_NAME\x10\x02\x12\x15\n" +
-	"\x11DOOR_STATE_CLOSED\x10\x03\x12\x15\n" +
-	"\x11DOOR_STATE_MOVING\x10\x04*\xdd\x01\n" +
+	"\x13JOIN_MODE_DENY_ONLY\x10\x02*\xa0\x01\n" +
+	"\x0eAdmissionState\x12\x1f\n" +
+	"\x1bADMISSION_STATE_UNSPECIFIED\x10\x00\x12\x18\n" +
+	"\x14ADMISSION_STATE_OPEN\x10\x01\x12\x1b\n" +
+	"\x17ADMISSION_STATE_BY_NAME\x10\x02\x12\x1a\n" +
+	"\x16ADMISSION_STATE_CLOSED\x10\x03\x12\x1a\n" +
+	"\x16ADMISSION_STATE_MOVING\x10\x04*\xdd\x01\n" +
 	"\tTickState\x12\x1a\n" +
 	"\x16TICK_STATE_UNSPECIFIED\x10\x00\x12\x17\n" +
 	"\x13TICK_STATE_MEASURED\x10\x01\x12\x19\n" +
@@ -11009,12 +11013,12 @@ func file_api_agent_v1alpha1_channel_proto_rawDescGZIP() []byte {
 var file_api_agent_v1alpha1_channel_proto_enumTypes = make([]protoimpl.EnumInfo, 17)
 var file_api_agent_v1alpha1_channel_proto_msgTypes = make([]protoimpl.MessageInfo, 112)
 var file_api_agent_v1alpha1_channel_proto_goTypes = []any{
-	(Verdict)(0),                  // 0: spawnery.agent.v1alpha1.Verdict
+	(Result)(0),                   // 0: spawnery.agent.v1alpha1.Result
 	(GameState)(0),                // 1: spawnery.agent.v1alpha1.GameState
 	(ForwardingState)(0),          // 2: spawnery.agent.v1alpha1.ForwardingState
 	(Reachability)(0),             // 3: spawnery.agent.v1alpha1.Reachability
 	(Precedence)(0),               // 4: spawnery.agent.v1alpha1.Precedence
-	(Way)(0),                      // 5: spawnery.agent.v1alpha1.Way
+	(LoginClaimResult)(0),         // 5: spawnery.agent.v1alpha1.LoginClaimResult
 	(TicketState)(0),              // 6: spawnery.agent.v1alpha1.TicketState
 	(JoinRuleType)(0),             // 7: spawnery.agent.v1alpha1.JoinRuleType
 	(RefusalCause)(0),             // 8: spawnery.agent.v1alpha1.RefusalCause
@@ -11024,13 +11028,13 @@ var file_api_agent_v1alpha1_channel_proto_goTypes = []any{
 	(RoutingStrategy)(0),          // 12: spawnery.agent.v1alpha1.RoutingStrategy
 	(WakeDelay)(0),                // 13: spawnery.agent.v1alpha1.WakeDelay
 	(JoinMode)(0),                 // 14: spawnery.agent.v1alpha1.JoinMode
-	(DoorState)(0),                // 15: spawnery.agent.v1alpha1.DoorState
+	(AdmissionState)(0),           // 15: spawnery.agent.v1alpha1.AdmissionState
 	(TickState)(0),                // 16: spawnery.agent.v1alpha1.TickState
 	(*Hello)(nil),                 // 17: spawnery.agent.v1alpha1.Hello
 	(*Welcome)(nil),               // 18: spawnery.agent.v1alpha1.Welcome
 	(*Player)(nil),                // 19: spawnery.agent.v1alpha1.Player
 	(*ServerMessage)(nil),         // 20: spawnery.agent.v1alpha1.ServerMessage
-	(*Ask)(nil),                   // 21: spawnery.agent.v1alpha1.Ask
+	(*PluginRequest)(nil),         // 21: spawnery.agent.v1alpha1.PluginRequest
 	(*AddBoost)(nil),              // 22: spawnery.agent.v1alpha1.AddBoost
 	(*ListBoosts)(nil),            // 23: spawnery.agent.v1alpha1.ListBoosts
 	(*EndBoost)(nil),              // 24: spawnery.agent.v1alpha1.EndBoost
@@ -11041,7 +11045,7 @@ var file_api_agent_v1alpha1_channel_proto_goTypes = []any{
 	(*PartyMember)(nil),           // 29: spawnery.agent.v1alpha1.PartyMember
 	(*AssignWorld)(nil),           // 30: spawnery.agent.v1alpha1.AssignWorld
 	(*PrivateWorld)(nil),          // 31: spawnery.agent.v1alpha1.PrivateWorld
-	(*Answer)(nil),                // 32: spawnery.agent.v1alpha1.Answer
+	(*PluginResponse)(nil),        // 32: spawnery.agent.v1alpha1.PluginResponse
 	(*OwnBoost)(nil),              // 33: spawnery.agent.v1alpha1.OwnBoost
 	(*ServerReport)(nil),          // 34: spawnery.agent.v1alpha1.ServerReport
 	(*DiskUsage)(nil),             // 35: spawnery.agent.v1alpha1.DiskUsage
@@ -11050,29 +11054,29 @@ var file_api_agent_v1alpha1_channel_proto_goTypes = []any{
 	(*SaveResult)(nil),            // 38: spawnery.agent.v1alpha1.SaveResult
 	(*ServerOrder)(nil),           // 39: spawnery.agent.v1alpha1.ServerOrder
 	(*ServerSettings)(nil),        // 40: spawnery.agent.v1alpha1.ServerSettings
-	(*Watchers)(nil),              // 41: spawnery.agent.v1alpha1.Watchers
+	(*Spectators)(nil),            // 41: spawnery.agent.v1alpha1.Spectators
 	(*SaveOrder)(nil),             // 42: spawnery.agent.v1alpha1.SaveOrder
 	(*ProxyMessage)(nil),          // 43: spawnery.agent.v1alpha1.ProxyMessage
-	(*Newcomer)(nil),              // 44: spawnery.agent.v1alpha1.Newcomer
+	(*LoginClaim)(nil),            // 44: spawnery.agent.v1alpha1.LoginClaim
 	(*UpstreamSwitch)(nil),        // 45: spawnery.agent.v1alpha1.UpstreamSwitch
-	(*NewcomerAnswer)(nil),        // 46: spawnery.agent.v1alpha1.NewcomerAnswer
-	(*MakeWay)(nil),               // 47: spawnery.agent.v1alpha1.MakeWay
-	(*MakeWayResult)(nil),         // 48: spawnery.agent.v1alpha1.MakeWayResult
+	(*LoginClaimResponse)(nil),    // 46: spawnery.agent.v1alpha1.LoginClaimResponse
+	(*EvictSession)(nil),          // 47: spawnery.agent.v1alpha1.EvictSession
+	(*EvictSessionResponse)(nil),  // 48: spawnery.agent.v1alpha1.EvictSessionResponse
 	(*TicketUse)(nil),             // 49: spawnery.agent.v1alpha1.TicketUse
-	(*TicketAnswer)(nil),          // 50: spawnery.agent.v1alpha1.TicketAnswer
+	(*TicketResponse)(nil),        // 50: spawnery.agent.v1alpha1.TicketResponse
 	(*Handover)(nil),              // 51: spawnery.agent.v1alpha1.Handover
 	(*PutHandover)(nil),           // 52: spawnery.agent.v1alpha1.PutHandover
 	(*TakeHandover)(nil),          // 53: spawnery.agent.v1alpha1.TakeHandover
-	(*HandoverAnswer)(nil),        // 54: spawnery.agent.v1alpha1.HandoverAnswer
-	(*Errand)(nil),                // 55: spawnery.agent.v1alpha1.Errand
+	(*HandoverResponse)(nil),      // 54: spawnery.agent.v1alpha1.HandoverResponse
+	(*RelayRequest)(nil),          // 55: spawnery.agent.v1alpha1.RelayRequest
 	(*ListPlayers)(nil),           // 56: spawnery.agent.v1alpha1.ListPlayers
 	(*FindPlayer)(nil),            // 57: spawnery.agent.v1alpha1.FindPlayer
 	(*SendPlayer)(nil),            // 58: spawnery.agent.v1alpha1.SendPlayer
 	(*TellPlayers)(nil),           // 59: spawnery.agent.v1alpha1.TellPlayers
 	(*DisconnectPlayer)(nil),      // 60: spawnery.agent.v1alpha1.DisconnectPlayer
 	(*PluginPayload)(nil),         // 61: spawnery.agent.v1alpha1.PluginPayload
-	(*ErrandResult)(nil),          // 62: spawnery.agent.v1alpha1.ErrandResult
-	(*CloudAsk)(nil),              // 63: spawnery.agent.v1alpha1.CloudAsk
+	(*RelayResponse)(nil),         // 62: spawnery.agent.v1alpha1.RelayResponse
+	(*CommandRequest)(nil),        // 63: spawnery.agent.v1alpha1.CommandRequest
 	(*IdentifyBan)(nil),           // 64: spawnery.agent.v1alpha1.IdentifyBan
 	(*KickPlayer)(nil),            // 65: spawnery.agent.v1alpha1.KickPlayer
 	(*Announce)(nil),              // 66: spawnery.agent.v1alpha1.Announce
@@ -11087,7 +11091,7 @@ var file_api_agent_v1alpha1_channel_proto_goTypes = []any{
 	(*MovePlayers)(nil),           // 75: spawnery.agent.v1alpha1.MovePlayers
 	(*Everybody)(nil),             // 76: spawnery.agent.v1alpha1.Everybody
 	(*NamePlayers)(nil),           // 77: spawnery.agent.v1alpha1.NamePlayers
-	(*CloudAnswer)(nil),           // 78: spawnery.agent.v1alpha1.CloudAnswer
+	(*CommandResponse)(nil),       // 78: spawnery.agent.v1alpha1.CommandResponse
 	(*UnreachedPlayers)(nil),      // 79: spawnery.agent.v1alpha1.UnreachedPlayers
 	(*PlayerLocation)(nil),        // 80: spawnery.agent.v1alpha1.PlayerLocation
 	(*ConnectResult)(nil),         // 81: spawnery.agent.v1alpha1.ConnectResult
@@ -11144,24 +11148,24 @@ var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
 	17,  // 0: spawnery.agent.v1alpha1.ServerMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
 	34,  // 1: spawnery.agent.v1alpha1.ServerMessage.report:type_name -> spawnery.agent.v1alpha1.ServerReport
 	38,  // 2: spawnery.agent.v1alpha1.ServerMessage.save_result:type_name -> spawnery.agent.v1alpha1.SaveResult
-	21,  // 3: spawnery.agent.v1alpha1.ServerMessage.ask:type_name -> spawnery.agent.v1alpha1.Ask
-	22,  // 4: spawnery.agent.v1alpha1.Ask.add_boost:type_name -> spawnery.agent.v1alpha1.AddBoost
-	23,  // 5: spawnery.agent.v1alpha1.Ask.list_boosts:type_name -> spawnery.agent.v1alpha1.ListBoosts
-	24,  // 6: spawnery.agent.v1alpha1.Ask.end_boost:type_name -> spawnery.agent.v1alpha1.EndBoost
-	30,  // 7: spawnery.agent.v1alpha1.Ask.assign_world:type_name -> spawnery.agent.v1alpha1.AssignWorld
-	25,  // 8: spawnery.agent.v1alpha1.Ask.retire:type_name -> spawnery.agent.v1alpha1.Retire
-	26,  // 9: spawnery.agent.v1alpha1.Ask.connect:type_name -> spawnery.agent.v1alpha1.Connect
+	21,  // 3: spawnery.agent.v1alpha1.ServerMessage.plugin_request:type_name -> spawnery.agent.v1alpha1.PluginRequest
+	22,  // 4: spawnery.agent.v1alpha1.PluginRequest.add_boost:type_name -> spawnery.agent.v1alpha1.AddBoost
+	23,  // 5: spawnery.agent.v1alpha1.PluginRequest.list_boosts:type_name -> spawnery.agent.v1alpha1.ListBoosts
+	24,  // 6: spawnery.agent.v1alpha1.PluginRequest.end_boost:type_name -> spawnery.agent.v1alpha1.EndBoost
+	30,  // 7: spawnery.agent.v1alpha1.PluginRequest.assign_world:type_name -> spawnery.agent.v1alpha1.AssignWorld
+	25,  // 8: spawnery.agent.v1alpha1.PluginRequest.retire:type_name -> spawnery.agent.v1alpha1.Retire
+	26,  // 9: spawnery.agent.v1alpha1.PluginRequest.connect:type_name -> spawnery.agent.v1alpha1.Connect
 	19,  // 10: spawnery.agent.v1alpha1.Connect.player:type_name -> spawnery.agent.v1alpha1.Player
 	27,  // 11: spawnery.agent.v1alpha1.Connect.party:type_name -> spawnery.agent.v1alpha1.Party
 	125, // 12: spawnery.agent.v1alpha1.Connect.labels:type_name -> spawnery.agent.v1alpha1.Connect.LabelsEntry
 	19,  // 13: spawnery.agent.v1alpha1.Party.players:type_name -> spawnery.agent.v1alpha1.Player
 	29,  // 14: spawnery.agent.v1alpha1.PartyResult.members:type_name -> spawnery.agent.v1alpha1.PartyMember
 	19,  // 15: spawnery.agent.v1alpha1.PartyMember.player:type_name -> spawnery.agent.v1alpha1.Player
-	0,   // 16: spawnery.agent.v1alpha1.PartyMember.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	0,   // 17: spawnery.agent.v1alpha1.Answer.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	33,  // 18: spawnery.agent.v1alpha1.Answer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
-	28,  // 19: spawnery.agent.v1alpha1.Answer.party:type_name -> spawnery.agent.v1alpha1.PartyResult
-	31,  // 20: spawnery.agent.v1alpha1.Answer.world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
+	0,   // 16: spawnery.agent.v1alpha1.PartyMember.result:type_name -> spawnery.agent.v1alpha1.Result
+	0,   // 17: spawnery.agent.v1alpha1.PluginResponse.result:type_name -> spawnery.agent.v1alpha1.Result
+	33,  // 18: spawnery.agent.v1alpha1.PluginResponse.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
+	28,  // 19: spawnery.agent.v1alpha1.PluginResponse.party:type_name -> spawnery.agent.v1alpha1.PartyResult
+	31,  // 20: spawnery.agent.v1alpha1.PluginResponse.world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
 	129, // 21: spawnery.agent.v1alpha1.OwnBoost.expires_at:type_name -> google.protobuf.Timestamp
 	129, // 22: spawnery.agent.v1alpha1.ServerReport.sampled_at:type_name -> google.protobuf.Timestamp
 	1,   // 23: spawnery.agent.v1alpha1.ServerReport.game_state:type_name -> spawnery.agent.v1alpha1.GameState
@@ -11181,66 +11185,66 @@ var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
 	18,  // 37: spawnery.agent.v1alpha1.ServerOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
 	40,  // 38: spawnery.agent.v1alpha1.ServerOrder.settings:type_name -> spawnery.agent.v1alpha1.ServerSettings
 	42,  // 39: spawnery.agent.v1alpha1.ServerOrder.save:type_name -> spawnery.agent.v1alpha1.SaveOrder
-	41,  // 40: spawnery.agent.v1alpha1.ServerOrder.watchers:type_name -> spawnery.agent.v1alpha1.Watchers
+	41,  // 40: spawnery.agent.v1alpha1.ServerOrder.spectators:type_name -> spawnery.agent.v1alpha1.Spectators
 	114, // 41: spawnery.agent.v1alpha1.ServerOrder.network:type_name -> spawnery.agent.v1alpha1.Directory
-	32,  // 42: spawnery.agent.v1alpha1.ServerOrder.answer:type_name -> spawnery.agent.v1alpha1.Answer
+	32,  // 42: spawnery.agent.v1alpha1.ServerOrder.plugin_response:type_name -> spawnery.agent.v1alpha1.PluginResponse
 	31,  // 43: spawnery.agent.v1alpha1.ServerSettings.private_world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
 	129, // 44: spawnery.agent.v1alpha1.ServerSettings.drain_deadline:type_name -> google.protobuf.Timestamp
 	129, // 45: spawnery.agent.v1alpha1.ServerSettings.restart_time:type_name -> google.protobuf.Timestamp
-	19,  // 46: spawnery.agent.v1alpha1.Watchers.players:type_name -> spawnery.agent.v1alpha1.Player
+	19,  // 46: spawnery.agent.v1alpha1.Spectators.players:type_name -> spawnery.agent.v1alpha1.Player
 	17,  // 47: spawnery.agent.v1alpha1.ProxyMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
 	83,  // 48: spawnery.agent.v1alpha1.ProxyMessage.report:type_name -> spawnery.agent.v1alpha1.ProxyReport
 	81,  // 49: spawnery.agent.v1alpha1.ProxyMessage.connect_result:type_name -> spawnery.agent.v1alpha1.ConnectResult
-	63,  // 50: spawnery.agent.v1alpha1.ProxyMessage.cloud_ask:type_name -> spawnery.agent.v1alpha1.CloudAsk
-	44,  // 51: spawnery.agent.v1alpha1.ProxyMessage.newcomer:type_name -> spawnery.agent.v1alpha1.Newcomer
-	48,  // 52: spawnery.agent.v1alpha1.ProxyMessage.make_way_result:type_name -> spawnery.agent.v1alpha1.MakeWayResult
-	55,  // 53: spawnery.agent.v1alpha1.ProxyMessage.errand:type_name -> spawnery.agent.v1alpha1.Errand
-	62,  // 54: spawnery.agent.v1alpha1.ProxyMessage.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
+	63,  // 50: spawnery.agent.v1alpha1.ProxyMessage.command_request:type_name -> spawnery.agent.v1alpha1.CommandRequest
+	44,  // 51: spawnery.agent.v1alpha1.ProxyMessage.login_claim:type_name -> spawnery.agent.v1alpha1.LoginClaim
+	48,  // 52: spawnery.agent.v1alpha1.ProxyMessage.evict_session_response:type_name -> spawnery.agent.v1alpha1.EvictSessionResponse
+	55,  // 53: spawnery.agent.v1alpha1.ProxyMessage.relay_request:type_name -> spawnery.agent.v1alpha1.RelayRequest
+	62,  // 54: spawnery.agent.v1alpha1.ProxyMessage.relay_response:type_name -> spawnery.agent.v1alpha1.RelayResponse
 	49,  // 55: spawnery.agent.v1alpha1.ProxyMessage.ticket_use:type_name -> spawnery.agent.v1alpha1.TicketUse
 	52,  // 56: spawnery.agent.v1alpha1.ProxyMessage.put_handover:type_name -> spawnery.agent.v1alpha1.PutHandover
 	53,  // 57: spawnery.agent.v1alpha1.ProxyMessage.take_handover:type_name -> spawnery.agent.v1alpha1.TakeHandover
-	19,  // 58: spawnery.agent.v1alpha1.Newcomer.player:type_name -> spawnery.agent.v1alpha1.Player
-	4,   // 59: spawnery.agent.v1alpha1.Newcomer.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
-	45,  // 60: spawnery.agent.v1alpha1.Newcomer.upstream_switch:type_name -> spawnery.agent.v1alpha1.UpstreamSwitch
-	5,   // 61: spawnery.agent.v1alpha1.NewcomerAnswer.way:type_name -> spawnery.agent.v1alpha1.Way
-	51,  // 62: spawnery.agent.v1alpha1.NewcomerAnswer.handover:type_name -> spawnery.agent.v1alpha1.Handover
-	19,  // 63: spawnery.agent.v1alpha1.MakeWay.player:type_name -> spawnery.agent.v1alpha1.Player
-	4,   // 64: spawnery.agent.v1alpha1.MakeWay.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
-	45,  // 65: spawnery.agent.v1alpha1.MakeWay.upstream_switch:type_name -> spawnery.agent.v1alpha1.UpstreamSwitch
-	5,   // 66: spawnery.agent.v1alpha1.MakeWayResult.way:type_name -> spawnery.agent.v1alpha1.Way
-	51,  // 67: spawnery.agent.v1alpha1.MakeWayResult.handover:type_name -> spawnery.agent.v1alpha1.Handover
-	6,   // 68: spawnery.agent.v1alpha1.TicketAnswer.state:type_name -> spawnery.agent.v1alpha1.TicketState
+	19,  // 58: spawnery.agent.v1alpha1.LoginClaim.player:type_name -> spawnery.agent.v1alpha1.Player
+	4,   // 59: spawnery.agent.v1alpha1.LoginClaim.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
+	45,  // 60: spawnery.agent.v1alpha1.LoginClaim.upstream_switch:type_name -> spawnery.agent.v1alpha1.UpstreamSwitch
+	5,   // 61: spawnery.agent.v1alpha1.LoginClaimResponse.result:type_name -> spawnery.agent.v1alpha1.LoginClaimResult
+	51,  // 62: spawnery.agent.v1alpha1.LoginClaimResponse.handover:type_name -> spawnery.agent.v1alpha1.Handover
+	19,  // 63: spawnery.agent.v1alpha1.EvictSession.player:type_name -> spawnery.agent.v1alpha1.Player
+	4,   // 64: spawnery.agent.v1alpha1.EvictSession.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
+	45,  // 65: spawnery.agent.v1alpha1.EvictSession.upstream_switch:type_name -> spawnery.agent.v1alpha1.UpstreamSwitch
+	5,   // 66: spawnery.agent.v1alpha1.EvictSessionResponse.result:type_name -> spawnery.agent.v1alpha1.LoginClaimResult
+	51,  // 67: spawnery.agent.v1alpha1.EvictSessionResponse.handover:type_name -> spawnery.agent.v1alpha1.Handover
+	6,   // 68: spawnery.agent.v1alpha1.TicketResponse.state:type_name -> spawnery.agent.v1alpha1.TicketState
 	51,  // 69: spawnery.agent.v1alpha1.PutHandover.handover:type_name -> spawnery.agent.v1alpha1.Handover
-	51,  // 70: spawnery.agent.v1alpha1.HandoverAnswer.handover:type_name -> spawnery.agent.v1alpha1.Handover
-	56,  // 71: spawnery.agent.v1alpha1.Errand.list_players:type_name -> spawnery.agent.v1alpha1.ListPlayers
-	57,  // 72: spawnery.agent.v1alpha1.Errand.find_player:type_name -> spawnery.agent.v1alpha1.FindPlayer
-	58,  // 73: spawnery.agent.v1alpha1.Errand.send_player:type_name -> spawnery.agent.v1alpha1.SendPlayer
-	59,  // 74: spawnery.agent.v1alpha1.Errand.tell_players:type_name -> spawnery.agent.v1alpha1.TellPlayers
-	60,  // 75: spawnery.agent.v1alpha1.Errand.disconnect_player:type_name -> spawnery.agent.v1alpha1.DisconnectPlayer
-	61,  // 76: spawnery.agent.v1alpha1.Errand.plugin_payload:type_name -> spawnery.agent.v1alpha1.PluginPayload
+	51,  // 70: spawnery.agent.v1alpha1.HandoverResponse.handover:type_name -> spawnery.agent.v1alpha1.Handover
+	56,  // 71: spawnery.agent.v1alpha1.RelayRequest.list_players:type_name -> spawnery.agent.v1alpha1.ListPlayers
+	57,  // 72: spawnery.agent.v1alpha1.RelayRequest.find_player:type_name -> spawnery.agent.v1alpha1.FindPlayer
+	58,  // 73: spawnery.agent.v1alpha1.RelayRequest.send_player:type_name -> spawnery.agent.v1alpha1.SendPlayer
+	59,  // 74: spawnery.agent.v1alpha1.RelayRequest.tell_players:type_name -> spawnery.agent.v1alpha1.TellPlayers
+	60,  // 75: spawnery.agent.v1alpha1.RelayRequest.disconnect_player:type_name -> spawnery.agent.v1alpha1.DisconnectPlayer
+	61,  // 76: spawnery.agent.v1alpha1.RelayRequest.plugin_payload:type_name -> spawnery.agent.v1alpha1.PluginPayload
 	19,  // 77: spawnery.agent.v1alpha1.FindPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
 	19,  // 78: spawnery.agent.v1alpha1.SendPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
 	19,  // 79: spawnery.agent.v1alpha1.TellPlayers.player:type_name -> spawnery.agent.v1alpha1.Player
 	19,  // 80: spawnery.agent.v1alpha1.DisconnectPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
 	19,  // 81: spawnery.agent.v1alpha1.PluginPayload.player:type_name -> spawnery.agent.v1alpha1.Player
-	0,   // 82: spawnery.agent.v1alpha1.ErrandResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	93,  // 83: spawnery.agent.v1alpha1.ErrandResult.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	19,  // 84: spawnery.agent.v1alpha1.CloudAsk.by:type_name -> spawnery.agent.v1alpha1.Player
-	72,  // 85: spawnery.agent.v1alpha1.CloudAsk.scale_group:type_name -> spawnery.agent.v1alpha1.ScaleGroup
-	72,  // 86: spawnery.agent.v1alpha1.CloudAsk.start_servers:type_name -> spawnery.agent.v1alpha1.ScaleGroup
-	73,  // 87: spawnery.agent.v1alpha1.CloudAsk.reset_group:type_name -> spawnery.agent.v1alpha1.GroupName
-	73,  // 88: spawnery.agent.v1alpha1.CloudAsk.stop_boosts:type_name -> spawnery.agent.v1alpha1.GroupName
-	74,  // 89: spawnery.agent.v1alpha1.CloudAsk.retire_server:type_name -> spawnery.agent.v1alpha1.ServerName
-	74,  // 90: spawnery.agent.v1alpha1.CloudAsk.unretire_server:type_name -> spawnery.agent.v1alpha1.ServerName
-	75,  // 91: spawnery.agent.v1alpha1.CloudAsk.move_players:type_name -> spawnery.agent.v1alpha1.MovePlayers
-	77,  // 92: spawnery.agent.v1alpha1.CloudAsk.name_players:type_name -> spawnery.agent.v1alpha1.NamePlayers
-	30,  // 93: spawnery.agent.v1alpha1.CloudAsk.assign_world:type_name -> spawnery.agent.v1alpha1.AssignWorld
-	67,  // 94: spawnery.agent.v1alpha1.CloudAsk.add_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
-	67,  // 95: spawnery.agent.v1alpha1.CloudAsk.remove_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
-	64,  // 96: spawnery.agent.v1alpha1.CloudAsk.identify_ban:type_name -> spawnery.agent.v1alpha1.IdentifyBan
-	65,  // 97: spawnery.agent.v1alpha1.CloudAsk.kick_player:type_name -> spawnery.agent.v1alpha1.KickPlayer
-	66,  // 98: spawnery.agent.v1alpha1.CloudAsk.announce:type_name -> spawnery.agent.v1alpha1.Announce
-	57,  // 99: spawnery.agent.v1alpha1.CloudAsk.find_player:type_name -> spawnery.agent.v1alpha1.FindPlayer
+	0,   // 82: spawnery.agent.v1alpha1.RelayResponse.result:type_name -> spawnery.agent.v1alpha1.Result
+	93,  // 83: spawnery.agent.v1alpha1.RelayResponse.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	19,  // 84: spawnery.agent.v1alpha1.CommandRequest.by:type_name -> spawnery.agent.v1alpha1.Player
+	72,  // 85: spawnery.agent.v1alpha1.CommandRequest.scale_group:type_name -> spawnery.agent.v1alpha1.ScaleGroup
+	72,  // 86: spawnery.agent.v1alpha1.CommandRequest.start_servers:type_name -> spawnery.agent.v1alpha1.ScaleGroup
+	73,  // 87: spawnery.agent.v1alpha1.CommandRequest.reset_group:type_name -> spawnery.agent.v1alpha1.GroupName
+	73,  // 88: spawnery.agent.v1alpha1.CommandRequest.stop_boosts:type_name -> spawnery.agent.v1alpha1.GroupName
+	74,  // 89: spawnery.agent.v1alpha1.CommandRequest.retire_server:type_name -> spawnery.agent.v1alpha1.ServerName
+	74,  // 90: spawnery.agent.v1alpha1.CommandRequest.unretire_server:type_name -> spawnery.agent.v1alpha1.ServerName
+	75,  // 91: spawnery.agent.v1alpha1.CommandRequest.move_players:type_name -> spawnery.agent.v1alpha1.MovePlayers
+	77,  // 92: spawnery.agent.v1alpha1.CommandRequest.name_players:type_name -> spawnery.agent.v1alpha1.NamePlayers
+	30,  // 93: spawnery.agent.v1alpha1.CommandRequest.assign_world:type_name -> spawnery.agent.v1alpha1.AssignWorld
+	67,  // 94: spawnery.agent.v1alpha1.CommandRequest.add_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
+	67,  // 95: spawnery.agent.v1alpha1.CommandRequest.remove_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
+	64,  // 96: spawnery.agent.v1alpha1.CommandRequest.identify_ban:type_name -> spawnery.agent.v1alpha1.IdentifyBan
+	65,  // 97: spawnery.agent.v1alpha1.CommandRequest.kick_player:type_name -> spawnery.agent.v1alpha1.KickPlayer
+	66,  // 98: spawnery.agent.v1alpha1.CommandRequest.announce:type_name -> spawnery.agent.v1alpha1.Announce
+	57,  // 99: spawnery.agent.v1alpha1.CommandRequest.find_player:type_name -> spawnery.agent.v1alpha1.FindPlayer
 	19,  // 100: spawnery.agent.v1alpha1.KickPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
 	7,   // 101: spawnery.agent.v1alpha1.RuleChange.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
 	71,  // 102: spawnery.agent.v1alpha1.JoinRules.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
@@ -11254,16 +11258,16 @@ var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
 	19,  // 110: spawnery.agent.v1alpha1.MovePlayers.player:type_name -> spawnery.agent.v1alpha1.Player
 	76,  // 111: spawnery.agent.v1alpha1.MovePlayers.everybody:type_name -> spawnery.agent.v1alpha1.Everybody
 	27,  // 112: spawnery.agent.v1alpha1.MovePlayers.party:type_name -> spawnery.agent.v1alpha1.Party
-	0,   // 113: spawnery.agent.v1alpha1.CloudAnswer.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
-	33,  // 114: spawnery.agent.v1alpha1.CloudAnswer.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
-	93,  // 115: spawnery.agent.v1alpha1.CloudAnswer.players:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	31,  // 116: spawnery.agent.v1alpha1.CloudAnswer.world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
-	71,  // 117: spawnery.agent.v1alpha1.CloudAnswer.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
-	28,  // 118: spawnery.agent.v1alpha1.CloudAnswer.party:type_name -> spawnery.agent.v1alpha1.PartyResult
-	79,  // 119: spawnery.agent.v1alpha1.CloudAnswer.unreached:type_name -> spawnery.agent.v1alpha1.UnreachedPlayers
-	80,  // 120: spawnery.agent.v1alpha1.CloudAnswer.location:type_name -> spawnery.agent.v1alpha1.PlayerLocation
+	0,   // 113: spawnery.agent.v1alpha1.CommandResponse.result:type_name -> spawnery.agent.v1alpha1.Result
+	33,  // 114: spawnery.agent.v1alpha1.CommandResponse.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
+	93,  // 115: spawnery.agent.v1alpha1.CommandResponse.players:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	31,  // 116: spawnery.agent.v1alpha1.CommandResponse.world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
+	71,  // 117: spawnery.agent.v1alpha1.CommandResponse.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
+	28,  // 118: spawnery.agent.v1alpha1.CommandResponse.party:type_name -> spawnery.agent.v1alpha1.PartyResult
+	79,  // 119: spawnery.agent.v1alpha1.CommandResponse.unreached:type_name -> spawnery.agent.v1alpha1.UnreachedPlayers
+	80,  // 120: spawnery.agent.v1alpha1.CommandResponse.location:type_name -> spawnery.agent.v1alpha1.PlayerLocation
 	19,  // 121: spawnery.agent.v1alpha1.PlayerLocation.player:type_name -> spawnery.agent.v1alpha1.Player
-	0,   // 122: spawnery.agent.v1alpha1.ConnectResult.verdict:type_name -> spawnery.agent.v1alpha1.Verdict
+	0,   // 122: spawnery.agent.v1alpha1.ConnectResult.result:type_name -> spawnery.agent.v1alpha1.Result
 	82,  // 123: spawnery.agent.v1alpha1.ConnectResult.party:type_name -> spawnery.agent.v1alpha1.PartySeats
 	129, // 124: spawnery.agent.v1alpha1.ProxyReport.sampled_at:type_name -> google.protobuf.Timestamp
 	93,  // 125: spawnery.agent.v1alpha1.ProxyReport.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
@@ -11294,15 +11298,15 @@ var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
 	104, // 150: spawnery.agent.v1alpha1.ProxyOrder.settings:type_name -> spawnery.agent.v1alpha1.ProxySettings
 	114, // 151: spawnery.agent.v1alpha1.ProxyOrder.directory:type_name -> spawnery.agent.v1alpha1.Directory
 	102, // 152: spawnery.agent.v1alpha1.ProxyOrder.connect:type_name -> spawnery.agent.v1alpha1.ConnectOrder
-	78,  // 153: spawnery.agent.v1alpha1.ProxyOrder.cloud_answer:type_name -> spawnery.agent.v1alpha1.CloudAnswer
-	46,  // 154: spawnery.agent.v1alpha1.ProxyOrder.newcomer_answer:type_name -> spawnery.agent.v1alpha1.NewcomerAnswer
-	47,  // 155: spawnery.agent.v1alpha1.ProxyOrder.make_way:type_name -> spawnery.agent.v1alpha1.MakeWay
-	55,  // 156: spawnery.agent.v1alpha1.ProxyOrder.errand:type_name -> spawnery.agent.v1alpha1.Errand
-	62,  // 157: spawnery.agent.v1alpha1.ProxyOrder.errand_result:type_name -> spawnery.agent.v1alpha1.ErrandResult
-	50,  // 158: spawnery.agent.v1alpha1.ProxyOrder.ticket_answer:type_name -> spawnery.agent.v1alpha1.TicketAnswer
+	78,  // 153: spawnery.agent.v1alpha1.ProxyOrder.command_response:type_name -> spawnery.agent.v1alpha1.CommandResponse
+	46,  // 154: spawnery.agent.v1alpha1.ProxyOrder.login_claim_response:type_name -> spawnery.agent.v1alpha1.LoginClaimResponse
+	47,  // 155: spawnery.agent.v1alpha1.ProxyOrder.evict_session:type_name -> spawnery.agent.v1alpha1.EvictSession
+	55,  // 156: spawnery.agent.v1alpha1.ProxyOrder.relay_request:type_name -> spawnery.agent.v1alpha1.RelayRequest
+	62,  // 157: spawnery.agent.v1alpha1.ProxyOrder.relay_response:type_name -> spawnery.agent.v1alpha1.RelayResponse
+	50,  // 158: spawnery.agent.v1alpha1.ProxyOrder.ticket_response:type_name -> spawnery.agent.v1alpha1.TicketResponse
 	68,  // 159: spawnery.agent.v1alpha1.ProxyOrder.join_rules:type_name -> spawnery.agent.v1alpha1.JoinRules
 	69,  // 160: spawnery.agent.v1alpha1.ProxyOrder.join_rules_delta:type_name -> spawnery.agent.v1alpha1.JoinRulesDelta
-	54,  // 161: spawnery.agent.v1alpha1.ProxyOrder.handover_answer:type_name -> spawnery.agent.v1alpha1.HandoverAnswer
+	54,  // 161: spawnery.agent.v1alpha1.ProxyOrder.handover_response:type_name -> spawnery.agent.v1alpha1.HandoverResponse
 	89,  // 162: spawnery.agent.v1alpha1.ProxyOrder.resend_roster:type_name -> spawnery.agent.v1alpha1.ResendRoster
 	95,  // 163: spawnery.agent.v1alpha1.ProxyOrder.queues:type_name -> spawnery.agent.v1alpha1.Queues
 	19,  // 164: spawnery.agent.v1alpha1.ConnectOrder.player:type_name -> spawnery.agent.v1alpha1.Player
@@ -11330,7 +11334,7 @@ var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
 	37,  // 186: spawnery.agent.v1alpha1.DirectoryGroup.game:type_name -> spawnery.agent.v1alpha1.GameVersion
 	13,  // 187: spawnery.agent.v1alpha1.DelayedWorld.delay:type_name -> spawnery.agent.v1alpha1.WakeDelay
 	14,  // 188: spawnery.agent.v1alpha1.JoinPermission.mode:type_name -> spawnery.agent.v1alpha1.JoinMode
-	15,  // 189: spawnery.agent.v1alpha1.DirectoryServer.door:type_name -> spawnery.agent.v1alpha1.DoorState
+	15,  // 189: spawnery.agent.v1alpha1.DirectoryServer.door:type_name -> spawnery.agent.v1alpha1.AdmissionState
 	128, // 190: spawnery.agent.v1alpha1.DirectoryServer.labels:type_name -> spawnery.agent.v1alpha1.DirectoryServer.LabelsEntry
 	129, // 191: spawnery.agent.v1alpha1.DirectoryServer.drain_deadline:type_name -> google.protobuf.Timestamp
 	121, // 192: spawnery.agent.v1alpha1.GameErrors.crash_report:type_name -> spawnery.agent.v1alpha1.GameError
@@ -11360,64 +11364,64 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*ServerMessage_Hello)(nil),
 		(*ServerMessage_Report)(nil),
 		(*ServerMessage_SaveResult)(nil),
-		(*ServerMessage_Ask)(nil),
+		(*ServerMessage_PluginRequest)(nil),
 	}
 	file_api_agent_v1alpha1_channel_proto_msgTypes[4].OneofWrappers = []any{
-		(*Ask_AddBoost)(nil),
-		(*Ask_ListBoosts)(nil),
-		(*Ask_EndBoost)(nil),
-		(*Ask_AssignWorld)(nil),
-		(*Ask_Retire)(nil),
-		(*Ask_Connect)(nil),
+		(*PluginRequest_AddBoost)(nil),
+		(*PluginRequest_ListBoosts)(nil),
+		(*PluginRequest_EndBoost)(nil),
+		(*PluginRequest_AssignWorld)(nil),
+		(*PluginRequest_Retire)(nil),
+		(*PluginRequest_Connect)(nil),
 	}
 	file_api_agent_v1alpha1_channel_proto_msgTypes[17].OneofWrappers = []any{}
 	file_api_agent_v1alpha1_channel_proto_msgTypes[22].OneofWrappers = []any{
 		(*ServerOrder_Welcome)(nil),
 		(*ServerOrder_Settings)(nil),
 		(*ServerOrder_Save)(nil),
-		(*ServerOrder_Watchers)(nil),
+		(*ServerOrder_Spectators)(nil),
 		(*ServerOrder_Network)(nil),
-		(*ServerOrder_Answer)(nil),
+		(*ServerOrder_PluginResponse)(nil),
 	}
 	file_api_agent_v1alpha1_channel_proto_msgTypes[23].OneofWrappers = []any{}
 	file_api_agent_v1alpha1_channel_proto_msgTypes[26].OneofWrappers = []any{
 		(*ProxyMessage_Hello)(nil),
 		(*ProxyMessage_Report)(nil),
 		(*ProxyMessage_ConnectResult)(nil),
-		(*ProxyMessage_CloudAsk)(nil),
-		(*ProxyMessage_Newcomer)(nil),
-		(*ProxyMessage_MakeWayResult)(nil),
-		(*ProxyMessage_Errand)(nil),
-		(*ProxyMessage_ErrandResult)(nil),
+		(*ProxyMessage_CommandRequest)(nil),
+		(*ProxyMessage_LoginClaim)(nil),
+		(*ProxyMessage_EvictSessionResponse)(nil),
+		(*ProxyMessage_RelayRequest)(nil),
+		(*ProxyMessage_RelayResponse)(nil),
 		(*ProxyMessage_TicketUse)(nil),
 		(*ProxyMessage_PutHandover)(nil),
 		(*ProxyMessage_TakeHandover)(nil),
 	}
 	file_api_agent_v1alpha1_channel_proto_msgTypes[38].OneofWrappers = []any{
-		(*Errand_ListPlayers)(nil),
-		(*Errand_FindPlayer)(nil),
-		(*Errand_SendPlayer)(nil),
-		(*Errand_TellPlayers)(nil),
-		(*Errand_DisconnectPlayer)(nil),
-		(*Errand_PluginPayload)(nil),
+		(*RelayRequest_ListPlayers)(nil),
+		(*RelayRequest_FindPlayer)(nil),
+		(*RelayRequest_SendPlayer)(nil),
+		(*RelayRequest_TellPlayers)(nil),
+		(*RelayRequest_DisconnectPlayer)(nil),
+		(*RelayRequest_PluginPayload)(nil),
 	}
 	file_api_agent_v1alpha1_channel_proto_msgTypes[45].OneofWrappers = []any{}
 	file_api_agent_v1alpha1_channel_proto_msgTypes[46].OneofWrappers = []any{
-		(*CloudAsk_ScaleGroup)(nil),
-		(*CloudAsk_StartServers)(nil),
-		(*CloudAsk_ResetGroup)(nil),
-		(*CloudAsk_StopBoosts)(nil),
-		(*CloudAsk_RetireServer)(nil),
-		(*CloudAsk_UnretireServer)(nil),
-		(*CloudAsk_MovePlayers)(nil),
-		(*CloudAsk_NamePlayers)(nil),
-		(*CloudAsk_AssignWorld)(nil),
-		(*CloudAsk_AddRule)(nil),
-		(*CloudAsk_RemoveRule)(nil),
-		(*CloudAsk_IdentifyBan)(nil),
-		(*CloudAsk_KickPlayer)(nil),
-		(*CloudAsk_Announce)(nil),
-		(*CloudAsk_FindPlayer)(nil),
+		(*CommandRequest_ScaleGroup)(nil),
+		(*CommandRequest_StartServers)(nil),
+		(*CommandRequest_ResetGroup)(nil),
+		(*CommandRequest_StopBoosts)(nil),
+		(*CommandRequest_RetireServer)(nil),
+		(*CommandRequest_UnretireServer)(nil),
+		(*CommandRequest_MovePlayers)(nil),
+		(*CommandRequest_NamePlayers)(nil),
+		(*CommandRequest_AssignWorld)(nil),
+		(*CommandRequest_AddRule)(nil),
+		(*CommandRequest_RemoveRule)(nil),
+		(*CommandRequest_IdentifyBan)(nil),
+		(*CommandRequest_KickPlayer)(nil),
+		(*CommandRequest_Announce)(nil),
+		(*CommandRequest_FindPlayer)(nil),
 	}
 	file_api_agent_v1alpha1_channel_proto_msgTypes[58].OneofWrappers = []any{
 		(*MovePlayers_Player)(nil),
@@ -11430,15 +11434,15 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*ProxyOrder_Settings)(nil),
 		(*ProxyOrder_Directory)(nil),
 		(*ProxyOrder_Connect)(nil),
-		(*ProxyOrder_CloudAnswer)(nil),
-		(*ProxyOrder_NewcomerAnswer)(nil),
-		(*ProxyOrder_MakeWay)(nil),
-		(*ProxyOrder_Errand)(nil),
-		(*ProxyOrder_ErrandResult)(nil),
-		(*ProxyOrder_TicketAnswer)(nil),
+		(*ProxyOrder_CommandResponse)(nil),
+		(*ProxyOrder_LoginClaimResponse)(nil),
+		(*ProxyOrder_EvictSession)(nil),
+		(*ProxyOrder_RelayRequest)(nil),
+		(*ProxyOrder_RelayResponse)(nil),
+		(*ProxyOrder_TicketResponse)(nil),
 		(*ProxyOrder_JoinRules)(nil),
 		(*ProxyOrder_JoinRulesDelta)(nil),
-		(*ProxyOrder_HandoverAnswer)(nil),
+		(*ProxyOrder_HandoverResponse)(nil),
 		(*ProxyOrder_ResendRoster)(nil),
 		(*ProxyOrder_Queues)(nil),
 	}

@@ -39,7 +39,7 @@ func serveAssignWorld(c call) (any, error) {
 	if err := requestrules.CheckAssignment(body.Group, body.Title, body.Players); err != nil {
 		return nil, badRequest("%v", err)
 	}
-	response, err := c.callManager(&agentv1alpha1.Ask{Ask: &agentv1alpha1.Ask_AssignWorld{
+	response, err := c.callManager(&agentv1alpha1.PluginRequest{Request: &agentv1alpha1.PluginRequest_AssignWorld{
 		AssignWorld: &agentv1alpha1.AssignWorld{Group: body.Group, Title: body.Title, Players: body.Players},
 	}})
 	world := response.GetWorld()
@@ -49,7 +49,7 @@ func serveAssignWorld(c call) (any, error) {
 // fakeWorlds holds the private worlds of a FakeAgent, by target. Any group has them.
 type fakeWorlds map[string]*agentv1alpha1.PrivateWorld
 
-func (w fakeWorlds) assign(response *agentv1alpha1.Answer, request *agentv1alpha1.AssignWorld) {
+func (w fakeWorlds) assign(response *agentv1alpha1.PluginResponse, request *agentv1alpha1.AssignWorld) {
 	world := &agentv1alpha1.PrivateWorld{
 		Name: fmt.Sprintf("%s-%d", request.GetGroup(), len(w)), Group: request.GetGroup(), Title: request.GetTitle(), Players: request.GetPlayers(),
 	}

@@ -45,14 +45,14 @@ type FakeAgent struct {
 	// online holds the players that a plugin has reported.
 	online []Player
 	// boostResponses holds the response to each boost request, by request ID.
-	boostResponses map[string]*agentv1alpha1.Answer
+	boostResponses map[string]*agentv1alpha1.PluginResponse
 }
 
 // NewFakeAgent returns a fake server with the given names and slots. It calls onChange whenever a
 // plugin changes the server.
 func NewFakeAgent(server, group string, slots, playableSlots int, clk clock.PassiveClock, onChange func(Self)) *FakeAgent {
 	fake := &FakeAgent{
-		onChange: onChange, clock: clk, boostResponses: map[string]*agentv1alpha1.Answer{}, groupPlayableSlots: playableSlots, changed: make(chan struct{}),
+		onChange: onChange, clock: clk, boostResponses: map[string]*agentv1alpha1.PluginResponse{}, groupPlayableSlots: playableSlots, changed: make(chan struct{}),
 		worlds: fakeWorlds{},
 		self:   Self{Server: server, Group: group, DisplayName: group, State: Ready, Players: new(int), Slots: slots},
 	}
@@ -136,28 +136,28 @@ func (f *FakeAgent) Network(context.Context) (Network, <-chan struct{}, error) {
 }
 
 // Ask implements Manager. It applies the same boost limits as the real manager.
-func (f *FakeAgent) Ask(_ context.Context, request *agentv1alpha1.Ask) (*agentv1alpha1.Answer, error) {
+func (f *FakeAgent) Ask(_ context.Context, request *agentv1alpha1.PluginRequest) (*agentv1alpha1.PluginResponse, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	now := f.clock.Now()
 	f.boosts = slices.DeleteFunc(f.boosts, func(boost Boost) bool { return !now.Before(boost.ExpiresAt) })
-	response := &agentv1alpha1.Answer{Id: request.GetId(), Verdict: agentv1alpha1.Verdict_VERDICT_DONE}
-	switch request := request.GetAsk().(type) {
-	case *agentv1alpha1.Ask_AddBoost:
+	response := &agentv1alpha1.PluginResponse{Id: request.GetId(), Result: agentv1alpha1.Result_RESULT_DONE}
+	switch request := request.GetRequest().(type) {
+	case *agentv1alpha1.PluginRequest_AddBoost:
 		if f.boostResponses[response.GetId()] == nil {
 			f.addBoost(response, request.AddBoost, now)
 			f.boostResponses[response.GetId()] = response
 		}
 		return f.boostResponses[response.GetId()], nil
-	case *agentv1alpha1.Ask_Retire:
+	case *agentv1alpha1.PluginRequest_Retire:
 		f.self.Standing.Retiring = true
 		f.wakeWatchers()
-	case *agentv1alpha1.Ask_AssignWorld:
+	case *agentv1alpha1.PluginRequest_AssignWorld:
 		f.worlds.assign(response, request.AssignWorld)
-	case *agentv1alpha1.Ask_EndBoost:
+	case *agentv1alpha1.PluginRequest_EndBoost:
 		index := slices.IndexFunc(f.boosts, func(boost Boost) bool { return boost.Name == request.EndBoost.GetName() })
 		if index < 0 {
-			response.Verdict = agentv1alpha1.Verdict_VERDICT_NOT_FOUND
+			response.Result = agentv1alpha1.Result_RESULT_NOT_FOUND
 			response.Detail = fmt.Sprintf("%s has made no boost %q that is still active", f.self.Server, request.EndBoost.GetName())
 			return response, nil
 		}
@@ -175,14 +175,14 @@ func (f *FakeAgent) Ask(_ context.Context, request *agentv1alpha1.Ask) (*agentv1
 
 // connect simulates moving a player. While the player list is empty, any player counts as online.
 // The caller holds the lock.
-func (f *FakeAgent) connect(response *agentv1alpha1.Answer, request *agentv1alpha1.Connect) {
+func (f *FakeAgent) connect(response *agentv1alpha1.PluginResponse, request *agentv1alpha1.Connect) {
 	if request.GetParty() != nil {
 		f.connectParty(response, request)
 		return
 	}
 	to := request.GetTo()
 	if len(f.online) > 0 && !slices.ContainsFunc(f.online, func(player Player) bool { return matchesPlayer(player, request.GetPlayer()) }) {
-		response.Verdict = agentv1alpha1.Verdict_VERDICT_NOT_FOUND
+		response.Result = agentv1alpha1.Result_RESULT_NOT_FOUND
 		response.Detail = fmt.Sprintf("the player is not on %s: the last PUT %s listed %d players, and did not include this player", f.self.Server, PlayersPath, len(f.online))
 		return
 	}
@@ -192,35 +192,35 @@ func (f *FakeAgent) connect(response *agentv1alpha1.Answer, request *agentv1alph
 	switch to {
 	case otherServer, otherGroup, f.self.Group:
 		if labels := request.GetLabels(); !agentv1alpha1.MatchLabels(otherLabels, labels) {
-			response.Verdict = agentv1alpha1.Verdict_VERDICT_REFUSED
+			response.Result = agentv1alpha1.Result_RESULT_REFUSED
 			response.Detail = fmt.Sprintf("%s has no free seat on an open server with the labels %s", to, agentv1alpha1.FormatLabels(labels))
 		}
 	case f.self.Server:
-		response.Verdict, response.Detail = agentv1alpha1.Verdict_VERDICT_REFUSED, "the player is already on "+to
+		response.Result, response.Detail = agentv1alpha1.Result_RESULT_REFUSED, "the player is already on "+to
 	default:
-		response.Verdict = agentv1alpha1.Verdict_VERDICT_NOT_FOUND
+		response.Result = agentv1alpha1.Result_RESULT_NOT_FOUND
 		response.Detail = fmt.Sprintf("there is no server and no group %q in this network", to)
 	}
 }
 
 // connectParty simulates moving a party. The caller holds the lock.
-func (f *FakeAgent) connectParty(response *agentv1alpha1.Answer, request *agentv1alpha1.Connect) {
+func (f *FakeAgent) connectParty(response *agentv1alpha1.PluginResponse, request *agentv1alpha1.Connect) {
 	players, result := request.GetParty().GetPlayers(), &agentv1alpha1.PartyResult{Server: otherServer}
 	if world := f.worlds[request.GetTo()]; world != nil {
 		result.Server = world.GetName()
 	}
 	if len(players) > otherSlots {
-		response.Verdict = agentv1alpha1.Verdict_VERDICT_REFUSED
+		response.Result = agentv1alpha1.Result_RESULT_REFUSED
 		response.Detail = fmt.Sprintf("the party has %d players, but %s has only %d playable seats", len(players), otherServer, otherSlots)
 		return
 	}
 	for _, player := range players {
 		single := proto.CloneOf(request)
 		single.Party, single.Player = nil, player
-		if f.connect(response, single); response.GetVerdict() != agentv1alpha1.Verdict_VERDICT_DONE {
+		if f.connect(response, single); response.GetResult() != agentv1alpha1.Result_RESULT_DONE {
 			return
 		}
-		result.Members = append(result.Members, &agentv1alpha1.PartyMember{Player: player, Verdict: response.GetVerdict()})
+		result.Members = append(result.Members, &agentv1alpha1.PartyMember{Player: player, Result: response.GetResult()})
 	}
 	response.Party = result
 }
@@ -235,7 +235,7 @@ func matchesPlayer(player Player, requested *agentv1alpha1.Player) bool {
 }
 
 // addBoost creates a boost if the limits allow it. The caller holds the lock.
-func (f *FakeAgent) addBoost(response *agentv1alpha1.Answer, request *agentv1alpha1.AddBoost, now time.Time) {
+func (f *FakeAgent) addBoost(response *agentv1alpha1.PluginResponse, request *agentv1alpha1.AddBoost, now time.Time) {
 	group := requestrules.Group{
 		Name: f.self.Group, Min: minReplicas, Max: maxReplicas, CreatedByRequester: len(f.boosts), CreatedByServers: len(f.boosts),
 	}
@@ -245,9 +245,9 @@ func (f *FakeAgent) addBoost(response *agentv1alpha1.Answer, request *agentv1alp
 	requested := requestrules.Boost{Server: f.self.Server, Replicas: int(request.GetReplicas()), Duration: time.Duration(request.GetSeconds()) * time.Second}
 	until, denial := requested.Admit(group, now)
 	if denial != nil {
-		response.Verdict, response.Detail = agentv1alpha1.Verdict_VERDICT_REFUSED, denial.Message
+		response.Result, response.Detail = agentv1alpha1.Result_RESULT_REFUSED, denial.Message
 		if denial.Cause == requestrules.Malformed {
-			response.Verdict = agentv1alpha1.Verdict_VERDICT_MALFORMED
+			response.Result = agentv1alpha1.Result_RESULT_MALFORMED
 		}
 		return
 	}

@@ -124,7 +124,7 @@ func toServer(entry *agentv1alpha1.DirectoryServer) Server {
 		Name: entry.GetName(), Group: entry.GetGroup(), DisplayName: entry.GetGroup(), State: entry.GetPhase(),
 		Joins: Closed, Slots: int(entry.GetSlots()), FreeSeats: entry.FreeSeats(), Labels: entry.GetLabels(),
 	}
-	if entry.GetDoor() == agentv1alpha1.DoorState_DOOR_STATE_OPEN {
+	if entry.GetDoor() == agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN {
 		server.Joins = Open
 	}
 	if entry.Players != nil {
@@ -139,7 +139,7 @@ type Manager interface {
 	// If necessary, it waits for the manager's first list of servers.
 	Network(ctx context.Context) (Network, <-chan struct{}, error)
 	// Ask sends a request to the manager and waits a limited time for the response.
-	Ask(ctx context.Context, ask *agentv1alpha1.Ask) (*agentv1alpha1.Answer, error)
+	Ask(ctx context.Context, ask *agentv1alpha1.PluginRequest) (*agentv1alpha1.PluginResponse, error)
 }
 
 func serveNetwork(c call) (any, error) {

@@ -17,7 +17,7 @@ import (
 )
 
 func TestNetworkViewAppliesUpdates(t *testing.T) {
-	const open, byName = agentv1alpha1.DoorState_DOOR_STATE_OPEN, agentv1alpha1.DoorState_DOOR_STATE_BY_NAME
+	const open, byName = agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN, agentv1alpha1.AdmissionState_ADMISSION_STATE_BY_NAME
 	groups := []*agentv1alpha1.DirectoryGroup{{Name: "duels", DisplayName: "Duels"}, {Name: "lobby", DisplayName: "Lobby"}}
 	var view NetworkView
 	if view.Apply(&agentv1alpha1.Directory{Revision: 3}) {
@@ -41,7 +41,7 @@ func TestNetworkViewAppliesUpdates(t *testing.T) {
 		Removed: []string{"gone"},
 		Servers: []*agentv1alpha1.DirectoryServer{
 			{Name: "lobby-b", Group: "lobby", Door: open, Players: new(int32(5)), Slots: 20, PlayableSlots: 12, Phase: "Ready"},
-			{Name: "old", Group: "deleted", Door: agentv1alpha1.DoorState_DOOR_STATE_MOVING, Slots: 20, PlayableSlots: 20, Phase: "Draining"},
+			{Name: "old", Group: "deleted", Door: agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING, Slots: 20, PlayableSlots: 20, Phase: "Draining"},
 		},
 	})
 	got, known := view.Network()

@@ -111,7 +111,7 @@ func (h *unavailableManager) Network(context.Context) (Network, <-chan struct{},
 	return Network{}, nil, h.err
 }
 
-func (h *unavailableManager) Ask(context.Context, *agentv1alpha1.Ask) (*agentv1alpha1.Answer, error) {
+func (h *unavailableManager) Ask(context.Context, *agentv1alpha1.PluginRequest) (*agentv1alpha1.PluginResponse, error) {
 	return nil, h.err
 }
 
@@ -150,10 +150,12 @@ func failureCases() []failureCase {
 	for _, status := range []int{http.StatusNotImplemented, http.StatusServiceUnavailable, http.StatusGatewayTimeout} {
 		all = append(all, failureCase{wrap: func(i *FakeAgent) Agent { return &unavailableManager{i, &StatusError{Status: status}} }})
 	}
-	for _, verdict := range []agentv1alpha1.Verdict{
-		agentv1alpha1.Verdict_VERDICT_MALFORMED, agentv1alpha1.Verdict_VERDICT_TOO_OFTEN, agentv1alpha1.Verdict_VERDICT_FAILED, 99,
+	for _, verdict := range []agentv1alpha1.Result{
+		agentv1alpha1.Result_RESULT_MALFORMED, agentv1alpha1.Result_RESULT_TOO_OFTEN, agentv1alpha1.Result_RESULT_FAILED, 99,
 	} {
-		all = append(all, failureCase{wrap: func(i *FakeAgent) Agent { return &fixedResponseManager{i, &agentv1alpha1.Answer{Verdict: verdict}} }})
+		all = append(all, failureCase{wrap: func(i *FakeAgent) Agent {
+			return &fixedResponseManager{i, &agentv1alpha1.PluginResponse{Result: verdict}}
+		}})
 	}
 	return all
 }

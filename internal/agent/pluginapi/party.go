@@ -60,7 +60,7 @@ func serveParty(c call, body Move) (any, error) {
 	for _, player := range body.Players {
 		connect.Party.Players = append(connect.Party.Players, Move{Player: player}.player())
 	}
-	response, err := c.callManager(&agentv1alpha1.Ask{Ask: &agentv1alpha1.Ask_Connect{Connect: connect}})
+	response, err := c.callManager(&agentv1alpha1.PluginRequest{Request: &agentv1alpha1.PluginRequest_Connect{Connect: connect}})
 	if err != nil {
 		return nil, err
 	}
@@ -71,21 +71,21 @@ func serveParty(c call, body Move) (any, error) {
 	}
 	move := MoveOutcome{Player: body.Players[0], To: body.To, Labels: body.Labels, Server: result.GetServer(), WaitSeconds: int(result.GetWaitSeconds())}
 	for i, member := range result.GetMembers() {
-		move.Members = append(move.Members, Member{Player: body.Players[i], Result: resultOf(member.GetVerdict()), Detail: member.GetDetail()})
+		move.Members = append(move.Members, Member{Player: body.Players[i], Result: resultOf(member.GetResult()), Detail: member.GetDetail()})
 	}
 	return move, nil
 }
 
-func resultOf(verdict agentv1alpha1.Verdict) MoveResult {
+func resultOf(verdict agentv1alpha1.Result) MoveResult {
 	switch verdict {
-	case agentv1alpha1.Verdict_VERDICT_UNSPECIFIED:
+	case agentv1alpha1.Result_RESULT_UNSPECIFIED:
 		return Waiting
-	case agentv1alpha1.Verdict_VERDICT_DONE:
+	case agentv1alpha1.Result_RESULT_DONE:
 		return Moved
-	case agentv1alpha1.Verdict_VERDICT_FAILED:
+	case agentv1alpha1.Result_RESULT_FAILED:
 		return Unconfirmed
-	case agentv1alpha1.Verdict_VERDICT_MALFORMED, agentv1alpha1.Verdict_VERDICT_REFUSED, agentv1alpha1.Verdict_VERDICT_NOT_FOUND,
-		agentv1alpha1.Verdict_VERDICT_TOO_OFTEN:
+	case agentv1alpha1.Result_RESULT_MALFORMED, agentv1alpha1.Result_RESULT_REFUSED, agentv1alpha1.Result_RESULT_NOT_FOUND,
+		agentv1alpha1.Result_RESULT_TOO_OFTEN:
 	}
 	return Failed
 }

@@ -25,7 +25,7 @@ func TestConnectParty(t *testing.T) {
 		},
 		"logins fail": {
 			two, &agentv1alpha1.PartyResult{Server: "arena-b", Members: []*agentv1alpha1.PartyMember{
-				{Verdict: agentv1alpha1.Verdict_VERDICT_FAILED}, {Verdict: agentv1alpha1.Verdict_VERDICT_REFUSED, Detail: "banned"},
+				{Result: agentv1alpha1.Result_RESULT_FAILED}, {Result: agentv1alpha1.Result_RESULT_REFUSED, Detail: "banned"},
 			}},
 			200, `[{"player":"Ada","result":"Unconfirmed"},{"player":"Ben","result":"Failed","detail":"banned"}]`,
 		},
@@ -41,7 +41,7 @@ func TestConnectParty(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var host Agent = newFake()
 			if test.result != nil {
-				host = &fixedResponseManager{newFake(), &agentv1alpha1.Answer{Verdict: agentv1alpha1.Verdict_VERDICT_DONE, Party: test.result}}
+				host = &fixedResponseManager{newFake(), &agentv1alpha1.PluginResponse{Result: agentv1alpha1.Result_RESULT_DONE, Party: test.result}}
 			}
 			status, body := send(t, "POST", serve(t, host)+ConnectPath, test.body)
 			if status != test.status || !strings.Contains(body, test.wantText) {

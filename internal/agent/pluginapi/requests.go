@@ -24,17 +24,17 @@ const KeyHeader = "Idempotency-Key"
 var validKey = regexp.MustCompile(`^[A-Za-z0-9._-]{1,64}$`)
 
 // httpStatuses maps the manager's results to HTTP status codes.
-var httpStatuses = map[agentv1alpha1.Verdict]int{
-	agentv1alpha1.Verdict_VERDICT_DONE:      http.StatusOK,
-	agentv1alpha1.Verdict_VERDICT_MALFORMED: http.StatusBadRequest,
-	agentv1alpha1.Verdict_VERDICT_REFUSED:   http.StatusConflict,
-	agentv1alpha1.Verdict_VERDICT_NOT_FOUND: http.StatusNotFound,
-	agentv1alpha1.Verdict_VERDICT_TOO_OFTEN: http.StatusTooManyRequests,
-	agentv1alpha1.Verdict_VERDICT_FAILED:    http.StatusServiceUnavailable,
+var httpStatuses = map[agentv1alpha1.Result]int{
+	agentv1alpha1.Result_RESULT_DONE:      http.StatusOK,
+	agentv1alpha1.Result_RESULT_MALFORMED: http.StatusBadRequest,
+	agentv1alpha1.Result_RESULT_REFUSED:   http.StatusConflict,
+	agentv1alpha1.Result_RESULT_NOT_FOUND: http.StatusNotFound,
+	agentv1alpha1.Result_RESULT_TOO_OFTEN: http.StatusTooManyRequests,
+	agentv1alpha1.Result_RESULT_FAILED:    http.StatusServiceUnavailable,
 }
 
 // callManager sends a request to the manager. It returns an error unless the manager has granted it.
-func (c call) callManager(request *agentv1alpha1.Ask) (*agentv1alpha1.Answer, error) {
+func (c call) callManager(request *agentv1alpha1.PluginRequest) (*agentv1alpha1.PluginResponse, error) {
 	request.Id = uuid.NewString()
 	// GET requests ignore the idempotency key, so that they always return current data.
 	if c.r.Method != http.MethodGet {
@@ -47,7 +47,7 @@ func (c call) callManager(request *agentv1alpha1.Ask) (*agentv1alpha1.Answer, er
 	if err != nil {
 		return nil, err
 	}
-	if status := cmp.Or(httpStatuses[response.GetVerdict()], http.StatusBadGateway); status != http.StatusOK {
+	if status := cmp.Or(httpStatuses[response.GetResult()], http.StatusBadGateway); status != http.StatusOK {
 		return nil, &StatusError{Status: status, Message: cmp.Or(response.GetDetail(), "the manager gave no reason")}
 	}
 	return response, nil
@@ -100,7 +100,7 @@ func toBoost(boost *agentv1alpha1.OwnBoost) Boost {
 	return Boost{Name: boost.GetName(), Replicas: int(boost.GetReplicas()), ExpiresAt: boost.GetExpiresAt().AsTime()}
 }
 
-func toBoosts(response *agentv1alpha1.Answer) Boosts {
+func toBoosts(response *agentv1alpha1.PluginResponse) Boosts {
 	list := Boosts{Boosts: []Boost{}}
 	for _, boost := range response.GetBoosts() {
 		list.Boosts = append(list.Boosts, toBoost(boost))
@@ -117,7 +117,7 @@ func serveAddBoost(c call) (any, error) {
 	if body.Replicas < 1 || body.Replicas > maxBoostReplicas {
 		return nil, badRequest("replicas is %d but must be 1 to %d", body.Replicas, maxBoostReplicas)
 	}
-	response, err := c.callManager(&agentv1alpha1.Ask{Ask: &agentv1alpha1.Ask_AddBoost{AddBoost: &agentv1alpha1.AddBoost{
+	response, err := c.callManager(&agentv1alpha1.PluginRequest{Request: &agentv1alpha1.PluginRequest_AddBoost{AddBoost: &agentv1alpha1.AddBoost{
 		Replicas: int32(body.Replicas), Seconds: int64(time.Duration(body.For) / time.Second),
 	}}})
 	if err != nil {
@@ -130,17 +130,17 @@ func serveAddBoost(c call) (any, error) {
 }
 
 func serveBoosts(c call) (any, error) {
-	response, err := c.callManager(&agentv1alpha1.Ask{Ask: &agentv1alpha1.Ask_ListBoosts{ListBoosts: &agentv1alpha1.ListBoosts{}}})
+	response, err := c.callManager(&agentv1alpha1.PluginRequest{Request: &agentv1alpha1.PluginRequest_ListBoosts{ListBoosts: &agentv1alpha1.ListBoosts{}}})
 	return toBoosts(response), err
 }
 
 func serveEndBoost(c call) (any, error) {
-	response, err := c.callManager(&agentv1alpha1.Ask{Ask: &agentv1alpha1.Ask_EndBoost{EndBoost: &agentv1alpha1.EndBoost{Name: c.r.PathValue("name")}}})
+	response, err := c.callManager(&agentv1alpha1.PluginRequest{Request: &agentv1alpha1.PluginRequest_EndBoost{EndBoost: &agentv1alpha1.EndBoost{Name: c.r.PathValue("name")}}})
 	return toBoosts(response), err
 }
 
 func serveRetire(c call) (any, error) {
-	if _, err := c.callManager(&agentv1alpha1.Ask{Ask: &agentv1alpha1.Ask_Retire{Retire: &agentv1alpha1.Retire{}}}); err != nil {
+	if _, err := c.callManager(&agentv1alpha1.PluginRequest{Request: &agentv1alpha1.PluginRequest_Retire{Retire: &agentv1alpha1.Retire{}}}); err != nil {
 		return nil, err
 	}
 	return serveSelf(c)
@@ -181,6 +181,6 @@ func serveConnect(c call) (any, error) {
 		return nil, badRequest("%v", err)
 	}
 	connect := &agentv1alpha1.Connect{Player: body.player(), To: body.To, Labels: body.Labels}
-	_, err := c.callManager(&agentv1alpha1.Ask{Ask: &agentv1alpha1.Ask_Connect{Connect: connect}})
+	_, err := c.callManager(&agentv1alpha1.PluginRequest{Request: &agentv1alpha1.PluginRequest_Connect{Connect: connect}})
 	return MoveOutcome{Player: body.Player, To: body.To, Labels: body.Labels}, err
 }

@@ -107,25 +107,25 @@ func TestInvalidIdempotencyKeyIsRejected(t *testing.T) {
 // fixedResponseManager returns the same response to every request.
 type fixedResponseManager struct {
 	*FakeAgent
-	response *agentv1alpha1.Answer
+	response *agentv1alpha1.PluginResponse
 }
 
-func (h *fixedResponseManager) Ask(context.Context, *agentv1alpha1.Ask) (*agentv1alpha1.Answer, error) {
+func (h *fixedResponseManager) Ask(context.Context, *agentv1alpha1.PluginRequest) (*agentv1alpha1.PluginResponse, error) {
 	return h.response, nil
 }
 
 func TestManagerResultMapsToStatus(t *testing.T) {
 	for name, test := range map[string]struct {
-		response *agentv1alpha1.Answer
+		response *agentv1alpha1.PluginResponse
 		status   int
 		wantText string
 	}{
-		"done":           {&agentv1alpha1.Answer{Verdict: agentv1alpha1.Verdict_VERDICT_DONE}, 200, `"server":"lobby-ab2c"`},
-		"refused":        {&agentv1alpha1.Answer{Verdict: agentv1alpha1.Verdict_VERDICT_REFUSED, Detail: "too young"}, 409, "too young"},
-		"too often":      {&agentv1alpha1.Answer{Verdict: agentv1alpha1.Verdict_VERDICT_TOO_OFTEN, Detail: "slowly"}, 429, "slowly"},
-		"failed":         {&agentv1alpha1.Answer{Verdict: agentv1alpha1.Verdict_VERDICT_FAILED, Detail: "no API server"}, 503, "no API server"},
-		"without reason": {&agentv1alpha1.Answer{Verdict: agentv1alpha1.Verdict_VERDICT_REFUSED}, 409, "gave no reason"},
-		"unknown result": {&agentv1alpha1.Answer{Verdict: 99, Detail: "perhaps"}, 502, "perhaps"},
+		"done":           {&agentv1alpha1.PluginResponse{Result: agentv1alpha1.Result_RESULT_DONE}, 200, `"server":"lobby-ab2c"`},
+		"refused":        {&agentv1alpha1.PluginResponse{Result: agentv1alpha1.Result_RESULT_REFUSED, Detail: "too young"}, 409, "too young"},
+		"too often":      {&agentv1alpha1.PluginResponse{Result: agentv1alpha1.Result_RESULT_TOO_OFTEN, Detail: "slowly"}, 429, "slowly"},
+		"failed":         {&agentv1alpha1.PluginResponse{Result: agentv1alpha1.Result_RESULT_FAILED, Detail: "no API server"}, 503, "no API server"},
+		"without reason": {&agentv1alpha1.PluginResponse{Result: agentv1alpha1.Result_RESULT_REFUSED}, 409, "gave no reason"},
+		"unknown result": {&agentv1alpha1.PluginResponse{Result: 99, Detail: "perhaps"}, 502, "perhaps"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			host, _ := newFakeAtNoon()

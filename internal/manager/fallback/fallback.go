@@ -88,7 +88,7 @@ func (o Objects) directory() *agentv1alpha1.Directory {
 		listing.AddExternal(listed, external)
 		if external.Status.Players != nil && apimeta.IsStatusConditionTrue(external.Status.Conditions, v1alpha1.ConditionReady) {
 			listed.Servers = append(listed.Servers, &agentv1alpha1.DirectoryServer{
-				Name: naming.ExternalName(external.Name), Group: external.Name, Door: agentv1alpha1.DoorState_DOOR_STATE_OPEN,
+				Name: naming.ExternalName(external.Name), Group: external.Name, Door: agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN,
 				Slots: external.Spec.MaxPlayers, Players: external.Status.Players,
 			})
 		}

@@ -229,23 +229,23 @@ func seatsOf(server *v1alpha1.Server, group Group) model.Seats {
 // DoorOf derives the door state that the proxies receive from a Server's status. That state tells
 // them which players may join. It is MOVING, which moves players off the server, only if a drain
 // has started and the phase is Draining, Failed or Terminating.
-func DoorOf(status *v1alpha1.ServerStatus) agentv1alpha1.DoorState {
+func DoorOf(status *v1alpha1.ServerStatus) agentv1alpha1.AdmissionState {
 	if ptr.Deref(status.Registered, false) {
 		if ptr.Deref(status.JoinsOpen, true) {
-			return agentv1alpha1.DoorState_DOOR_STATE_OPEN
+			return agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN
 		}
-		return agentv1alpha1.DoorState_DOOR_STATE_BY_NAME
+		return agentv1alpha1.AdmissionState_ADMISSION_STATE_BY_NAME
 	}
 	moving := []v1alpha1.ServerPhase{v1alpha1.ServerDraining, v1alpha1.ServerFailed, v1alpha1.ServerTerminating}
 	if status.DrainStartedAt != nil && slices.Contains(moving, status.Phase) {
-		return agentv1alpha1.DoorState_DOOR_STATE_MOVING
+		return agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING
 	}
-	return agentv1alpha1.DoorState_DOOR_STATE_CLOSED
+	return agentv1alpha1.AdmissionState_ADMISSION_STATE_CLOSED
 }
 
 // DrainDeadline returns the deadline of a server whose players are being moved, or nil.
 func DrainDeadline(status *v1alpha1.ServerStatus) *timestamppb.Timestamp {
-	if DoorOf(status) != agentv1alpha1.DoorState_DOOR_STATE_MOVING || status.DrainTimeoutSeconds == 0 {
+	if DoorOf(status) != agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING || status.DrainTimeoutSeconds == 0 {
 		return nil
 	}
 	return timestamppb.New(status.DrainStartedAt.Add(time.Duration(status.DrainTimeoutSeconds) * time.Second))

@@ -109,17 +109,17 @@ func TestDoorFollowsStatus(t *testing.T) {
 	}
 	tests := map[string]struct {
 		status v1alpha1.ServerStatus
-		want   agentv1alpha1.DoorState
+		want   agentv1alpha1.AdmissionState
 	}{
-		"registered":                    {status(func(*v1alpha1.ServerStatus) {}), agentv1alpha1.DoorState_DOOR_STATE_OPEN},
-		"registered with a closed door": {status(func(s *v1alpha1.ServerStatus) { s.JoinsOpen = new(false) }), agentv1alpha1.DoorState_DOOR_STATE_BY_NAME},
-		"retiring":                      {status(func(s *v1alpha1.ServerStatus) { s.Phase, s.Registered = v1alpha1.ServerRetiring, new(false) }), agentv1alpha1.DoorState_DOOR_STATE_CLOSED},
-		"lost its readiness":            {status(func(s *v1alpha1.ServerStatus) { s.Phase, s.Registered = v1alpha1.ServerStarting, new(false) }), agentv1alpha1.DoorState_DOOR_STATE_CLOSED},
-		"draining":                      {status(func(s *v1alpha1.ServerStatus) { drained(s); s.Phase = v1alpha1.ServerDraining }), agentv1alpha1.DoorState_DOOR_STATE_MOVING},
-		"failed with players":           {status(func(s *v1alpha1.ServerStatus) { drained(s); s.Phase = v1alpha1.ServerFailed }), agentv1alpha1.DoorState_DOOR_STATE_MOVING},
-		"starting again after a drain":  {status(func(s *v1alpha1.ServerStatus) { drained(s); s.Phase = v1alpha1.ServerStarting }), agentv1alpha1.DoorState_DOOR_STATE_CLOSED},
-		"terminating without a drain":   {status(func(s *v1alpha1.ServerStatus) { s.Phase, s.Registered = v1alpha1.ServerTerminating, new(false) }), agentv1alpha1.DoorState_DOOR_STATE_CLOSED},
-		"terminating after a drain":     {status(func(s *v1alpha1.ServerStatus) { drained(s); s.Phase = v1alpha1.ServerTerminating }), agentv1alpha1.DoorState_DOOR_STATE_MOVING},
+		"registered":                    {status(func(*v1alpha1.ServerStatus) {}), agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN},
+		"registered with a closed door": {status(func(s *v1alpha1.ServerStatus) { s.JoinsOpen = new(false) }), agentv1alpha1.AdmissionState_ADMISSION_STATE_BY_NAME},
+		"retiring":                      {status(func(s *v1alpha1.ServerStatus) { s.Phase, s.Registered = v1alpha1.ServerRetiring, new(false) }), agentv1alpha1.AdmissionState_ADMISSION_STATE_CLOSED},
+		"lost its readiness":            {status(func(s *v1alpha1.ServerStatus) { s.Phase, s.Registered = v1alpha1.ServerStarting, new(false) }), agentv1alpha1.AdmissionState_ADMISSION_STATE_CLOSED},
+		"draining":                      {status(func(s *v1alpha1.ServerStatus) { drained(s); s.Phase = v1alpha1.ServerDraining }), agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING},
+		"failed with players":           {status(func(s *v1alpha1.ServerStatus) { drained(s); s.Phase = v1alpha1.ServerFailed }), agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING},
+		"starting again after a drain":  {status(func(s *v1alpha1.ServerStatus) { drained(s); s.Phase = v1alpha1.ServerStarting }), agentv1alpha1.AdmissionState_ADMISSION_STATE_CLOSED},
+		"terminating without a drain":   {status(func(s *v1alpha1.ServerStatus) { s.Phase, s.Registered = v1alpha1.ServerTerminating, new(false) }), agentv1alpha1.AdmissionState_ADMISSION_STATE_CLOSED},
+		"terminating after a drain":     {status(func(s *v1alpha1.ServerStatus) { drained(s); s.Phase = v1alpha1.ServerTerminating }), agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -8,8 +8,6 @@ import (
 	"encoding/json"
 	"net"
 	"net/http"
-	"path"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -146,7 +144,7 @@ func TestProxiesOfReleasedVersionsAreServed(t *testing.T) {
 		})
 		server := &agentv1alpha1.DirectoryServer{
 			Name: "pod-a", Group: "lobby", Address: "10.0.0.7:25565", SeatAddress: "10.0.0.7:9357",
-			Door: agentv1alpha1.DoorState_DOOR_STATE_OPEN, Players: new(int32(2)), Slots: 20, PlayableSlots: 12, Forwarding: true, Phase: "Ready",
+			Door: agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN, Players: new(int32(2)), Slots: 20, PlayableSlots: 12, Forwarding: true, Phase: "Ready",
 		}
 		production := types.NamespacedName{Namespace: "minecraft", Name: "production"}
 		groups := []*agentv1alpha1.DirectoryGroup{{Name: "lobby", DisplayName: "The Lobby"}}
@@ -263,11 +261,7 @@ func TestProxiesOfReleasedVersionsAcceptAdaptive(t *testing.T) {
 			sessions.Directory{Groups: []*agentv1alpha1.DirectoryGroup{{Name: "lobby", StayingServers: 2}}})
 		proxy := f.dialAsRelease(release, channeltest.ProxySession, "spawnery-proxy/p")
 		proxy.send(`{"hello":{"version":"0.1.0"}}`)
-		strategy := `"strategy":"ROUTING_STRATEGY_ADAPTIVE"`
-		if slices.Contains([]string{"0.1.0", "0.2.0"}, path.Base(t.Name())) {
-			strategy = `"strategy":3`
-		}
-		proxy.expect("settings", `"network":"production"`, strategy)
+		proxy.expect("settings", `"network":"production"`, `"strategy":"ROUTING_STRATEGY_ADAPTIVE"`)
 		proxy.expect("directory", `"name":"lobby"`)
 	})
 }

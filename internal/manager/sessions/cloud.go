@@ -31,7 +31,7 @@ const (
 // cloudRequests holds the /cloud requests of one proxy.
 type cloudRequests struct {
 	proxy   *proxy
-	log     requestLog[agentv1alpha1.CloudAnswer]
+	log     requestLog[agentv1alpha1.CommandResponse]
 	limiter *rate.Limiter
 }
 
@@ -49,7 +49,7 @@ func (r *cloudRequests) handle(request Request, queue *requestQueue, players *in
 	switch {
 	case response != nil:
 	case r.log.pending() >= maxPendingRequests || !r.limiter.AllowN(now, 1):
-		response = cloudResponse(request.Cloud, agentv1alpha1.Verdict_VERDICT_TOO_OFTEN, "this proxy has sent too many requests; try again in a moment")
+		response = cloudResponse(request.Cloud, agentv1alpha1.Result_RESULT_TOO_OFTEN, "this proxy has sent too many requests; try again in a moment")
 	default:
 		request.Rule = players.ruleContext(request.Proxy.network(), request.Cloud.GetAddRule())
 		request.MemberIDs = players.memberIDs(request.Proxy.network(), request.Cloud.GetAssignWorld().GetPlayers())
@@ -73,29 +73,29 @@ func (x *index) memberIDs(network types.NamespacedName, names []string) map[stri
 	return ids
 }
 
-func cloudResponse(request *agentv1alpha1.CloudAsk, verdict agentv1alpha1.Verdict, detail string) *agentv1alpha1.CloudAnswer {
-	return &agentv1alpha1.CloudAnswer{Id: request.GetId(), Verdict: verdict, Detail: detail}
+func cloudResponse(request *agentv1alpha1.CommandRequest, verdict agentv1alpha1.Result, detail string) *agentv1alpha1.CommandResponse {
+	return &agentv1alpha1.CommandResponse{Id: request.GetId(), Result: verdict, Detail: detail}
 }
 
 // validateCloudRequest returns an error response if a name in the request is too long, and nil
 // otherwise. The check is needed because players type these names.
-func validateCloudRequest(request *agentv1alpha1.CloudAsk) *agentv1alpha1.CloudAnswer {
+func validateCloudRequest(request *agentv1alpha1.CommandRequest) *agentv1alpha1.CommandResponse {
 	move := request.GetMovePlayers()
 	for _, name := range []string{cloudTarget(request), move.GetTo(), move.GetServer(), request.GetAddRule().GetGroup(), request.GetRemoveRule().GetGroup()} {
 		if len(name) > maxNameLength {
-			return cloudResponse(request, agentv1alpha1.Verdict_VERDICT_MALFORMED, fmt.Sprintf("the group or server name is too long (%d bytes)", len(name)))
+			return cloudResponse(request, agentv1alpha1.Result_RESULT_MALFORMED, fmt.Sprintf("the group or server name is too long (%d bytes)", len(name)))
 		}
 	}
 	for _, player := range []*agentv1alpha1.Player{request.GetBy(), move.GetPlayer(), request.GetKickPlayer().GetPlayer(), request.GetFindPlayer().GetPlayer()} {
 		if len(player.GetName()) > maxPlayerNameLength {
-			return cloudResponse(request, agentv1alpha1.Verdict_VERDICT_MALFORMED, fmt.Sprintf("the player name is too long (%d bytes)", len(player.GetName())))
+			return cloudResponse(request, agentv1alpha1.Result_RESULT_MALFORMED, fmt.Sprintf("the player name is too long (%d bytes)", len(player.GetName())))
 		}
 	}
 	return nil
 }
 
 // RespondCloud sets the response to a /cloud request that NextRequest returned.
-func (s *Store) RespondCloud(request Request, response *agentv1alpha1.CloudAnswer) {
+func (s *Store) RespondCloud(request Request, response *agentv1alpha1.CommandResponse) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.requests.release(request)
@@ -107,31 +107,31 @@ func (s *Store) RespondCloud(request Request, response *agentv1alpha1.CloudAnswe
 
 // cloudTarget returns the group or server that a /cloud request changes, if any. Requests with the
 // same target are handled one at a time.
-func cloudTarget(request *agentv1alpha1.CloudAsk) string {
-	switch body := request.GetAsk().(type) {
-	case *agentv1alpha1.CloudAsk_ScaleGroup:
+func cloudTarget(request *agentv1alpha1.CommandRequest) string {
+	switch body := request.GetRequest().(type) {
+	case *agentv1alpha1.CommandRequest_ScaleGroup:
 		return body.ScaleGroup.GetGroup()
-	case *agentv1alpha1.CloudAsk_StartServers:
+	case *agentv1alpha1.CommandRequest_StartServers:
 		return body.StartServers.GetGroup()
-	case *agentv1alpha1.CloudAsk_ResetGroup:
+	case *agentv1alpha1.CommandRequest_ResetGroup:
 		return body.ResetGroup.GetGroup()
-	case *agentv1alpha1.CloudAsk_StopBoosts:
+	case *agentv1alpha1.CommandRequest_StopBoosts:
 		return body.StopBoosts.GetGroup()
-	case *agentv1alpha1.CloudAsk_AssignWorld:
+	case *agentv1alpha1.CommandRequest_AssignWorld:
 		return body.AssignWorld.GetGroup()
-	case *agentv1alpha1.CloudAsk_RetireServer:
+	case *agentv1alpha1.CommandRequest_RetireServer:
 		return "server/" + body.RetireServer.GetServer()
-	case *agentv1alpha1.CloudAsk_UnretireServer:
+	case *agentv1alpha1.CommandRequest_UnretireServer:
 		return "server/" + body.UnretireServer.GetServer()
-	case *agentv1alpha1.CloudAsk_AddRule, *agentv1alpha1.CloudAsk_RemoveRule, *agentv1alpha1.CloudAsk_IdentifyBan:
+	case *agentv1alpha1.CommandRequest_AddRule, *agentv1alpha1.CommandRequest_RemoveRule, *agentv1alpha1.CommandRequest_IdentifyBan:
 		return "network/rules"
 	}
 	return ""
 }
 
 // ListPlayers lists the players of the requester's network and their servers.
-func (s *Store) ListPlayers(request Request) *agentv1alpha1.CloudAnswer {
-	response := &agentv1alpha1.CloudAnswer{Verdict: agentv1alpha1.Verdict_VERDICT_DONE}
+func (s *Store) ListPlayers(request Request) *agentv1alpha1.CommandResponse {
+	response := &agentv1alpha1.CommandResponse{Result: agentv1alpha1.Result_RESULT_DONE}
 	s.mu.RLock()
 	proxies := slices.Collect(s.index.connectedProxies(request.Proxy.network()))
 	allowed := s.scopeOf(request.Proxy)

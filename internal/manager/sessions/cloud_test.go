@@ -16,29 +16,29 @@ import (
 )
 
 // sendCloudRequest sends a /cloud request from a player on the proxy.
-func (f *fixture) sendCloudRequest(session *ProxySession, request *agentv1alpha1.CloudAsk) {
+func (f *fixture) sendCloudRequest(session *ProxySession, request *agentv1alpha1.CommandRequest) {
 	f.Helper()
 	request.By = &agentv1alpha1.Player{Name: "Ada"}
-	if err := session.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_CloudAsk{CloudAsk: request}}); err != nil {
+	if err := session.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_CommandRequest{CommandRequest: request}}); err != nil {
 		f.Fatal(err)
 	}
 }
 
-func (f *fixture) cloudResponse(session *ProxySession) *agentv1alpha1.CloudAnswer {
+func (f *fixture) cloudResponse(session *ProxySession) *agentv1alpha1.CommandResponse {
 	f.Helper()
 	for {
-		if response := f.proxyOrder(session).GetCloudAnswer(); response != nil {
+		if response := f.proxyOrder(session).GetCommandResponse(); response != nil {
 			return response
 		}
 	}
 }
 
-func stopBoosts(id, group string) *agentv1alpha1.CloudAsk {
-	return &agentv1alpha1.CloudAsk{Id: id, Ask: &agentv1alpha1.CloudAsk_StopBoosts{StopBoosts: &agentv1alpha1.GroupName{Group: group}}}
+func stopBoosts(id, group string) *agentv1alpha1.CommandRequest {
+	return &agentv1alpha1.CommandRequest{Id: id, Request: &agentv1alpha1.CommandRequest_StopBoosts{StopBoosts: &agentv1alpha1.GroupName{Group: group}}}
 }
 
-func cloudDone(detail string) *agentv1alpha1.CloudAnswer {
-	return &agentv1alpha1.CloudAnswer{Verdict: agentv1alpha1.Verdict_VERDICT_DONE, Detail: detail}
+func cloudDone(detail string) *agentv1alpha1.CommandResponse {
+	return &agentv1alpha1.CommandResponse{Result: agentv1alpha1.Result_RESULT_DONE, Detail: detail}
 }
 
 func TestRepeatedCloudRequestIsHandledOnce(t *testing.T) {
@@ -83,9 +83,9 @@ func TestCloudAndPluginRequestsOfOneGroupAreSerialized(t *testing.T) {
 
 func TestEveryCloudRequestHasATarget(t *testing.T) {
 	changeNoObject := []protoreflect.Name{"move_players", "name_players", "kick_player", "announce", "find_player"}
-	fields := new(agentv1alpha1.CloudAsk).ProtoReflect().Descriptor().Oneofs().ByName("ask").Fields()
+	fields := new(agentv1alpha1.CommandRequest).ProtoReflect().Descriptor().Oneofs().ByName("request").Fields()
 	for i := range fields.Len() {
-		field, request := fields.Get(i), &agentv1alpha1.CloudAsk{}
+		field, request := fields.Get(i), &agentv1alpha1.CommandRequest{}
 		body := request.ProtoReflect().Mutable(field).Message()
 		for j := range body.Descriptor().Fields().Len() {
 			text := body.Descriptor().Fields().Get(j)
@@ -108,12 +108,12 @@ func TestEveryCloudRequestHasATarget(t *testing.T) {
 func TestCloudRequestLimits(t *testing.T) {
 	long := strings.Repeat("a", maxNameLength+1)
 	for name, tt := range map[string]struct {
-		request *agentv1alpha1.CloudAsk
+		request *agentv1alpha1.CommandRequest
 		want    string
 	}{
 		"a group": {stopBoosts("a", long), "the group or server name is too long (254 bytes)"},
 		"a target": {
-			&agentv1alpha1.CloudAsk{Id: "a", Ask: &agentv1alpha1.CloudAsk_MovePlayers{MovePlayers: &agentv1alpha1.MovePlayers{To: long}}},
+			&agentv1alpha1.CommandRequest{Id: "a", Request: &agentv1alpha1.CommandRequest_MovePlayers{MovePlayers: &agentv1alpha1.MovePlayers{To: long}}},
 			"the group or server name is too long (254 bytes)",
 		},
 		"a player": {
@@ -125,7 +125,7 @@ func TestCloudRequestLimits(t *testing.T) {
 			f := newFixture(t)
 			session := f.OpenProxy(proxyPod("p"), &agentv1alpha1.Hello{})
 			f.sendCloudRequest(session, tt.request)
-			if got := f.cloudResponse(session); got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_MALFORMED || got.GetDetail() != tt.want {
+			if got := f.cloudResponse(session); got.GetResult() != agentv1alpha1.Result_RESULT_MALFORMED || got.GetDetail() != tt.want {
 				t.Errorf("response = %v, want MALFORMED with %q", got, tt.want)
 			}
 			f.wantNoRequest()
@@ -137,7 +137,7 @@ func TestCloudRequestLimits(t *testing.T) {
 		for i := range cloudBurst + 1 {
 			f.sendCloudRequest(session, stopBoosts(strconv.Itoa(i), "lobby"))
 		}
-		if got := f.cloudResponse(session); got.GetId() != strconv.Itoa(cloudBurst) || got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_TOO_OFTEN {
+		if got := f.cloudResponse(session); got.GetId() != strconv.Itoa(cloudBurst) || got.GetResult() != agentv1alpha1.Result_RESULT_TOO_OFTEN {
 			t.Errorf("response = %v, want TOO_OFTEN for the last request", got)
 		}
 		f.clock.Step(cloudInterval)
@@ -161,7 +161,7 @@ func TestCloudRequestLimits(t *testing.T) {
 		f := newFixture(t)
 		session := f.OpenProxy(proxyPod("p"), &agentv1alpha1.Hello{})
 		for _, id := range []string{"", strings.Repeat("a", maxRequestIDLength+1)} {
-			request := &agentv1alpha1.ProxyMessage_CloudAsk{CloudAsk: stopBoosts(id, "lobby")}
+			request := &agentv1alpha1.ProxyMessage_CommandRequest{CommandRequest: stopBoosts(id, "lobby")}
 			if err := session.Receive(&agentv1alpha1.ProxyMessage{Message: request}); err == nil {
 				t.Errorf("the ID %q was accepted, want an error", id)
 			}
@@ -180,7 +180,7 @@ func TestPlayerListCoversOnlyRequestersNetwork(t *testing.T) {
 		}})
 	}
 	names := map[string]string{}
-	for _, entry := range f.ListPlayers(Request{Proxy: proxyPod("p"), Cloud: &agentv1alpha1.CloudAsk{}}).GetPlayers() {
+	for _, entry := range f.ListPlayers(Request{Proxy: proxyPod("p"), Cloud: &agentv1alpha1.CommandRequest{}}).GetPlayers() {
 		names[entry.GetPlayer().GetName()] = entry.GetServer()
 	}
 	if len(names) != 3 || names["Ada"] != "lobby-a" || names["Ben"] != "duels-a" || names["of production"] != "lobby-a" {
@@ -195,7 +195,7 @@ func TestPlayerListIsTruncated(t *testing.T) {
 		roster = append(roster, &agentv1alpha1.RosterEntry{Player: &agentv1alpha1.Player{Name: fmt.Sprint("player", i)}, Server: "lobby-a"})
 	}
 	f.proxyReport(f.OpenProxy(proxyPod("p"), supportsConnect), &agentv1alpha1.ProxyReport{Roster: roster})
-	got := f.ListPlayers(Request{Proxy: proxyPod("p"), Cloud: &agentv1alpha1.CloudAsk{}})
+	got := f.ListPlayers(Request{Proxy: proxyPod("p"), Cloud: &agentv1alpha1.CommandRequest{}})
 	if len(got.GetPlayers()) != maxListedPlayers || got.GetDetail() != "only the first 1000 players are listed" {
 		t.Errorf("listed %d players with detail %q, want 1000 and a note about the limit", len(got.GetPlayers()), got.GetDetail())
 	}

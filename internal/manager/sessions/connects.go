@@ -72,8 +72,8 @@ func (s *Store) executeConnect(ctx context.Context, pending *pendingConnect) *ag
 		return result
 	case <-ctx.Done():
 		return &agentv1alpha1.ConnectResult{
-			Verdict: agentv1alpha1.Verdict_VERDICT_FAILED,
-			Detail:  fmt.Sprintf("proxy %s did not confirm the move in time; the player may still be moved", p.pod.Pod.Name),
+			Result: agentv1alpha1.Result_RESULT_FAILED,
+			Detail: fmt.Sprintf("proxy %s did not confirm the move in time; the player may still be moved", p.pod.Pod.Name),
 		}
 	}
 }
@@ -82,15 +82,15 @@ func (s *Store) executeConnect(ctx context.Context, pending *pendingConnect) *ag
 // or group, and waits for the result. It returns the response and the moved player, or nil if no
 // player was moved. If the same server has already moved the player there, the request succeeds
 // without a move.
-func (s *Store) Connect(ctx context.Context, request Request) (*agentv1alpha1.Answer, *agentv1alpha1.Player) {
+func (s *Store) Connect(ctx context.Context, request Request) (*agentv1alpha1.PluginResponse, *agentv1alpha1.Player) {
 	s.resolveDestination(ctx, request)
 	pending, response := s.planConnect(request)
 	if response != nil {
 		return response, nil
 	}
 	result := s.executeConnect(ctx, pending)
-	response = newAnswer(result.GetVerdict(), result.GetDetail())
-	if result.GetVerdict() != agentv1alpha1.Verdict_VERDICT_DONE {
+	response = newAnswer(result.GetResult(), result.GetDetail())
+	if result.GetResult() != agentv1alpha1.Result_RESULT_DONE {
 		return response, nil
 	}
 	return response, pending.order.GetPlayer()
@@ -98,13 +98,13 @@ func (s *Store) Connect(ctx context.Context, request Request) (*agentv1alpha1.An
 
 // planConnect returns the order for a request. If no order is needed or possible, it returns the
 // response instead.
-func (s *Store) planConnect(request Request) (*pendingConnect, *agentv1alpha1.Answer) {
+func (s *Store) planConnect(request Request) (*pendingConnect, *agentv1alpha1.PluginResponse) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	spec := request.Ask.GetConnect()
 	dir, to, from := s.networks[request.Pod.network()].directory, spec.GetTo(), request.Pod.Server.Name
 	if !dir.hasTarget(to) {
-		return nil, newAnswer(agentv1alpha1.Verdict_VERDICT_NOT_FOUND, unknownTarget(to))
+		return nil, newAnswer(agentv1alpha1.Result_RESULT_NOT_FOUND, unknownTarget(to))
 	}
 	if refusal := dir.refuseIfGameAuthenticates(from); refusal != nil {
 		return nil, refusal
@@ -114,12 +114,12 @@ func (s *Store) planConnect(request Request) (*pendingConnect, *agentv1alpha1.An
 	current, requester := entry.serverName(), s.servers[request.Pod.UID]
 	switch {
 	case current != from && dir.matchesTarget(current, to) && requester != nil && requester.moves.contains(spec, s.clock.Now()):
-		return nil, newAnswer(agentv1alpha1.Verdict_VERDICT_DONE, "the player is already there")
+		return nil, newAnswer(agentv1alpha1.Result_RESULT_DONE, "the player is already there")
 	case entry == nil || current != from:
-		return nil, newAnswer(agentv1alpha1.Verdict_VERDICT_NOT_FOUND, fmt.Sprintf("player %s was not found on %s", describePlayer(spec.GetPlayer()), from))
+		return nil, newAnswer(agentv1alpha1.Result_RESULT_NOT_FOUND, fmt.Sprintf("player %s was not found on %s", describePlayer(spec.GetPlayer()), from))
 	}
 	if refusal := entry.proxy.refuseConnect(from, to); refusal != "" {
-		return nil, newAnswer(agentv1alpha1.Verdict_VERDICT_REFUSED, refusal)
+		return nil, newAnswer(agentv1alpha1.Result_RESULT_REFUSED, refusal)
 	}
 	if refusal := cmp.Or(dir.refusePrivate(request), entry.proxy.refuseLabels(spec.GetLabels())); refusal != nil {
 		return nil, refusal
@@ -132,11 +132,11 @@ func (s *Store) planConnect(request Request) (*pendingConnect, *agentv1alpha1.An
 }
 
 // refuseIfGameAuthenticates returns the response to a request that would move players off a game that logs them in, or nil.
-func (d *directory) refuseIfGameAuthenticates(from string) *agentv1alpha1.Answer {
+func (d *directory) refuseIfGameAuthenticates(from string) *agentv1alpha1.PluginResponse {
 	if !d.entry(from).GetGameAuthenticates() {
 		return nil
 	}
-	return newAnswer(agentv1alpha1.Verdict_VERDICT_REFUSED, from+" has server.authentication: Game, so no proxy can move its players")
+	return newAnswer(agentv1alpha1.Result_RESULT_REFUSED, from+" has server.authentication: Game, so no proxy can move its players")
 }
 
 // refuseConnect says why the proxy cannot move a player between two servers, or returns "".
@@ -187,8 +187,8 @@ func (m *recentMoves) contains(spec *agentv1alpha1.Connect, now time.Time) bool 
 	})
 }
 
-func newAnswer(verdict agentv1alpha1.Verdict, detail string) *agentv1alpha1.Answer {
-	return &agentv1alpha1.Answer{Verdict: verdict, Detail: detail}
+func newAnswer(verdict agentv1alpha1.Result, detail string) *agentv1alpha1.PluginResponse {
+	return &agentv1alpha1.PluginResponse{Result: verdict, Detail: detail}
 }
 
 // matchesPlayer reports whether a player matches the selector. It compares UUIDs if the selector

@@ -14,8 +14,8 @@ import (
 var supportsConnect = &agentv1alpha1.Hello{Version: "2", Capabilities: []string{agentv1alpha1.CapabilityConnect}}
 
 func connectRequest(player *agentv1alpha1.Player, to string) Request {
-	return Request{Pod: serverPod("1"), Ask: &agentv1alpha1.Ask{
-		Id: "a", Ask: &agentv1alpha1.Ask_Connect{Connect: &agentv1alpha1.Connect{Player: player, To: to}},
+	return Request{Pod: serverPod("1"), Ask: &agentv1alpha1.PluginRequest{
+		Id: "a", Request: &agentv1alpha1.PluginRequest_Connect{Connect: &agentv1alpha1.Connect{Player: player, To: to}},
 	}}
 }
 
@@ -49,7 +49,7 @@ func (f *fixture) connectOrder(session *ProxySession) *agentv1alpha1.ConnectOrde
 func TestConnectUsesPlayersProxy(t *testing.T) {
 	f := newFixture(t)
 	session := f.populate(supportsConnect)
-	responses := make(chan *agentv1alpha1.Answer)
+	responses := make(chan *agentv1alpha1.PluginResponse)
 	go func() {
 		response, moved := f.Connect(f.Context(), connectRequest(&agentv1alpha1.Player{Name: "ada"}, "duels"))
 		if moved != nil {
@@ -67,12 +67,12 @@ func TestConnectUsesPlayersProxy(t *testing.T) {
 		t.Errorf("order in the renewed session = %v, want the same order", again)
 	}
 	for _, id := range []string{"another", order.GetId(), order.GetId()} {
-		result := &agentv1alpha1.ConnectResult{Id: id, Verdict: agentv1alpha1.Verdict_VERDICT_REFUSED, Detail: "This round is full."}
+		result := &agentv1alpha1.ConnectResult{Id: id, Result: agentv1alpha1.Result_RESULT_REFUSED, Detail: "This round is full."}
 		if err := renewed.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_ConnectResult{ConnectResult: result}}); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if got := <-responses; got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_REFUSED || got.GetDetail() != "This round is full." {
+	if got := <-responses; got.GetResult() != agentv1alpha1.Result_RESULT_REFUSED || got.GetDetail() != "This round is full." {
 		t.Errorf("response = %v, want the proxy's refusal", got)
 	}
 	f.mu.Lock()
@@ -83,13 +83,13 @@ func TestConnectUsesPlayersProxy(t *testing.T) {
 }
 
 func TestConnectRejectsInvalidRequests(t *testing.T) {
-	const refused, missing = agentv1alpha1.Verdict_VERDICT_REFUSED, agentv1alpha1.Verdict_VERDICT_NOT_FOUND
+	const refused, missing = agentv1alpha1.Result_RESULT_REFUSED, agentv1alpha1.Result_RESULT_NOT_FOUND
 	ada := &agentv1alpha1.Player{Uuid: []byte("0123456789abcdef")}
 	for name, test := range map[string]struct {
 		player     *agentv1alpha1.Player
 		to         string
 		hello      *agentv1alpha1.Hello
-		want       agentv1alpha1.Verdict
+		want       agentv1alpha1.Result
 		wantDetail string
 	}{
 		"unknown target":                      {ada, "skywars", supportsConnect, missing, `no server and no group "skywars"`},
@@ -110,7 +110,7 @@ func TestConnectRejectsInvalidRequests(t *testing.T) {
 			if moved != nil {
 				t.Errorf("moved = %v, want nil", moved)
 			}
-			if got.GetVerdict() != test.want || !strings.Contains(got.GetDetail(), test.wantDetail) {
+			if got.GetResult() != test.want || !strings.Contains(got.GetDetail(), test.wantDetail) {
 				t.Errorf("response = %v, want %v and %q", got, test.want, test.wantDetail)
 			}
 		})
@@ -123,7 +123,7 @@ func TestConnectTimesOut(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Millisecond)
 	defer cancel()
 	got, _ := f.Connect(ctx, connectRequest(&agentv1alpha1.Player{Name: "Ada"}, "duels"))
-	if got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_FAILED || !strings.Contains(got.GetDetail(), "did not confirm the move in time") {
+	if got.GetResult() != agentv1alpha1.Result_RESULT_FAILED || !strings.Contains(got.GetDetail(), "did not confirm the move in time") {
 		t.Errorf("response = %v, want a timeout", got)
 	}
 }
@@ -139,11 +139,11 @@ func TestRepeatedConnectSucceedsOnlyForSameServer(t *testing.T) {
 	f.proxyReport(session, &agentv1alpha1.ProxyReport{Roster: []*agentv1alpha1.RosterEntry{
 		{Player: &agentv1alpha1.Player{Uuid: []byte("0123456789abcdef"), Name: "Ada"}, Server: "duels-a"},
 	}})
-	const done, missing = agentv1alpha1.Verdict_VERDICT_DONE, agentv1alpha1.Verdict_VERDICT_NOT_FOUND
-	connect := func(what, to string, want agentv1alpha1.Verdict) {
+	const done, missing = agentv1alpha1.Result_RESULT_DONE, agentv1alpha1.Result_RESULT_NOT_FOUND
+	connect := func(what, to string, want agentv1alpha1.Result) {
 		t.Helper()
 		got, moved := f.Connect(t.Context(), connectRequest(&agentv1alpha1.Player{Uuid: []byte("0123456789abcdef")}, to))
-		if got.GetVerdict() != want || moved != nil {
+		if got.GetResult() != want || moved != nil {
 			t.Errorf("%s: response = %v, moved = %v, want %v and no move", what, got, moved, want)
 		}
 	}
@@ -152,7 +152,7 @@ func TestRepeatedConnectSucceedsOnlyForSameServer(t *testing.T) {
 	other := connectRequest(&agentv1alpha1.Player{Name: "Ada"}, "duels")
 	other.Pod = ServerPod{UID: "2", Server: objectKey("lobby-b"), Group: "lobby", Network: "production"}
 	f.openServer(other.Pod)
-	if got, _ := f.Connect(t.Context(), other); got.GetVerdict() != missing {
+	if got, _ := f.Connect(t.Context(), other); got.GetResult() != missing {
 		t.Errorf("response to another server = %v, want NOT_FOUND", got)
 	}
 	f.clock.Step(recentMoveRetention)
@@ -169,11 +169,11 @@ func TestConnectReturnsMovedPlayer(t *testing.T) {
 	go func() {
 		defer close(finished)
 		response, moved := f.Connect(f.Context(), request)
-		if response.GetVerdict() != agentv1alpha1.Verdict_VERDICT_DONE || moved.GetName() != "Ada" {
+		if response.GetResult() != agentv1alpha1.Result_RESULT_DONE || moved.GetName() != "Ada" {
 			t.Errorf("response = %v, moved = %v, want Ada to be moved", response, moved)
 		}
 	}()
-	result := &agentv1alpha1.ConnectResult{Id: f.connectOrder(session).GetId(), Verdict: agentv1alpha1.Verdict_VERDICT_DONE}
+	result := &agentv1alpha1.ConnectResult{Id: f.connectOrder(session).GetId(), Result: agentv1alpha1.Result_RESULT_DONE}
 	if err := session.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_ConnectResult{ConnectResult: result}}); err != nil {
 		t.Fatal(err)
 	}
@@ -185,8 +185,8 @@ func TestConnectRequestsRunConcurrently(t *testing.T) {
 	session := f.openServer(serverPod("1"))
 	f.sendRequest(session, "boost")
 	for _, id := range []string{"first", "second"} {
-		request := &agentv1alpha1.Ask{Id: id, Ask: &agentv1alpha1.Ask_Connect{Connect: &agentv1alpha1.Connect{}}}
-		if err := session.Receive(&agentv1alpha1.ServerMessage{Message: &agentv1alpha1.ServerMessage_Ask{Ask: request}}); err != nil {
+		request := &agentv1alpha1.PluginRequest{Id: id, Request: &agentv1alpha1.PluginRequest_Connect{Connect: &agentv1alpha1.Connect{}}}
+		if err := session.Receive(&agentv1alpha1.ServerMessage{Message: &agentv1alpha1.ServerMessage_PluginRequest{PluginRequest: request}}); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -39,7 +39,7 @@ func (d *proxyFixture) take(proxy, id string) string {
 		if order == nil {
 			return "no response"
 		}
-		if response := order.GetHandoverAnswer(); response.GetId() == id {
+		if response := order.GetHandoverResponse(); response.GetId() == id {
 			return string(response.GetHandover().GetTicket())
 		}
 	}

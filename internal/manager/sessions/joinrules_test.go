@@ -96,7 +96,7 @@ func TestOldProxyGetsNoRulesAndIsNamed(t *testing.T) {
 	}
 	id := []byte("0123456789abcdef")
 	f.proxyReport(old, &agentv1alpha1.ProxyReport{Roster: []*agentv1alpha1.RosterEntry{{Player: &agentv1alpha1.Player{Name: "Eve", Uuid: id}}}})
-	f.sendCloudRequest(current, &agentv1alpha1.CloudAsk{Id: "a", Ask: &agentv1alpha1.CloudAsk_AddRule{AddRule: &agentv1alpha1.RuleChange{Player: "eve"}}})
+	f.sendCloudRequest(current, &agentv1alpha1.CommandRequest{Id: "a", Request: &agentv1alpha1.CommandRequest_AddRule{AddRule: &agentv1alpha1.RuleChange{Player: "eve"}}})
 	if got := f.nextRequest().Rule; !slices.Equal(got.Online.GetUuid(), id) || !slices.Equal(got.OutdatedProxies, []string{old.proxy.pod.Pod.Name}) {
 		t.Errorf("context = %v, want Eve's UUID and the old proxy", got)
 	}
@@ -106,7 +106,7 @@ func TestProxyWithoutAddressBansIsNamedToStaff(t *testing.T) {
 	f := newFixture(t)
 	old := f.OpenProxy(proxyPod("old"), rulesHello())
 	change := &agentv1alpha1.RuleChange{Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_BAN_ADDRESS, Address: "203.0.113.7"}
-	f.sendCloudRequest(old, &agentv1alpha1.CloudAsk{Id: "a", Ask: &agentv1alpha1.CloudAsk_AddRule{AddRule: change}})
+	f.sendCloudRequest(old, &agentv1alpha1.CommandRequest{Id: "a", Request: &agentv1alpha1.CommandRequest_AddRule{AddRule: change}})
 	if got := f.nextRequest().Rule.OutdatedProxies; !slices.Equal(got, []string{old.proxy.pod.Pod.Name}) {
 		t.Errorf("outdated proxies = %q, want the old one", got)
 	}

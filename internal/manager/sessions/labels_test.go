@@ -38,7 +38,7 @@ func TestSelectorGoesOnlyToAProxyThatObeysIt(t *testing.T) {
 
 	old := newFixture(t)
 	old.populate(supportsConnect)
-	if got, _ := old.Connect(t.Context(), request); got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_REFUSED ||
+	if got, _ := old.Connect(t.Context(), request); got.GetResult() != agentv1alpha1.Result_RESULT_REFUSED ||
 		!strings.Contains(got.GetDetail(), "(version 2) is too old to choose a server by labels") {
 		t.Errorf("response = %v, want a refusal that names the proxy's version", got)
 	}
@@ -49,7 +49,7 @@ func TestSelectorGoesOnlyToAProxyThatObeysIt(t *testing.T) {
 		t.Errorf("planConnect() = %v, %v, want an order with the label", pending, response)
 	}
 	request.Ask.GetConnect().Labels["map"] = "§c"
-	if got, _ := f.Connect(t.Context(), request); got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_MALFORMED {
+	if got, _ := f.Connect(t.Context(), request); got.GetResult() != agentv1alpha1.Result_RESULT_MALFORMED {
 		t.Errorf("response = %v, want MALFORMED", got)
 	}
 }

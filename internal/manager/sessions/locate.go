@@ -11,7 +11,7 @@ import (
 )
 
 // FindPlayer responds with the location of a player whom the requester may see.
-func (s *Store) FindPlayer(request Request) *agentv1alpha1.CloudAnswer {
+func (s *Store) FindPlayer(request Request) *agentv1alpha1.CommandResponse {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	response, _ := s.locate(request.Proxy, request.Cloud.GetFindPlayer().GetPlayer())
@@ -20,7 +20,7 @@ func (s *Store) FindPlayer(request Request) *agentv1alpha1.CloudAnswer {
 
 // locate returns a response with a player's location, or NOT_FOUND. It also returns the player's roster
 // entries. There are two during a transfer, and none if a game has authenticated the player.
-func (s *Store) locate(requester ProxyPod, wanted *agentv1alpha1.Player) (*agentv1alpha1.CloudAnswer, []*rosterEntry) {
+func (s *Store) locate(requester ProxyPod, wanted *agentv1alpha1.Player) (*agentv1alpha1.CommandResponse, []*rosterEntry) {
 	allowed := s.scopeOf(requester)
 	var entries []*rosterEntry
 	for _, p := range s.proxiesOf(requester) {
@@ -30,14 +30,14 @@ func (s *Store) locate(requester ProxyPod, wanted *agentv1alpha1.Player) (*agent
 	}
 	if len(entries) > 0 {
 		current := slices.MaxFunc(entries, func(a, b *rosterEntry) int { return cmp.Compare(a.serverName(), b.serverName()) })
-		return &agentv1alpha1.CloudAnswer{Verdict: agentv1alpha1.Verdict_VERDICT_DONE, Location: current.location(allowed)}, entries
+		return &agentv1alpha1.CommandResponse{Result: agentv1alpha1.Result_RESULT_DONE, Location: current.location(allowed)}, entries
 	}
 	for _, world := range s.gameWorlds(requester) {
 		if at := world.named[playerKey(wanted.GetName())]; at != nil {
-			return &agentv1alpha1.CloudAnswer{Verdict: agentv1alpha1.Verdict_VERDICT_DONE, Location: at}, nil
+			return &agentv1alpha1.CommandResponse{Result: agentv1alpha1.Result_RESULT_DONE, Location: at}, nil
 		}
 	}
-	return &agentv1alpha1.CloudAnswer{Verdict: agentv1alpha1.Verdict_VERDICT_NOT_FOUND, Detail: "player " + describePlayer(wanted) + " was not found on any proxy"}, nil
+	return &agentv1alpha1.CommandResponse{Result: agentv1alpha1.Result_RESULT_NOT_FOUND, Detail: "player " + describePlayer(wanted) + " was not found on any proxy"}, nil
 }
 
 // proxiesOf returns the proxies of the requester's network by name, including the disconnected ones.

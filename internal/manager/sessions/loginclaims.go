@@ -18,7 +18,7 @@ const (
 	// maxClaimIDLength is the maximum length of a login claim's ID.
 	maxClaimIDLength = 64
 	// firstResponseTimeout limits the wait for a proxy's first response to an eviction order (the
-	// message MakeWay), so that a dead proxy does not delay logins. If the proxy has just reported
+	// message EvictSession), so that a dead proxy does not delay logins. If the proxy has just reported
 	// the player, the longer busyResponseTimeout applies, so that an impostor cannot log in by
 	// overloading the proxy. evictionTimeout limits the wait for the final response.
 	firstResponseTimeout = time.Second
@@ -29,8 +29,8 @@ const (
 	claimRetention = 12 * time.Second
 )
 
-// loginClaim is a proxy's request to log a player in (the message Newcomer). The other proxies must
-// first evict any duplicate session of that player (the message MakeWay).
+// loginClaim is a proxy's request to log a player in (the message LoginClaim). The other proxies must
+// first evict any duplicate session of that player (the message EvictSession).
 type loginClaim struct {
 	id         string
 	player     *agentv1alpha1.Player
@@ -42,10 +42,10 @@ type loginClaim struct {
 	// handover is the older session's response to a switch of the upstream proxy.
 	handover *agentv1alpha1.Handover
 	// response is nil until the claim is resolved.
-	response *agentv1alpha1.NewcomerAnswer
+	response *agentv1alpha1.LoginClaimResponse
 }
 
-// eviction is a MakeWay order that a proxy has not confirmed yet. The order tells the proxy to
+// eviction is a EvictSession order that a proxy has not confirmed yet. The order tells the proxy to
 // disconnect its own session of the player who is logging in.
 type eviction struct {
 	proxy    *proxy
@@ -124,7 +124,7 @@ func identityKeys(player *agentv1alpha1.Player) []string {
 
 // handle responds to a login claim immediately if the player cannot be on any other proxy.
 // Otherwise it responds after all other proxies have confirmed the eviction.
-func (c *loginClaims) handle(request *agentv1alpha1.Newcomer, now time.Time) error {
+func (c *loginClaims) handle(request *agentv1alpha1.LoginClaim, now time.Time) error {
 	from, id := c.proxy, request.GetId()
 	if err := requestrules.ValidateID("login claim", id, maxClaimIDLength); err != nil {
 		return err
@@ -140,7 +140,7 @@ func (c *loginClaims) handle(request *agentv1alpha1.Newcomer, now time.Time) err
 	c.add(claim)
 	for other := range from.peers {
 		if blocker := other.claims.blockingPlayer(claim, now); blocker != "" {
-			claim.resolve(agentv1alpha1.Way_WAY_TAKEN, blocker, now)
+			claim.resolve(agentv1alpha1.LoginClaimResult_LOGIN_CLAIM_RESULT_TAKEN, blocker, now)
 			return nil
 		}
 	}
@@ -149,7 +149,7 @@ func (c *loginClaims) handle(request *agentv1alpha1.Newcomer, now time.Time) err
 			continue
 		}
 		claim.evictions = append(claim.evictions, &eviction{proxy: other, deadline: now.Add(other.responseTimeoutFor(claim, now))})
-		other.send(&agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_MakeWay{MakeWay: &agentv1alpha1.MakeWay{
+		other.send(&agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_EvictSession{EvictSession: &agentv1alpha1.EvictSession{
 			Id: claim.orderID(), Player: claim.player, Precedence: claim.precedence, UpstreamSwitch: request.GetUpstreamSwitch(),
 		}}}, claim, now)
 	}
@@ -168,7 +168,7 @@ func (c *loginClaims) blockingPlayer(claim *loginClaim, now time.Time) string {
 		if !newest {
 			return other.player.GetName()
 		}
-		other.resolve(agentv1alpha1.Way_WAY_OVERTAKEN, "", now)
+		other.resolve(agentv1alpha1.LoginClaimResult_LOGIN_CLAIM_RESULT_OVERTAKEN, "", now)
 	}
 	if newest || p.supports(agentv1alpha1.CapabilityNewcomers) || !p.isFresh(now) {
 		return ""
@@ -194,23 +194,23 @@ func (c *loginClaim) orderID() string { return string(c.proxy.pod.UID) + "/" + c
 // grantIfReady grants the claim if no eviction is pending.
 func (c *loginClaim) grantIfReady(now time.Time) {
 	if c.response == nil && len(c.evictions) == 0 {
-		c.resolve(agentv1alpha1.Way_WAY_FREE, "", now)
+		c.resolve(agentv1alpha1.LoginClaimResult_LOGIN_CLAIM_RESULT_FREE, "", now)
 	}
 }
 
 // resolve sets and sends the response to a claim.
-func (c *loginClaim) resolve(way agentv1alpha1.Way, name string, now time.Time) {
-	c.response, c.evictions = &agentv1alpha1.NewcomerAnswer{Id: c.id, Way: way, Name: name, Handover: c.handover}, nil
+func (c *loginClaim) resolve(way agentv1alpha1.LoginClaimResult, name string, now time.Time) {
+	c.response, c.evictions = &agentv1alpha1.LoginClaimResponse{Id: c.id, Result: way, Name: name, Handover: c.handover}, nil
 	c.proxy.claims.removePending(c)
 	c.sendResponse(now)
 }
 
 func (c *loginClaim) sendResponse(now time.Time) {
-	c.proxy.send(&agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_NewcomerAnswer{NewcomerAnswer: c.response}}, nil, now)
+	c.proxy.send(&agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_LoginClaimResponse{LoginClaimResponse: c.response}}, nil, now)
 }
 
 // handleEvictionResult handles this proxy's response to an eviction order.
-func (c *loginClaims) handleEvictionResult(result *agentv1alpha1.MakeWayResult, proxies map[types.UID]*proxy, now time.Time) {
+func (c *loginClaims) handleEvictionResult(result *agentv1alpha1.EvictSessionResponse, proxies map[types.UID]*proxy, now time.Time) {
 	pod, id, _ := strings.Cut(result.GetId(), "/")
 	from, claimant := c.proxy, proxies[types.UID(pod)]
 	if claimant == nil || !claimant.isPeerOf(from) {
@@ -220,18 +220,18 @@ func (c *loginClaims) handleEvictionResult(result *agentv1alpha1.MakeWayResult, 
 	if claim == nil {
 		return
 	}
-	switch result.GetWay() {
-	case agentv1alpha1.Way_WAY_TRYING:
+	switch result.GetResult() {
+	case agentv1alpha1.LoginClaimResult_LOGIN_CLAIM_RESULT_TRYING:
 		for _, e := range claim.evictions {
 			if e.proxy == from {
 				e.deadline = claim.at.Add(evictionTimeout)
 			}
 		}
 		claimant.notify()
-	case agentv1alpha1.Way_WAY_TAKEN:
+	case agentv1alpha1.LoginClaimResult_LOGIN_CLAIM_RESULT_TAKEN:
 		claim.handover = result.GetHandover()
-		claim.resolve(agentv1alpha1.Way_WAY_TAKEN, result.GetName(), now)
-	case agentv1alpha1.Way_WAY_UNSPECIFIED, agentv1alpha1.Way_WAY_FREE, agentv1alpha1.Way_WAY_OVERTAKEN:
+		claim.resolve(agentv1alpha1.LoginClaimResult_LOGIN_CLAIM_RESULT_TAKEN, result.GetName(), now)
+	case agentv1alpha1.LoginClaimResult_LOGIN_CLAIM_RESULT_UNSPECIFIED, agentv1alpha1.LoginClaimResult_LOGIN_CLAIM_RESULT_FREE, agentv1alpha1.LoginClaimResult_LOGIN_CLAIM_RESULT_OVERTAKEN:
 		claim.removeEviction(from, now)
 	}
 }

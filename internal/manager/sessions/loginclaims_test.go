@@ -19,10 +19,10 @@ const (
 	olderStays = agentv1alpha1.Precedence_PRECEDENCE_OLDER_STAYS
 	newestWins = agentv1alpha1.Precedence_PRECEDENCE_NEWEST_WINS
 
-	free      = agentv1alpha1.Way_WAY_FREE
-	trying    = agentv1alpha1.Way_WAY_TRYING
-	taken     = agentv1alpha1.Way_WAY_TAKEN
-	overtaken = agentv1alpha1.Way_WAY_OVERTAKEN
+	free      = agentv1alpha1.LoginClaimResult_LOGIN_CLAIM_RESULT_FREE
+	trying    = agentv1alpha1.LoginClaimResult_LOGIN_CLAIM_RESULT_TRYING
+	taken     = agentv1alpha1.LoginClaimResult_LOGIN_CLAIM_RESULT_TAKEN
+	overtaken = agentv1alpha1.LoginClaimResult_LOGIN_CLAIM_RESULT_OVERTAKEN
 )
 
 // proxyFixture is a fixture with several proxies. The proxy "old" cannot detect duplicate sessions
@@ -56,8 +56,8 @@ func (d *proxyFixture) open(name string) {
 	d.orders(name)
 }
 
-// orders takes the pending orders of a proxy and returns them as text. A MakeWay order (disconnect
-// this player's other session) becomes "evict <name>". A NewcomerAnswer (the result of the proxy's
+// orders takes the pending orders of a proxy and returns them as text. A EvictSession order (disconnect
+// this player's other session) becomes "evict <name>". A LoginClaimResponse (the result of the proxy's
 // own login check) becomes "<id>: <result>".
 func (d *proxyFixture) orders(name string) []string {
 	d.Helper()
@@ -69,18 +69,18 @@ func (d *proxyFixture) orders(name string) []string {
 		switch {
 		case order == nil:
 			return list
-		case order.GetMakeWay() != nil:
-			list = append(list, "evict "+order.GetMakeWay().GetPlayer().GetName())
-		case order.GetNewcomerAnswer() != nil:
-			response := order.GetNewcomerAnswer()
-			list = append(list, strings.TrimSpace(response.GetId()+": "+response.GetWay().String()+" "+response.GetName()))
+		case order.GetEvictSession() != nil:
+			list = append(list, "evict "+order.GetEvictSession().GetPlayer().GetName())
+		case order.GetLoginClaimResponse() != nil:
+			response := order.GetLoginClaimResponse()
+			list = append(list, strings.TrimSpace(response.GetId()+": "+response.GetResult().String()+" "+response.GetName()))
 		}
 	}
 }
 
 func (d *proxyFixture) claim(proxy, id, name string, rule agentv1alpha1.Precedence) {
 	d.Helper()
-	err := d.proxies[proxy].Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_Newcomer{Newcomer: &agentv1alpha1.Newcomer{
+	err := d.proxies[proxy].Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_LoginClaim{LoginClaim: &agentv1alpha1.LoginClaim{
 		Id: id, Player: &agentv1alpha1.Player{Uuid: []byte(strings.ToLower(name)), Name: name}, Precedence: rule,
 	}}})
 	if err != nil {
@@ -88,12 +88,12 @@ func (d *proxyFixture) claim(proxy, id, name string, rule agentv1alpha1.Preceden
 	}
 }
 
-// respond sends a MakeWayResult from proxy. It answers the MakeWay order that proxy received when
+// respond sends a EvictSessionResponse from proxy. It answers the EvictSession order that proxy received when
 // the proxy named other asked to log a player in with the given id.
-func (d *proxyFixture) respond(proxy, other, id string, way agentv1alpha1.Way, name string) {
+func (d *proxyFixture) respond(proxy, other, id string, way agentv1alpha1.LoginClaimResult, name string) {
 	d.Helper()
-	err := d.proxies[proxy].Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_MakeWayResult{MakeWayResult: &agentv1alpha1.MakeWayResult{
-		Id: string(d.proxies[other].proxy.pod.UID) + "/" + id, Way: way, Name: name,
+	err := d.proxies[proxy].Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_EvictSessionResponse{EvictSessionResponse: &agentv1alpha1.EvictSessionResponse{
+		Id: string(d.proxies[other].proxy.pod.UID) + "/" + id, Result: way, Name: name,
 	}}})
 	if err != nil {
 		d.Fatal(err)
@@ -116,22 +116,22 @@ func TestLoginClaimWaitsForAllOtherProxies(t *testing.T) {
 			d.respond("b", "a", "1", free, "")
 			d.want("a")
 			d.respond("c", "a", "1", free, "")
-		}, []string{"1: WAY_FREE"}},
+		}, []string{"1: LOGIN_CLAIM_RESULT_FREE"}},
 		"the duplicate session is evicted": {func(d *proxyFixture) {
 			d.respond("b", "a", "1", free, "")
 			d.respond("c", "a", "1", trying, "")
 			d.clock.Step(5 * time.Second)
 			d.want("a")
 			d.respond("c", "a", "1", free, "")
-		}, []string{"1: WAY_FREE"}},
+		}, []string{"1: LOGIN_CLAIM_RESULT_FREE"}},
 		"the duplicate session stays": {func(d *proxyFixture) {
 			d.respond("c", "a", "1", trying, "")
 			d.respond("c", "a", "1", taken, "Ada")
-		}, []string{"1: WAY_TAKEN Ada"}},
+		}, []string{"1: LOGIN_CLAIM_RESULT_TAKEN Ada"}},
 		"a proxy that does not respond times out": {func(d *proxyFixture) {
 			d.respond("b", "a", "1", free, "")
 			d.clock.Step(firstResponseTimeout)
-		}, []string{"1: WAY_FREE"}},
+		}, []string{"1: LOGIN_CLAIM_RESULT_FREE"}},
 		"a proxy that just reported the player gets more time": {func(d *proxyFixture) {
 			d.proxyReport(d.proxies["c"], &agentv1alpha1.ProxyReport{Roster: []*agentv1alpha1.RosterEntry{playerOn("ada", "lobby-a", "")}})
 			d.claim("a", "2", "Ada", olderStays)
@@ -140,32 +140,32 @@ func TestLoginClaimWaitsForAllOtherProxies(t *testing.T) {
 			d.clock.Step(firstResponseTimeout)
 			d.want("a")
 			d.clock.Step(busyResponseTimeout - firstResponseTimeout)
-		}, []string{"2: WAY_FREE"}},
+		}, []string{"2: LOGIN_CLAIM_RESULT_FREE"}},
 		"an eviction that does not finish times out": {func(d *proxyFixture) {
 			d.respond("b", "a", "1", free, "")
 			d.respond("c", "a", "1", trying, "")
 			d.clock.Step(evictionTimeout)
-		}, []string{"1: WAY_FREE"}},
+		}, []string{"1: LOGIN_CLAIM_RESULT_FREE"}},
 		"a proxy disconnects": {func(d *proxyFixture) {
 			d.respond("b", "a", "1", free, "")
 			d.respond("c", "a", "1", trying, "")
 			d.proxies["c"].Close()
-		}, []string{"1: WAY_FREE"}},
+		}, []string{"1: LOGIN_CLAIM_RESULT_FREE"}},
 		"a proxy's pod is deleted": {func(d *proxyFixture) {
 			d.respond("b", "a", "1", free, "")
 			d.Forget(d.proxies["c"].proxy.pod.UID)
-		}, []string{"1: WAY_FREE"}},
+		}, []string{"1: LOGIN_CLAIM_RESULT_FREE"}},
 		"a repeated claim gets the response again": {func(d *proxyFixture) {
 			d.respond("b", "a", "1", free, "")
 			d.respond("c", "a", "1", free, "")
 			d.orders("a")
 			d.claim("a", "1", "Ada", olderStays)
-		}, []string{"1: WAY_FREE"}},
+		}, []string{"1: LOGIN_CLAIM_RESULT_FREE"}},
 		"a renewed session gets the response": {func(d *proxyFixture) {
 			d.respond("b", "a", "1", free, "")
 			d.respond("c", "a", "1", free, "")
 			d.renew("a")
-		}, []string{"1: WAY_FREE"}},
+		}, []string{"1: LOGIN_CLAIM_RESULT_FREE"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			d := newProxyFixture(t, "a", "b", "c", "elsewhere")
@@ -186,8 +186,8 @@ func TestOnlyOneConcurrentClaimSucceeds(t *testing.T) {
 		rule agentv1alpha1.Precedence
 		a, b []string
 	}{
-		"the newest authenticated login wins":   {newestWins, []string{"1: WAY_OVERTAKEN", "evict ada"}, []string{"evict Ada"}},
-		"the older unauthenticated login stays": {olderStays, nil, []string{"evict Ada", "2: WAY_TAKEN Ada"}},
+		"the newest authenticated login wins":   {newestWins, []string{"1: LOGIN_CLAIM_RESULT_OVERTAKEN", "evict ada"}, []string{"evict Ada"}},
+		"the older unauthenticated login stays": {olderStays, nil, []string{"evict Ada", "2: LOGIN_CLAIM_RESULT_TAKEN Ada"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			d := newProxyFixture(t, "a", "b")
@@ -198,16 +198,16 @@ func TestOnlyOneConcurrentClaimSucceeds(t *testing.T) {
 			d.respond("b", "a", "1", free, "")
 			d.respond("a", "b", "2", free, "")
 			if row.rule == newestWins {
-				d.want("b", "2: WAY_FREE")
+				d.want("b", "2: LOGIN_CLAIM_RESULT_FREE")
 				return
 			}
-			d.want("a", "1: WAY_FREE")
+			d.want("a", "1: LOGIN_CLAIM_RESULT_FREE")
 			d.want("b")
 		})
 	}
 }
 
-// A MakeWay order tells a proxy to disconnect a player's other session. It must not be resent when
+// A EvictSession order tells a proxy to disconnect a player's other session. It must not be resent when
 // it is no longer needed, because the player may have logged in to that proxy in the meantime.
 func TestEvictionIsResentOnlyWhilePending(t *testing.T) {
 	for name, row := range map[string]struct {
@@ -252,7 +252,7 @@ func TestClaimResponsePrecedesLaterEviction(t *testing.T) {
 	d.claim("a", "1", "Ada", newestWins)
 	d.respond("b", "a", "1", free, "")
 	d.claim("b", "2", "Ada", newestWins)
-	d.want("a", "1: WAY_FREE", "evict Ada")
+	d.want("a", "1: LOGIN_CLAIM_RESULT_FREE", "evict Ada")
 }
 
 func TestRetriedLoginReplacesPendingClaim(t *testing.T) {
@@ -262,7 +262,7 @@ func TestRetriedLoginReplacesPendingClaim(t *testing.T) {
 	d.claim("a", "2", "Ada", olderStays)
 	d.respond("b", "a", "1", taken, "Ada")
 	d.respond("b", "a", "2", free, "")
-	d.want("a", "2: WAY_FREE")
+	d.want("a", "2: LOGIN_CLAIM_RESULT_FREE")
 }
 
 func TestClaimUsesRosterOfOutdatedProxy(t *testing.T) {
@@ -271,9 +271,9 @@ func TestClaimUsesRosterOfOutdatedProxy(t *testing.T) {
 		age  time.Duration
 		want string
 	}{
-		"a player in the roster blocks the login": {olderStays, 0, "1: WAY_TAKEN Ada"},
-		"an authenticated login is not blocked":   {newestWins, 0, "1: WAY_FREE"},
-		"a stale roster does not block the login": {olderStays, MaxSampleAge + time.Second, "1: WAY_FREE"},
+		"a player in the roster blocks the login": {olderStays, 0, "1: LOGIN_CLAIM_RESULT_TAKEN Ada"},
+		"an authenticated login is not blocked":   {newestWins, 0, "1: LOGIN_CLAIM_RESULT_FREE"},
+		"a stale roster does not block the login": {olderStays, MaxSampleAge + time.Second, "1: LOGIN_CLAIM_RESULT_FREE"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			d := newProxyFixture(t, "a", "old")
@@ -289,7 +289,7 @@ func TestClaimUsesRosterOfOutdatedProxy(t *testing.T) {
 func TestInvalidClaimIDEndsSession(t *testing.T) {
 	d := newProxyFixture(t, "a")
 	for _, id := range []string{"", strings.Repeat("x", maxClaimIDLength+1)} {
-		message := &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_Newcomer{Newcomer: &agentv1alpha1.Newcomer{Id: id}}}
+		message := &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_LoginClaim{LoginClaim: &agentv1alpha1.LoginClaim{Id: id}}}
 		if err := d.proxies["a"].Receive(message); err == nil {
 			t.Errorf("an ID of %d bytes was accepted, want an error", len(id))
 		}
@@ -350,7 +350,7 @@ func (f *flood) claim(b *testing.B) {
 	f.clock.Step(time.Millisecond)
 	f.count++
 	name := strconv.Itoa(f.count)
-	f.receive(b, f.a, &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_Newcomer{Newcomer: &agentv1alpha1.Newcomer{
+	f.receive(b, f.a, &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_LoginClaim{LoginClaim: &agentv1alpha1.LoginClaim{
 		Id: name, Player: &agentv1alpha1.Player{Uuid: []byte(name), Name: name}, Precedence: olderStays,
 	}}})
 	f.orders(b, f.b)
@@ -364,7 +364,7 @@ func (f *flood) receive(b *testing.B, by *ProxySession, message *agentv1alpha1.P
 	}
 }
 
-// orders reads all pending orders of a proxy. It answers each MakeWay order with WAY_FREE, which
+// orders reads all pending orders of a proxy. It answers each EvictSession order with WAY_FREE, which
 // means that the proxy does not have the player.
 func (f *flood) orders(b *testing.B, session *ProxySession) {
 	b.Helper()
@@ -375,9 +375,9 @@ func (f *flood) orders(b *testing.B, session *ProxySession) {
 		if order == nil {
 			return
 		}
-		if request := order.GetMakeWay(); request != nil {
-			f.receive(b, session, &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_MakeWayResult{
-				MakeWayResult: &agentv1alpha1.MakeWayResult{Id: request.GetId(), Way: free},
+		if request := order.GetEvictSession(); request != nil {
+			f.receive(b, session, &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_EvictSessionResponse{
+				EvictSessionResponse: &agentv1alpha1.EvictSessionResponse{Id: request.GetId(), Result: free},
 			}})
 		}
 	}

@@ -19,13 +19,13 @@ const maxConcurrentMoves = 32
 
 // MovePlayers orders proxies to move players and waits for the results. It returns the response and
 // the players that were moved.
-func (s *Store) MovePlayers(ctx context.Context, request Request) (*agentv1alpha1.CloudAnswer, []*agentv1alpha1.Player) {
+func (s *Store) MovePlayers(ctx context.Context, request Request) (*agentv1alpha1.CommandResponse, []*agentv1alpha1.Player) {
 	s.resolveDestination(ctx, request)
 	moves, response := s.planMoves(request)
 	if response != nil {
 		return response, nil
 	}
-	response = &agentv1alpha1.CloudAnswer{Verdict: agentv1alpha1.Verdict_VERDICT_DONE}
+	response = &agentv1alpha1.CommandResponse{Result: agentv1alpha1.Result_RESULT_DONE}
 	var (
 		mu      sync.Mutex
 		moved   []*agentv1alpha1.Player
@@ -36,20 +36,20 @@ func (s *Store) MovePlayers(ctx context.Context, request Request) (*agentv1alpha
 		slots <- struct{}{} // This cannot block forever, because every move returns when ctx is done.
 		running.Go(func() {
 			defer func() { <-slots }()
-			result := &agentv1alpha1.ConnectResult{Verdict: agentv1alpha1.Verdict_VERDICT_FAILED, Detail: "timed out before all players were moved"}
+			result := &agentv1alpha1.ConnectResult{Result: agentv1alpha1.Result_RESULT_FAILED, Detail: "timed out before all players were moved"}
 			if ctx.Err() == nil {
 				result = s.executeConnect(ctx, move)
 			}
 			mu.Lock()
 			defer mu.Unlock()
-			if result.GetVerdict() == agentv1alpha1.Verdict_VERDICT_DONE {
+			if result.GetResult() == agentv1alpha1.Result_RESULT_DONE {
 				moved = append(moved, move.order.GetPlayer())
 				return
 			}
 			response.Stayed++
 			response.Detail = result.GetDetail()
 			if len(moves) == 1 {
-				response.Verdict = result.GetVerdict()
+				response.Result = result.GetResult()
 			}
 		})
 	}
@@ -60,16 +60,16 @@ func (s *Store) MovePlayers(ctx context.Context, request Request) (*agentv1alpha
 
 // planMoves returns the moves for a request. If there are none, it returns a response that explains
 // why.
-func (s *Store) planMoves(request Request) ([]*pendingConnect, *agentv1alpha1.CloudAnswer) {
+func (s *Store) planMoves(request Request) ([]*pendingConnect, *agentv1alpha1.CommandResponse) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	spec := request.Cloud.GetMovePlayers()
 	dir := s.networks[request.Proxy.network()].directory
 	if !dir.hasTarget(spec.GetTo()) {
-		return nil, noMoveResponse(agentv1alpha1.Verdict_VERDICT_NOT_FOUND, unknownTarget(spec.GetTo()))
+		return nil, noMoveResponse(agentv1alpha1.Result_RESULT_NOT_FOUND, unknownTarget(spec.GetTo()))
 	}
 	if refusal := dir.refuseIfGameAuthenticates(spec.GetServer()); refusal != nil {
-		return nil, noMoveResponse(refusal.GetVerdict(), refusal.GetDetail())
+		return nil, noMoveResponse(refusal.GetResult(), refusal.GetDetail())
 	}
 	var moves []*pendingConnect
 	var alreadyThere bool
@@ -92,17 +92,17 @@ func (s *Store) planMoves(request Request) ([]*pendingConnect, *agentv1alpha1.Cl
 	case len(moves) > 0:
 		return moves, nil
 	case tooOld != "":
-		return nil, noMoveResponse(agentv1alpha1.Verdict_VERDICT_REFUSED, tooOld)
+		return nil, noMoveResponse(agentv1alpha1.Result_RESULT_REFUSED, tooOld)
 	case alreadyThere:
-		return nil, noMoveResponse(agentv1alpha1.Verdict_VERDICT_DONE, "the selected players are already on "+spec.GetTo())
+		return nil, noMoveResponse(agentv1alpha1.Result_RESULT_DONE, "the selected players are already on "+spec.GetTo())
 	case spec.GetPlayer() != nil:
-		return nil, noMoveResponse(agentv1alpha1.Verdict_VERDICT_NOT_FOUND, fmt.Sprintf("player %s was not found on any server", describePlayer(spec.GetPlayer())))
+		return nil, noMoveResponse(agentv1alpha1.Result_RESULT_NOT_FOUND, fmt.Sprintf("player %s was not found on any server", describePlayer(spec.GetPlayer())))
 	}
-	return nil, noMoveResponse(agentv1alpha1.Verdict_VERDICT_NOT_FOUND, "there are no players to move")
+	return nil, noMoveResponse(agentv1alpha1.Result_RESULT_NOT_FOUND, "there are no players to move")
 }
 
-func noMoveResponse(verdict agentv1alpha1.Verdict, detail string) *agentv1alpha1.CloudAnswer {
-	return &agentv1alpha1.CloudAnswer{Verdict: verdict, Detail: detail}
+func noMoveResponse(verdict agentv1alpha1.Result, detail string) *agentv1alpha1.CommandResponse {
+	return &agentv1alpha1.CommandResponse{Result: verdict, Detail: detail}
 }
 
 // visiblePlayers returns the selected players, except those that other proxies have on servers outside

@@ -12,7 +12,7 @@ import (
 
 func moveRequest(to string, selector *agentv1alpha1.MovePlayers) Request {
 	selector.To = to
-	return Request{Proxy: proxyPod("p"), Cloud: &agentv1alpha1.CloudAsk{Id: "a", Ask: &agentv1alpha1.CloudAsk_MovePlayers{MovePlayers: selector}}}
+	return Request{Proxy: proxyPod("p"), Cloud: &agentv1alpha1.CommandRequest{Id: "a", Request: &agentv1alpha1.CommandRequest_MovePlayers{MovePlayers: selector}}}
 }
 
 func wholeNetwork() *agentv1alpha1.MovePlayers {
@@ -40,16 +40,16 @@ func (f *fixture) twoProxies(hello *agentv1alpha1.Hello) (*ProxySession, *ProxyS
 }
 
 // respondToConnect makes a proxy respond to its next connect order.
-func (f *fixture) respondToConnect(session *ProxySession, verdict agentv1alpha1.Verdict, detail string) {
+func (f *fixture) respondToConnect(session *ProxySession, verdict agentv1alpha1.Result, detail string) {
 	order := f.connectOrder(session)
-	result := &agentv1alpha1.ConnectResult{Id: order.GetId(), Verdict: verdict, Detail: detail}
+	result := &agentv1alpha1.ConnectResult{Id: order.GetId(), Result: verdict, Detail: detail}
 	if err := session.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_ConnectResult{ConnectResult: result}}); err != nil {
 		f.Error(err)
 	}
 }
 
 func TestMovePlayersUsesEachPlayersProxy(t *testing.T) {
-	const done, refused = agentv1alpha1.Verdict_VERDICT_DONE, agentv1alpha1.Verdict_VERDICT_REFUSED
+	const done, refused = agentv1alpha1.Result_RESULT_DONE, agentv1alpha1.Result_RESULT_REFUSED
 	for name, selector := range map[string]*agentv1alpha1.MovePlayers{"all players": wholeNetwork(), "the players of a server": onServer("lobby-a")} {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(t)
@@ -57,7 +57,7 @@ func TestMovePlayersUsesEachPlayersProxy(t *testing.T) {
 			go f.respondToConnect(first, done, "")
 			go f.respondToConnect(second, refused, "This round is full.")
 			response, moved := f.MovePlayers(t.Context(), moveRequest("duels", selector))
-			if response.GetVerdict() != done || response.GetMoved() != 1 || response.GetStayed() != 1 || response.GetDetail() != "This round is full." {
+			if response.GetResult() != done || response.GetMoved() != 1 || response.GetStayed() != 1 || response.GetDetail() != "This round is full." {
 				t.Errorf("response = %v, want 1 moved and 1 refused", response)
 			}
 			if len(moved) != 1 || moved[0].GetName() != "Ada" {
@@ -73,19 +73,19 @@ func TestMovePlayersUsesEachPlayersProxy(t *testing.T) {
 		_, second := f.twoProxies(supportsConnect)
 		go f.respondToConnect(second, refused, "You may not join duels.")
 		response, moved := f.MovePlayers(t.Context(), moveRequest("duels", onePlayer("cem")))
-		if response.GetVerdict() != refused || response.GetDetail() != "You may not join duels." || moved != nil {
+		if response.GetResult() != refused || response.GetDetail() != "You may not join duels." || moved != nil {
 			t.Errorf("response = %v, moved = %v, want a refusal and no move", response, moved)
 		}
 	})
 }
 
 func TestMovePlayersExplainsWhyNoPlayerMoved(t *testing.T) {
-	const done, refused, missing = agentv1alpha1.Verdict_VERDICT_DONE, agentv1alpha1.Verdict_VERDICT_REFUSED, agentv1alpha1.Verdict_VERDICT_NOT_FOUND
+	const done, refused, missing = agentv1alpha1.Result_RESULT_DONE, agentv1alpha1.Result_RESULT_REFUSED, agentv1alpha1.Result_RESULT_NOT_FOUND
 	old := &agentv1alpha1.Hello{Version: "0.1.0"}
 	for name, tt := range map[string]struct {
 		request    Request
 		hello      *agentv1alpha1.Hello
-		want       agentv1alpha1.Verdict
+		want       agentv1alpha1.Result
 		wantDetail string
 	}{
 		"unknown target":       {moveRequest("nowhere", wholeNetwork()), supportsConnect, missing, `there is no server and no group "nowhere" in this network`},
@@ -100,7 +100,7 @@ func TestMovePlayersExplainsWhyNoPlayerMoved(t *testing.T) {
 			f := newFixture(t)
 			f.twoProxies(tt.hello)
 			response, moved := f.MovePlayers(t.Context(), tt.request)
-			if response.GetVerdict() != tt.want || response.GetDetail() != tt.wantDetail || moved != nil {
+			if response.GetResult() != tt.want || response.GetDetail() != tt.wantDetail || moved != nil {
 				t.Errorf("response = %v, moved = %v, want %v with %q and no move", response, moved, tt.want, tt.wantDetail)
 			}
 		})
@@ -131,7 +131,7 @@ func TestMovePlayersTimesOut(t *testing.T) {
 	}()
 	response, moved := f.MovePlayers(ctx, moveRequest("duels", onePlayer("Cem")))
 	want := "proxy front-proxy-q did not confirm the move in time; the player may still be moved"
-	if response.GetVerdict() != agentv1alpha1.Verdict_VERDICT_FAILED || response.GetDetail() != want || moved != nil {
+	if response.GetResult() != agentv1alpha1.Result_RESULT_FAILED || response.GetDetail() != want || moved != nil {
 		t.Errorf("response = %v, want a failure with %q", response, want)
 	}
 	response, _ = f.MovePlayers(ctx, moveRequest("duels", wholeNetwork()))

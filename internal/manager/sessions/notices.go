@@ -19,12 +19,12 @@ type delivery struct {
 	// players counts the recipients, and names holds those that the requester may see.
 	players int
 	names   []string
-	result  chan *agentv1alpha1.ErrandResult
+	result  chan *agentv1alpha1.RelayResponse
 }
 
 // deliver sends a request to a proxy, for some of its players. The caller holds the lock.
-func (s *Store) deliver(from Request, to *proxy, request *agentv1alpha1.Errand, recipients []*rosterEntry) delivery {
-	d := delivery{proxy: to.pod.Pod.Name, players: len(recipients), result: make(chan *agentv1alpha1.ErrandResult, 1)}
+func (s *Store) deliver(from Request, to *proxy, request *agentv1alpha1.RelayRequest, recipients []*rosterEntry) delivery {
+	d := delivery{proxy: to.pod.Pod.Name, players: len(recipients), result: make(chan *agentv1alpha1.RelayResponse, 1)}
 	allowed := s.scopeOf(from.Proxy)
 	for _, entry := range recipients {
 		if !allowed.hides(entry) {
@@ -33,7 +33,7 @@ func (s *Store) deliver(from Request, to *proxy, request *agentv1alpha1.Errand, 
 	}
 	request.Id = fmt.Sprintf("cloud/%s/%s", from.Proxy.UID, from.Cloud.GetId())
 	if !to.connected() {
-		d.result <- relayFailure(agentv1alpha1.Verdict_VERDICT_FAILED, notices.NotConnected(d.proxy))
+		d.result <- relayFailure(agentv1alpha1.Result_RESULT_FAILED, notices.NotConnected(d.proxy))
 	} else if failure := to.relay.addPending(request, relayOrigin{at: s.clock.Now(), result: d.result}); failure != nil {
 		d.result <- failure
 	}
@@ -41,7 +41,7 @@ func (s *Store) deliver(from Request, to *proxy, request *agentv1alpha1.Errand, 
 }
 
 // await returns the proxy's result. A result that has arrived counts even if ctx has ended.
-func (d delivery) await(ctx context.Context) *agentv1alpha1.ErrandResult {
+func (d delivery) await(ctx context.Context) *agentv1alpha1.RelayResponse {
 	select {
 	case result := <-d.result:
 		return result
@@ -50,16 +50,16 @@ func (d delivery) await(ctx context.Context) *agentv1alpha1.ErrandResult {
 	if len(d.result) > 0 {
 		return <-d.result
 	}
-	return relayFailure(agentv1alpha1.Verdict_VERDICT_FAILED, "proxy "+d.proxy+" did not respond in time, but may still carry out the command")
+	return relayFailure(agentv1alpha1.Result_RESULT_FAILED, "proxy "+d.proxy+" did not respond in time, but may still carry out the command")
 }
 
 // collect waits for the deliveries, and adds their results to the response.
-func collect(ctx context.Context, deliveries []delivery, response *agentv1alpha1.CloudAnswer) {
+func collect(ctx context.Context, deliveries []delivery, response *agentv1alpha1.CommandResponse) {
 	for _, d := range deliveries {
 		switch result := d.await(ctx); {
-		case result.GetVerdict() == agentv1alpha1.Verdict_VERDICT_NOT_FOUND:
+		case result.GetResult() == agentv1alpha1.Result_RESULT_NOT_FOUND:
 			addUnreached(response, d.players, d.names, "the player has just left proxy "+d.proxy)
-		case result.GetVerdict() != agentv1alpha1.Verdict_VERDICT_DONE:
+		case result.GetResult() != agentv1alpha1.Result_RESULT_DONE:
 			addUnreached(response, d.players, d.names, result.GetDetail())
 		case result.Reached == nil:
 			response.Reached += int32(d.players)
@@ -71,7 +71,7 @@ func collect(ctx context.Context, deliveries []delivery, response *agentv1alpha1
 	}
 }
 
-func addUnreached(response *agentv1alpha1.CloudAnswer, players int, names []string, detail string) {
+func addUnreached(response *agentv1alpha1.CommandResponse, players int, names []string, detail string) {
 	if players > 0 {
 		slices.Sort(names)
 		response.Unreached = append(response.Unreached, &agentv1alpha1.UnreachedPlayers{
@@ -82,7 +82,7 @@ func addUnreached(response *agentv1alpha1.CloudAnswer, players int, names []stri
 
 // Notify carries out a kick or an announcement, and waits for the proxies until ctx ends. The verdict is
 // DONE if there was an attempt, even if it has reached no player.
-func (s *Store) Notify(ctx context.Context, request Request) *agentv1alpha1.CloudAnswer {
+func (s *Store) Notify(ctx context.Context, request Request) *agentv1alpha1.CommandResponse {
 	if request.Cloud.GetKickPlayer() == nil {
 		response, deliveries := s.startAnnouncement(request)
 		collect(ctx, deliveries, response)
@@ -97,11 +97,11 @@ func (s *Store) Notify(ctx context.Context, request Request) *agentv1alpha1.Clou
 	return response
 }
 
-func (s *Store) startKick(request Request) (*agentv1alpha1.CloudAnswer, []delivery) {
+func (s *Store) startKick(request Request) (*agentv1alpha1.CommandResponse, []delivery) {
 	kick := request.Cloud.GetKickPlayer()
 	reason, err := notices.Kick(kick.GetReason())
 	if err != nil {
-		return cloudResponse(request.Cloud, agentv1alpha1.Verdict_VERDICT_MALFORMED, err.Error()), nil
+		return cloudResponse(request.Cloud, agentv1alpha1.Result_RESULT_MALFORMED, err.Error()), nil
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -112,27 +112,27 @@ func (s *Store) startKick(request Request) (*agentv1alpha1.CloudAnswer, []delive
 	var deliveries []delivery
 	for _, entry := range entries {
 		disconnect := &agentv1alpha1.DisconnectPlayer{Player: entry.identity(), Reason: reason.JSON(notices.TextProtocol)}
-		errand := &agentv1alpha1.Errand{Errand: &agentv1alpha1.Errand_DisconnectPlayer{DisconnectPlayer: disconnect}}
+		errand := &agentv1alpha1.RelayRequest{Request: &agentv1alpha1.RelayRequest_DisconnectPlayer{DisconnectPlayer: disconnect}}
 		deliveries = append(deliveries, s.deliver(request, entry.proxy, errand, []*rosterEntry{entry}))
 	}
 	return response, deliveries
 }
 
-func (s *Store) startAnnouncement(request Request) (*agentv1alpha1.CloudAnswer, []delivery) {
+func (s *Store) startAnnouncement(request Request) (*agentv1alpha1.CommandResponse, []delivery) {
 	line, err := notices.Announcement(request.Cloud.GetAnnounce().GetText())
 	if err != nil {
-		return cloudResponse(request.Cloud, agentv1alpha1.Verdict_VERDICT_MALFORMED, err.Error()), nil
+		return cloudResponse(request.Cloud, agentv1alpha1.Result_RESULT_MALFORMED, err.Error()), nil
 	}
 	tell := &agentv1alpha1.TellPlayers{Text: line.JSON(notices.TextProtocol), Announcement: true}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	response := &agentv1alpha1.CloudAnswer{Verdict: agentv1alpha1.Verdict_VERDICT_DONE}
+	response := &agentv1alpha1.CommandResponse{Result: agentv1alpha1.Result_RESULT_DONE}
 	for _, world := range s.gameWorlds(request.Proxy) {
 		addUnreached(response, world.players, world.names(), notices.GameAuthenticates(world.server.GetName()))
 	}
 	var deliveries []delivery
 	for _, p := range s.proxiesOf(request.Proxy) {
-		errand := &agentv1alpha1.Errand{Errand: &agentv1alpha1.Errand_TellPlayers{TellPlayers: tell}}
+		errand := &agentv1alpha1.RelayRequest{Request: &agentv1alpha1.RelayRequest_TellPlayers{TellPlayers: tell}}
 		deliveries = append(deliveries, s.deliver(request, p, errand, slices.Collect(maps.Values(p.roster.byKey))))
 	}
 	return response, deliveries

@@ -18,41 +18,41 @@ import (
 
 func kickRequest(name string) Request {
 	kick := &agentv1alpha1.KickPlayer{Player: &agentv1alpha1.Player{Name: name}}
-	return Request{Proxy: proxyPod("q"), Cloud: &agentv1alpha1.CloudAsk{Id: "a", Ask: &agentv1alpha1.CloudAsk_KickPlayer{KickPlayer: kick}}}
+	return Request{Proxy: proxyPod("q"), Cloud: &agentv1alpha1.CommandRequest{Id: "a", Request: &agentv1alpha1.CommandRequest_KickPlayer{KickPlayer: kick}}}
 }
 
 func announceRequest(text string) Request {
-	return Request{Proxy: proxyPod("q"), Cloud: &agentv1alpha1.CloudAsk{Id: "a", Ask: &agentv1alpha1.CloudAsk_Announce{Announce: &agentv1alpha1.Announce{Text: text}}}}
+	return Request{Proxy: proxyPod("q"), Cloud: &agentv1alpha1.CommandRequest{Id: "a", Request: &agentv1alpha1.CommandRequest_Announce{Announce: &agentv1alpha1.Announce{Text: text}}}}
 }
 
 func findRequest(name string) Request {
 	find := &agentv1alpha1.FindPlayer{Player: &agentv1alpha1.Player{Name: name}}
-	return Request{Proxy: proxyPod("q"), Cloud: &agentv1alpha1.CloudAsk{Id: "a", Ask: &agentv1alpha1.CloudAsk_FindPlayer{FindPlayer: find}}}
+	return Request{Proxy: proxyPod("q"), Cloud: &agentv1alpha1.CommandRequest{Id: "a", Request: &agentv1alpha1.CommandRequest_FindPlayer{FindPlayer: find}}}
 }
 
 // replies holds what each proxy responds. The other proxies are silent.
-type replies map[*ProxySession]*agentv1alpha1.ErrandResult
+type replies map[*ProxySession]*agentv1alpha1.RelayResponse
 
 // carriedOut is the reply of a proxy that does not count its players.
-var carriedOut = &agentv1alpha1.ErrandResult{Verdict: agentv1alpha1.Verdict_VERDICT_DONE}
+var carriedOut = &agentv1alpha1.RelayResponse{Result: agentv1alpha1.Result_RESULT_DONE}
 
 // wantNotified runs a request, lets it time out after the replies, and checks the lines of its result.
 func (f *fixture) wantNotified(request Request, from replies, want ...string) {
 	f.Helper()
 	ctx, timeOut := context.WithCancel(f.Context())
-	responses := make(chan *agentv1alpha1.CloudAnswer)
+	responses := make(chan *agentv1alpha1.CommandResponse)
 	go func() { responses <- f.Notify(ctx, request) }()
 	for session, reply := range from {
 		result := proto.CloneOf(reply)
 		result.Id = f.relayedRequest(session).GetId()
-		if err := session.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_ErrandResult{ErrandResult: result}}); err != nil {
+		if err := session.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_RelayResponse{RelayResponse: result}}); err != nil {
 			f.Fatal(err)
 		}
 	}
 	timeOut()
 	response := <-responses
 	got := []string{fmt.Sprint("reached ", response.GetReached())}
-	if response.GetVerdict() != agentv1alpha1.Verdict_VERDICT_DONE {
+	if response.GetResult() != agentv1alpha1.Result_RESULT_DONE {
 		got[0] = response.GetDetail()
 	}
 	for _, missed := range response.GetUnreached() {
@@ -66,13 +66,13 @@ func (f *fixture) wantNotified(request Request, from replies, want ...string) {
 func TestAnnouncementCountsAndNamesPlayers(t *testing.T) {
 	for name, tt := range map[string]struct {
 		hello        *agentv1alpha1.Hello
-		reply        *agentv1alpha1.ErrandResult
+		reply        *agentv1alpha1.RelayResponse
 		disconnected bool
 		want         []string
 	}{
 		"an older proxy does not count": {hello: supportsRelay, reply: carriedOut, want: []string{"reached 3"}},
 		"a proxy has more players than its last report": {
-			hello: supportsRelay, reply: &agentv1alpha1.ErrandResult{Verdict: agentv1alpha1.Verdict_VERDICT_DONE, Reached: new(int32(5)), Missed: []string{"Ben"}},
+			hello: supportsRelay, reply: &agentv1alpha1.RelayResponse{Result: agentv1alpha1.Result_RESULT_DONE, Reached: new(int32(5)), Missed: []string{"Ben"}},
 			want: []string{"reached 6", "Ben: " + notices.NotReading},
 		},
 		"a proxy is too old": {
@@ -113,7 +113,7 @@ func TestInvalidAnnouncementIsNotSent(t *testing.T) {
 func TestKickEndsBothSessionsOfATransfer(t *testing.T) {
 	f := newFixture(t)
 	holder, requester := f.relayProxies(supportsRelay)
-	gone := &agentv1alpha1.ErrandResult{Verdict: agentv1alpha1.Verdict_VERDICT_NOT_FOUND}
+	gone := &agentv1alpha1.RelayResponse{Result: agentv1alpha1.Result_RESULT_NOT_FOUND}
 	f.wantNotified(kickRequest("Eve"), nil, `player "Eve" was not found on any proxy`)
 	f.wantNotified(kickRequest("ben"), replies{holder: gone}, "reached 0", "Ben: the player has just left proxy front-proxy-p")
 	f.proxyReport(requester, &agentv1alpha1.ProxyReport{Roster: []*agentv1alpha1.RosterEntry{{Player: &agentv1alpha1.Player{Name: "Ben"}}}})
@@ -144,11 +144,11 @@ func TestLimitedProxyLearnsNoNamesFromNotices(t *testing.T) {
 		request.Proxy = requester.proxy.pod
 		return request
 	}
-	if got := f.FindPlayer(limited(findRequest("Ben"))); got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_NOT_FOUND {
+	if got := f.FindPlayer(limited(findRequest("Ben"))); got.GetResult() != agentv1alpha1.Result_RESULT_NOT_FOUND {
 		t.Errorf("response to finding Ben = %v, want NOT_FOUND", got)
 	}
 	f.wantNotified(limited(kickRequest("Ben")), nil, `player "Ben" was not found on any proxy`)
-	missedBoth := &agentv1alpha1.ErrandResult{Verdict: agentv1alpha1.Verdict_VERDICT_DONE, Reached: new(int32(0)), Missed: []string{"Ben", "Ada"}}
+	missedBoth := &agentv1alpha1.RelayResponse{Result: agentv1alpha1.Result_RESULT_DONE, Reached: new(int32(0)), Missed: []string{"Ben", "Ada"}}
 	f.wantNotified(limited(announceRequest("hello")), replies{holder: missedBoth, requester: carriedOut}, "reached 1", "Ada and 1 more: "+notices.NotReading)
 }
 

@@ -40,8 +40,8 @@ func hideGroups(order *agentv1alpha1.Directory, noPrivate, noPassing bool) {
 func withoutWayIn(server *agentv1alpha1.DirectoryServer) *agentv1alpha1.DirectoryServer {
 	closed := proto.CloneOf(server)
 	closed.Address, closed.SeatAddress, closed.Phase = "", "", ""
-	if closed.GetDoor() != agentv1alpha1.DoorState_DOOR_STATE_MOVING {
-		closed.Door = agentv1alpha1.DoorState_DOOR_STATE_CLOSED
+	if closed.GetDoor() != agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING {
+		closed.Door = agentv1alpha1.AdmissionState_ADMISSION_STATE_CLOSED
 	}
 	return closed
 }

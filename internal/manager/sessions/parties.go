@@ -58,16 +58,16 @@ func (r Request) network() types.NamespacedName {
 
 // beginParty registers the party of a request. If no move is needed or possible, it returns the
 // response instead.
-func (s *Store) beginParty(request Request) (*party, *agentv1alpha1.Answer) {
+func (s *Store) beginParty(request Request) (*party, *agentv1alpha1.PluginResponse) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	wanted, to := request.Party()
 	if denial := requestrules.CheckPartySize(len(wanted.GetPlayers())); denial != nil {
-		return nil, newAnswer(agentv1alpha1.Verdict_VERDICT_MALFORMED, denial.Message)
+		return nil, newAnswer(agentv1alpha1.Result_RESULT_MALFORMED, denial.Message)
 	}
 	dir := s.networks[request.network()].directory
 	if !dir.hasTarget(to) {
-		return nil, newAnswer(agentv1alpha1.Verdict_VERDICT_NOT_FOUND, unknownTarget(to))
+		return nil, newAnswer(agentv1alpha1.Result_RESULT_NOT_FOUND, unknownTarget(to))
 	}
 	if refusal := dir.refuseIfGameAuthenticates(request.Pod.Server.Name); refusal != nil {
 		return nil, refusal
@@ -86,9 +86,9 @@ func (s *Store) beginParty(request Request) (*party, *agentv1alpha1.Answer) {
 	switch from := p.from(); {
 	case request.Cloud != nil && dir.matchesTarget(from, to):
 		return nil, p.answer(&agentv1alpha1.PartyResult{Server: from}, slices.Repeat(
-			[]*agentv1alpha1.ConnectResult{{Verdict: agentv1alpha1.Verdict_VERDICT_DONE}}, len(p.members)))
+			[]*agentv1alpha1.ConnectResult{{Result: agentv1alpha1.Result_RESULT_DONE}}, len(p.members)))
 	case from == to:
-		return nil, newAnswer(agentv1alpha1.Verdict_VERDICT_REFUSED, "the party is already on "+from)
+		return nil, newAnswer(agentv1alpha1.Result_RESULT_REFUSED, "the party is already on "+from)
 	}
 	for _, member := range p.members {
 		s.parties.byMember[p.keyOf(member.player.GetName())] = p
@@ -98,7 +98,7 @@ func (s *Store) beginParty(request Request) (*party, *agentv1alpha1.Answer) {
 
 // findMember finds a player for a request. A plugin finds only the players of its own server, and staff
 // only those whom their proxy may see.
-func (s *Store) findMember(request Request, player *agentv1alpha1.Player) (*rosterEntry, *agentv1alpha1.Answer) {
+func (s *Store) findMember(request Request, player *agentv1alpha1.Player) (*rosterEntry, *agentv1alpha1.PluginResponse) {
 	entry, where := s.index.findPlayer(request.network(), player), request.Pod.Server.Name
 	found := entry.serverName() == where
 	if request.Cloud != nil {
@@ -111,15 +111,15 @@ func (s *Store) findMember(request Request, player *agentv1alpha1.Player) (*rost
 	if id, err := uuid.FromBytes(player.GetUuid()); err == nil {
 		name = id.String()
 	}
-	return nil, newAnswer(agentv1alpha1.Verdict_VERDICT_NOT_FOUND, fmt.Sprintf("player %s was not found on %s", name, where))
+	return nil, newAnswer(agentv1alpha1.Result_RESULT_NOT_FOUND, fmt.Sprintf("player %s was not found on %s", name, where))
 }
 
 // admit returns the reason why a player cannot be added to a party, or nil.
-func (all *parties) admit(p *party, entry *rosterEntry) *agentv1alpha1.Answer {
+func (all *parties) admit(p *party, entry *rosterEntry) *agentv1alpha1.PluginResponse {
 	var refusal string
 	switch other := all.byMember[p.keyOf(entry.name)]; {
 	case slices.ContainsFunc(p.members, func(member partyMember) bool { return member.player.GetName() == entry.name }):
-		return newAnswer(agentv1alpha1.Verdict_VERDICT_MALFORMED, entry.name+" is listed twice")
+		return newAnswer(agentv1alpha1.Result_RESULT_MALFORMED, entry.name+" is listed twice")
 	case other != nil:
 		refusal = "the player is in a party that is already on its way to " + other.to
 	case !entry.proxy.supports(agentv1alpha1.CapabilityParties):
@@ -130,7 +130,7 @@ func (all *parties) admit(p *party, entry *rosterEntry) *agentv1alpha1.Answer {
 	if refusal == "" {
 		return nil
 	}
-	return newAnswer(agentv1alpha1.Verdict_VERDICT_REFUSED, entry.name+": "+refusal)
+	return newAnswer(agentv1alpha1.Result_RESULT_REFUSED, entry.name+": "+refusal)
 }
 
 func (s *Store) endParty(p *party) {
@@ -202,15 +202,15 @@ func (p *party) from() string {
 }
 
 // answer completes a result with the members. moves is nil while the party waits.
-func (p *party) answer(result *agentv1alpha1.PartyResult, moves []*agentv1alpha1.ConnectResult) *agentv1alpha1.Answer {
+func (p *party) answer(result *agentv1alpha1.PartyResult, moves []*agentv1alpha1.ConnectResult) *agentv1alpha1.PluginResponse {
 	for i, member := range p.members {
 		entry := &agentv1alpha1.PartyMember{Player: member.player}
 		if moves != nil {
-			entry.Verdict, entry.Detail = moves[i].GetVerdict(), moves[i].GetDetail()
+			entry.Result, entry.Detail = moves[i].GetResult(), moves[i].GetDetail()
 		}
 		result.Members = append(result.Members, entry)
 	}
-	return &agentv1alpha1.Answer{Verdict: agentv1alpha1.Verdict_VERDICT_DONE, Party: result}
+	return &agentv1alpha1.PluginResponse{Result: agentv1alpha1.Result_RESULT_DONE, Party: result}
 }
 
 func (d *directory) isEphemeral(name string) bool {

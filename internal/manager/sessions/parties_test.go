@@ -27,16 +27,16 @@ func partyRequest(to string, names ...string) Request {
 func TestPartyIsRefusedBeforeAnyOrder(t *testing.T) {
 	for name, test := range map[string]struct {
 		request Request
-		verdict agentv1alpha1.Verdict
+		verdict agentv1alpha1.Result
 		text    string
 	}{
-		"a member is on another server": {partyRequest("duels", "Ada", "Ben"), agentv1alpha1.Verdict_VERDICT_NOT_FOUND, `player "Ben" was not found on lobby-a`},
-		"a member is offline":           {partyRequest("duels", "Ada", "Dee"), agentv1alpha1.Verdict_VERDICT_NOT_FOUND, `player "Dee" was not found on lobby-a`},
-		"a member's proxy is old":       {partyRequest("duels", "Ada", "Cy"), agentv1alpha1.Verdict_VERDICT_REFUSED, "(version 2) is too old for parties"},
-		"a member is repeated":          {partyRequest("duels", "Ada", "ada"), agentv1alpha1.Verdict_VERDICT_MALFORMED, "Ada is listed twice"},
-		"too many members":              {partyRequest("duels", make([]string, 33)...), agentv1alpha1.Verdict_VERDICT_MALFORMED, "1 to 32"},
-		"the party is there":            {partyRequest("lobby-a", "Ada"), agentv1alpha1.Verdict_VERDICT_REFUSED, "already on lobby-a"},
-		"unknown target":                {partyRequest("skywars", "Ada"), agentv1alpha1.Verdict_VERDICT_NOT_FOUND, `no group "skywars"`},
+		"a member is on another server": {partyRequest("duels", "Ada", "Ben"), agentv1alpha1.Result_RESULT_NOT_FOUND, `player "Ben" was not found on lobby-a`},
+		"a member is offline":           {partyRequest("duels", "Ada", "Dee"), agentv1alpha1.Result_RESULT_NOT_FOUND, `player "Dee" was not found on lobby-a`},
+		"a member's proxy is old":       {partyRequest("duels", "Ada", "Cy"), agentv1alpha1.Result_RESULT_REFUSED, "(version 2) is too old for parties"},
+		"a member is repeated":          {partyRequest("duels", "Ada", "ada"), agentv1alpha1.Result_RESULT_MALFORMED, "Ada is listed twice"},
+		"too many members":              {partyRequest("duels", make([]string, 33)...), agentv1alpha1.Result_RESULT_MALFORMED, "1 to 32"},
+		"the party is there":            {partyRequest("lobby-a", "Ada"), agentv1alpha1.Result_RESULT_REFUSED, "already on lobby-a"},
+		"unknown target":                {partyRequest("skywars", "Ada"), agentv1alpha1.Result_RESULT_NOT_FOUND, `no group "skywars"`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(t)
@@ -45,7 +45,7 @@ func TestPartyIsRefusedBeforeAnyOrder(t *testing.T) {
 				{Player: &agentv1alpha1.Player{Name: "Cy"}, Server: "lobby-a"},
 			}})
 			_, got := f.beginParty(test.request)
-			if got.GetVerdict() != test.verdict || !strings.Contains(got.GetDetail(), test.text) || len(f.parties.byMember) > 0 {
+			if got.GetResult() != test.verdict || !strings.Contains(got.GetDetail(), test.text) || len(f.parties.byMember) > 0 {
 				t.Errorf("response = %v with %d registered players, want %s with %q and none", got, len(f.parties.byMember), test.verdict, test.text)
 			}
 		})

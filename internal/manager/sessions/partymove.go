@@ -27,7 +27,7 @@ const (
 //	                                        └─ time is up, or a member has left ──► CANCEL
 //
 // Each step is a ConnectOrder for each member, but only one member's proxy reserves the seats.
-func (s *Store) MoveParty(ctx context.Context, request Request, onWait func(*agentv1alpha1.Answer)) *agentv1alpha1.Answer {
+func (s *Store) MoveParty(ctx context.Context, request Request, onWait func(*agentv1alpha1.PluginResponse)) *agentv1alpha1.PluginResponse {
 	s.resolveDestination(ctx, request)
 	p, response := s.beginParty(request)
 	if response != nil {
@@ -43,7 +43,7 @@ func (s *Store) MoveParty(ctx context.Context, request Request, onWait func(*age
 		found = m.wait(ctx, seconds, onWait)
 	}
 	if !isDone(found) {
-		return newAnswer(found.GetVerdict(), found.GetDetail())
+		return newAnswer(found.GetResult(), found.GetDetail())
 	}
 	return p.answer(&agentv1alpha1.PartyResult{Server: m.seats.GetServer()}, m.sendToAll(ctx, agentv1alpha1.PartyStep_PARTY_STEP_MOVE))
 }
@@ -61,7 +61,7 @@ type partyMove struct {
 }
 
 func isDone(result *agentv1alpha1.ConnectResult) bool {
-	return result.GetVerdict() == agentv1alpha1.Verdict_VERDICT_DONE
+	return result.GetResult() == agentv1alpha1.Result_RESULT_DONE
 }
 
 // check returns the refusal of the first member who may not go, or nil.
@@ -77,10 +77,10 @@ func (m *partyMove) check(ctx context.Context) *agentv1alpha1.ConnectResult {
 // blame explains that a member keeps the party from moving.
 func (m *partyMove) blame(i int, result *agentv1alpha1.ConnectResult) *agentv1alpha1.ConnectResult {
 	detail := m.members[i].player.GetName() + ": " + result.GetDetail()
-	if result.GetVerdict() == agentv1alpha1.Verdict_VERDICT_FAILED {
+	if result.GetResult() == agentv1alpha1.Result_RESULT_FAILED {
 		detail = fmt.Sprintf("the proxy of %s did not respond in time, and nobody was moved", m.members[i].player.GetName())
 	}
-	return &agentv1alpha1.ConnectResult{Verdict: result.GetVerdict(), Detail: detail}
+	return &agentv1alpha1.ConnectResult{Result: result.GetResult(), Detail: detail}
 }
 
 func (m *partyMove) reserve(ctx context.Context) *agentv1alpha1.ConnectResult {
@@ -93,17 +93,17 @@ func (m *partyMove) reserve(ctx context.Context) *agentv1alpha1.ConnectResult {
 // recordSearch keeps the seats in the leader's result.
 func (m *partyMove) recordSearch(result *agentv1alpha1.ConnectResult) *agentv1alpha1.ConnectResult {
 	switch {
-	case result.GetVerdict() == agentv1alpha1.Verdict_VERDICT_FAILED:
+	case result.GetResult() == agentv1alpha1.Result_RESULT_FAILED:
 		return m.blame(m.leader, result)
 	case isDone(result) && len(result.GetParty().GetSeats()) != len(m.members):
-		return &agentv1alpha1.ConnectResult{Verdict: agentv1alpha1.Verdict_VERDICT_FAILED, Detail: "the proxy reserved the wrong number of seats"}
+		return &agentv1alpha1.ConnectResult{Result: agentv1alpha1.Result_RESULT_FAILED, Detail: "the proxy reserved the wrong number of seats"}
 	}
 	m.seats = result.GetParty()
 	return result
 }
 
 // wait lets the party wait for its seats. It cancels the members' waits unless they can all be moved.
-func (m *partyMove) wait(ctx context.Context, seconds int32, onWait func(*agentv1alpha1.Answer)) *agentv1alpha1.ConnectResult {
+func (m *partyMove) wait(ctx context.Context, seconds int32, onWait func(*agentv1alpha1.PluginResponse)) *agentv1alpha1.ConnectResult {
 	endDemand := m.store.countAsDemand(m.party)
 	onWait(m.answer(&agentv1alpha1.PartyResult{WaitSeconds: seconds}, nil))
 	found := m.awaitSeats(ctx, seconds)
@@ -143,7 +143,7 @@ func (m *partyMove) awaitSeats(ctx context.Context, seconds int32) *agentv1alpha
 		return m.recordSearch(result)
 	}
 	if isDone(result) {
-		result.Verdict = agentv1alpha1.Verdict_VERDICT_REFUSED // Only the leader can have seats.
+		result.Result = agentv1alpha1.Result_RESULT_REFUSED // Only the leader can have seats.
 	}
 	return m.blame(first, result)
 }

@@ -66,13 +66,13 @@ func (d *directory) isPrivate(name string) bool {
 
 // refusePrivate returns the response to a request whose destination is private and does not suit it, or
 // nil. The name of a group leads each player to their own world, which would split a party.
-func (d *directory) refusePrivate(request Request) *agentv1alpha1.Answer {
+func (d *directory) refusePrivate(request Request) *agentv1alpha1.PluginResponse {
 	switch party, to := request.Party(); {
 	case !d.isPrivate(to):
 	case len(request.Ask.GetConnect().GetLabels()) > 0:
-		return newAnswer(agentv1alpha1.Verdict_VERDICT_MALFORMED, "labels cannot be used to select a private world; specify the world as GROUP/TITLE, and omit the labels")
+		return newAnswer(agentv1alpha1.Result_RESULT_MALFORMED, "labels cannot be used to select a private world; specify the world as GROUP/TITLE, and omit the labels")
 	case party != nil && slices.ContainsFunc(d.groups, func(group *agentv1alpha1.DirectoryGroup) bool { return group.GetName() == to }):
-		return newAnswer(agentv1alpha1.Verdict_VERDICT_MALFORMED, fmt.Sprintf("the worlds of %s are private; name the party's world as %[1]s/TITLE", to))
+		return newAnswer(agentv1alpha1.Result_RESULT_MALFORMED, fmt.Sprintf("the worlds of %s are private; name the party's world as %[1]s/TITLE", to))
 	}
 	return nil
 }

@@ -14,7 +14,7 @@ func (f *fixture) setIslands(group *agentv1alpha1.DirectoryGroup, worlds ...*age
 	f.SetDirectory(objectKey("production"), Directory{
 		Groups: []*agentv1alpha1.DirectoryGroup{group, {Name: "lobby"}},
 		Servers: []*agentv1alpha1.DirectoryServer{
-			{Name: "islands-0", Group: "islands", Address: "10.0.0.1:25565", SeatAddress: "10.0.0.1:9357", Door: agentv1alpha1.DoorState_DOOR_STATE_OPEN},
+			{Name: "islands-0", Group: "islands", Address: "10.0.0.1:25565", SeatAddress: "10.0.0.1:9357", Door: agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN},
 			{Name: "lobby-a", Group: "lobby", Address: "10.0.0.2:25565"},
 		},
 		Rules: &agentv1alpha1.JoinRules{PrivateWorlds: worlds},
@@ -45,7 +45,7 @@ func TestOldProxyCannotReachPrivateWorlds(t *testing.T) {
 		t.Fatalf("directory = %v, want a closed group and all servers", got)
 	}
 	island, lobby := got.GetServers()[0], got.GetServers()[1]
-	if island.GetAddress()+island.GetSeatAddress() != "" || island.GetDoor() != agentv1alpha1.DoorState_DOOR_STATE_CLOSED || lobby.GetAddress() == "" {
+	if island.GetAddress()+island.GetSeatAddress() != "" || island.GetDoor() != agentv1alpha1.AdmissionState_ADMISSION_STATE_CLOSED || lobby.GetAddress() == "" {
 		t.Errorf("servers = %v, want only the island closed and without addresses", got.GetServers())
 	}
 	response, _ := f.Connect(f.Context(), connectRequest(&agentv1alpha1.Player{Name: "Ada"}, "islands/ada"))
@@ -92,13 +92,13 @@ func TestRequestThatDoesNotSuitAPrivateWorldIsRefused(t *testing.T) {
 			f := newFixture(t)
 			f.populate(test.hello)
 			f.setIslands(privateIslands, adasIsland)
-			var got *agentv1alpha1.Answer
+			var got *agentv1alpha1.PluginResponse
 			if party, _ := test.request.Party(); party != nil {
 				got = f.MoveParty(f.Context(), test.request, nil)
 			} else {
 				got, _ = f.Connect(f.Context(), test.request)
 			}
-			if got.GetVerdict() == agentv1alpha1.Verdict_VERDICT_DONE || !strings.Contains(got.GetDetail(), test.want) {
+			if got.GetResult() == agentv1alpha1.Result_RESULT_DONE || !strings.Contains(got.GetDetail(), test.want) {
 				t.Errorf("response = %v, want a refusal with %q", got, test.want)
 			}
 		})
@@ -113,7 +113,7 @@ func TestLimitedProxyReachesOnlyThePrivateWorldsOfItsGroups(t *testing.T) {
 		t.Errorf("orders = %s, want nothing about islands", orders)
 	}
 	send := moveRequest("islands/ada", onePlayer("Cleo")).Cloud
-	if got := session.proxy.scope().refuseCloud(send); got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_NOT_FOUND {
+	if got := session.proxy.scope().refuseCloud(send); got.GetResult() != agentv1alpha1.Result_RESULT_NOT_FOUND {
 		t.Errorf("response to staff = %v, want NOT_FOUND", got)
 	}
 	if got, _ := f.Connect(f.Context(), connectRequest(&agentv1alpha1.Player{Name: "Cleo"}, "islands/ada")); !strings.Contains(got.GetDetail(), "allowedGroups") {

@@ -177,7 +177,7 @@ func (s *ProxySession) Close() {
 // again within sendTimeout.
 func (s *ProxySession) Next(ctx context.Context) (*agentv1alpha1.ProxyOrder, error) {
 	order, err := nextOrder(ctx, s.connection, s.pick)
-	if result := order.GetErrandResult(); result != nil {
+	if result := order.GetRelayResponse(); result != nil {
 		// A list of all players is long, so it is built without the store's lock.
 		for _, roster := range s.toList {
 			result.Roster = append(result.Roster, s.listScope.filterPlayers(roster.list(math.MaxInt))...)
@@ -243,7 +243,7 @@ func (s *ProxySession) pickPlayerOrder(now time.Time) *agentv1alpha1.ProxyOrder 
 		return order
 	}
 	if response := s.proxy.cloud.log.nextResponse(); response != nil {
-		return &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_CloudAnswer{CloudAnswer: response}}
+		return &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_CommandResponse{CommandResponse: response}}
 	}
 	return nil
 }
@@ -288,17 +288,17 @@ func (s *ProxySession) Receive(message *agentv1alpha1.ProxyMessage) error {
 		return errors.New("received a second hello in the same session")
 	case *agentv1alpha1.ProxyMessage_ConnectResult:
 		s.proxy.connects.handleResult(body.ConnectResult)
-	case *agentv1alpha1.ProxyMessage_Newcomer:
-		return s.proxy.claims.handle(body.Newcomer, now)
-	case *agentv1alpha1.ProxyMessage_MakeWayResult:
-		s.proxy.claims.handleEvictionResult(body.MakeWayResult, s.store.proxies, now)
-	case *agentv1alpha1.ProxyMessage_Errand:
-		return s.proxy.relay.handle(body.Errand, &s.store.index, now)
-	case *agentv1alpha1.ProxyMessage_ErrandResult:
-		s.proxy.relay.handleResult(body.ErrandResult)
-	case *agentv1alpha1.ProxyMessage_CloudAsk:
+	case *agentv1alpha1.ProxyMessage_LoginClaim:
+		return s.proxy.claims.handle(body.LoginClaim, now)
+	case *agentv1alpha1.ProxyMessage_EvictSessionResponse:
+		s.proxy.claims.handleEvictionResult(body.EvictSessionResponse, s.store.proxies, now)
+	case *agentv1alpha1.ProxyMessage_RelayRequest:
+		return s.proxy.relay.handle(body.RelayRequest, &s.store.index, now)
+	case *agentv1alpha1.ProxyMessage_RelayResponse:
+		s.proxy.relay.handleResult(body.RelayResponse)
+	case *agentv1alpha1.ProxyMessage_CommandRequest:
 		defer s.proxy.notify()
-		return s.proxy.cloud.handle(Request{Proxy: s.proxy.pod, Cloud: body.CloudAsk}, &s.store.requests, &s.store.index, now)
+		return s.proxy.cloud.handle(Request{Proxy: s.proxy.pod, Cloud: body.CommandRequest}, &s.store.requests, &s.store.index, now)
 	default:
 		order, err := s.respondToTickets(message, now)
 		if order != nil {

@@ -153,7 +153,7 @@ func (all playerQueues) serve(group string, ns *namespace, dir *directory, now t
 // are counted too, because the directory would offer that seat again for a moment.
 func (all playerQueues) freeSeats(ns *namespace, server *agentv1alpha1.DirectoryServer) int {
 	_, transferring := all.transfers[types.NamespacedName{Namespace: ns.name, Name: server.GetName()}]
-	if transferring || server.GetDoor() != agentv1alpha1.DoorState_DOOR_STATE_OPEN || server.Players == nil {
+	if transferring || server.GetDoor() != agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN || server.Players == nil {
 		return 0
 	}
 	presence := ns.places[server.GetName()].presence()

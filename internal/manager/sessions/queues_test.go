@@ -41,9 +41,9 @@ func (f queueFixture) setPlayers(players int32) {
 	f.SetDirectory(objectKey("production"), Directory{
 		Groups: []*agentv1alpha1.DirectoryGroup{{Name: "survival", MaxQueueLength: 10000}},
 		Servers: []*agentv1alpha1.DirectoryServer{
-			{Name: "world", Group: "survival", Door: agentv1alpha1.DoorState_DOOR_STATE_OPEN, PlayableSlots: 10, Players: &players},
-			{Name: "closed", Group: "survival", Door: agentv1alpha1.DoorState_DOOR_STATE_BY_NAME, PlayableSlots: 10, Players: new(int32(0))},
-			{Name: "unknown", Group: "survival", Door: agentv1alpha1.DoorState_DOOR_STATE_OPEN, PlayableSlots: 10},
+			{Name: "world", Group: "survival", Door: agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN, PlayableSlots: 10, Players: &players},
+			{Name: "closed", Group: "survival", Door: agentv1alpha1.AdmissionState_ADMISSION_STATE_BY_NAME, PlayableSlots: 10, Players: new(int32(0))},
+			{Name: "unknown", Group: "survival", Door: agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN, PlayableSlots: 10},
 		},
 	})
 }

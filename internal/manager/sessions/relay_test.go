@@ -27,43 +27,43 @@ func (f *fixture) relayProxies(hello *agentv1alpha1.Hello) (*ProxySession, *Prox
 	return holder, requester
 }
 
-func (f *fixture) relay(by *ProxySession, request *agentv1alpha1.Errand) {
+func (f *fixture) relay(by *ProxySession, request *agentv1alpha1.RelayRequest) {
 	f.Helper()
-	if err := by.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_Errand{Errand: request}}); err != nil {
+	if err := by.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_RelayRequest{RelayRequest: request}}); err != nil {
 		f.Fatal(err)
 	}
 }
 
-func (f *fixture) relayedRequest(session *ProxySession) *agentv1alpha1.Errand {
+func (f *fixture) relayedRequest(session *ProxySession) *agentv1alpha1.RelayRequest {
 	f.Helper()
 	for {
-		if request := f.proxyOrder(session).GetErrand(); request != nil {
+		if request := f.proxyOrder(session).GetRelayRequest(); request != nil {
 			return request
 		}
 	}
 }
 
-func (f *fixture) relayResult(session *ProxySession) *agentv1alpha1.ErrandResult {
+func (f *fixture) relayResult(session *ProxySession) *agentv1alpha1.RelayResponse {
 	f.Helper()
 	for {
-		if result := f.proxyOrder(session).GetErrandResult(); result != nil {
+		if result := f.proxyOrder(session).GetRelayResponse(); result != nil {
 			return result
 		}
 	}
 }
 
-func find(id, name string) *agentv1alpha1.Errand {
-	return &agentv1alpha1.Errand{Id: id, Errand: &agentv1alpha1.Errand_FindPlayer{
+func find(id, name string) *agentv1alpha1.RelayRequest {
+	return &agentv1alpha1.RelayRequest{Id: id, Request: &agentv1alpha1.RelayRequest_FindPlayer{
 		FindPlayer: &agentv1alpha1.FindPlayer{Player: &agentv1alpha1.Player{Name: name}},
 	}}
 }
 
-func broadcast(id string) *agentv1alpha1.Errand {
-	return &agentv1alpha1.Errand{Id: id, Errand: &agentv1alpha1.Errand_TellPlayers{TellPlayers: &agentv1alpha1.TellPlayers{Text: `"hello"`}}}
+func broadcast(id string) *agentv1alpha1.RelayRequest {
+	return &agentv1alpha1.RelayRequest{Id: id, Request: &agentv1alpha1.RelayRequest_TellPlayers{TellPlayers: &agentv1alpha1.TellPlayers{Text: `"hello"`}}}
 }
 
-func payloadFor(servers ...string) *agentv1alpha1.Errand {
-	return &agentv1alpha1.Errand{Id: "1", Errand: &agentv1alpha1.Errand_PluginPayload{
+func payloadFor(servers ...string) *agentv1alpha1.RelayRequest {
+	return &agentv1alpha1.RelayRequest{Id: "1", Request: &agentv1alpha1.RelayRequest_PluginPayload{
 		PluginPayload: &agentv1alpha1.PluginPayload{Servers: servers, Payload: []byte("x")},
 	}}
 }
@@ -77,12 +77,12 @@ func TestRelayReachesPlayersProxyAndReturnsResult(t *testing.T) {
 		t.Errorf("relayed request = %v, want a search for ADA with an ID that ends in /7", relayed)
 	}
 	for _, id := range []string{"7", "p/7", relayed.GetId(), relayed.GetId()} {
-		result := &agentv1alpha1.ErrandResult{Id: id, Verdict: agentv1alpha1.Verdict_VERDICT_DONE, Address: "203.0.113.7:1"}
-		if err := holder.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_ErrandResult{ErrandResult: result}}); err != nil {
+		result := &agentv1alpha1.RelayResponse{Id: id, Result: agentv1alpha1.Result_RESULT_DONE, Address: "203.0.113.7:1"}
+		if err := holder.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_RelayResponse{RelayResponse: result}}); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if got := f.relayResult(requester); got.GetId() != "7" || got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_DONE || got.GetAddress() != "203.0.113.7:1" {
+	if got := f.relayResult(requester); got.GetId() != "7" || got.GetResult() != agentv1alpha1.Result_RESULT_DONE || got.GetAddress() != "203.0.113.7:1" {
 		t.Errorf("result = %v, want ID 7, DONE and the player's address", got)
 	}
 	f.mu.Lock()
@@ -93,11 +93,11 @@ func TestRelayReachesPlayersProxyAndReturnsResult(t *testing.T) {
 }
 
 func TestRelayRouting(t *testing.T) {
-	const done, missing, refused = agentv1alpha1.Verdict_VERDICT_DONE, agentv1alpha1.Verdict_VERDICT_NOT_FOUND, agentv1alpha1.Verdict_VERDICT_REFUSED
+	const done, missing, refused = agentv1alpha1.Result_RESULT_DONE, agentv1alpha1.Result_RESULT_NOT_FOUND, agentv1alpha1.Result_RESULT_REFUSED
 	for name, tt := range map[string]struct {
-		request    *agentv1alpha1.Errand
+		request    *agentv1alpha1.RelayRequest
 		hello      *agentv1alpha1.Hello
-		want       agentv1alpha1.Verdict
+		want       agentv1alpha1.Result
 		wantDetail string
 	}{
 		"unknown player":                   {find("1", "Eve"), supportsRelay, missing, `player "Eve" was not found on any proxy`},
@@ -107,8 +107,8 @@ func TestRelayRouting(t *testing.T) {
 		"a server with players":            {payloadFor("duels-a"), supportsRelay, done, ""},
 		"a server without players":         {payloadFor("skywars-a"), supportsRelay, missing, "no other proxy has players on skywars-a"},
 		"servers behind an outdated proxy": {payloadFor("duels-a", "lobby-a"), supportsConnect, missing, "no other proxy has players on duels-a, lobby-a"},
-		"unknown request":                  {&agentv1alpha1.Errand{Id: "1"}, supportsRelay, agentv1alpha1.Verdict_VERDICT_MALFORMED, "upgrade the operator"},
-		"request too large": {&agentv1alpha1.Errand{Id: "1", Errand: &agentv1alpha1.Errand_TellPlayers{
+		"unknown request":                  {&agentv1alpha1.RelayRequest{Id: "1"}, supportsRelay, agentv1alpha1.Result_RESULT_MALFORMED, "upgrade the operator"},
+		"request too large": {&agentv1alpha1.RelayRequest{Id: "1", Request: &agentv1alpha1.RelayRequest_TellPlayers{
 			TellPlayers: &agentv1alpha1.TellPlayers{Text: strings.Repeat("x", maxRelaySize)},
 		}}, supportsRelay, refused, "at most 524288 can be relayed"},
 	} {
@@ -116,7 +116,7 @@ func TestRelayRouting(t *testing.T) {
 			f := newFixture(t)
 			_, requester := f.relayProxies(tt.hello)
 			f.relay(requester, tt.request)
-			if got := f.relayResult(requester); got.GetVerdict() != tt.want || !strings.Contains(got.GetDetail(), tt.wantDetail) {
+			if got := f.relayResult(requester); got.GetResult() != tt.want || !strings.Contains(got.GetDetail(), tt.wantDetail) {
 				t.Errorf("result = %v, want %v and %q", got, tt.want, tt.wantDetail)
 			}
 		})
@@ -127,7 +127,7 @@ func TestRelayListsPlayersOfFreshProxies(t *testing.T) {
 	f := newFixture(t)
 	_, requester := f.relayProxies(supportsRelay)
 	list := func(id string) []string {
-		f.relay(requester, &agentv1alpha1.Errand{Id: id, Errand: &agentv1alpha1.Errand_ListPlayers{ListPlayers: &agentv1alpha1.ListPlayers{}}})
+		f.relay(requester, &agentv1alpha1.RelayRequest{Id: id, Request: &agentv1alpha1.RelayRequest_ListPlayers{ListPlayers: &agentv1alpha1.ListPlayers{}}})
 		var names []string
 		for _, entry := range f.relayResult(requester).GetRoster() {
 			names = append(names, entry.GetPlayer().GetName()+" on "+entry.GetServer())
@@ -174,7 +174,7 @@ func TestRelayIsLimitedAndDroppedOnDisconnect(t *testing.T) {
 	}
 	limited := 0
 	for range relayBurst + 50 {
-		if f.relayResult(requester).GetVerdict() == agentv1alpha1.Verdict_VERDICT_TOO_OFTEN {
+		if f.relayResult(requester).GetResult() == agentv1alpha1.Result_RESULT_TOO_OFTEN {
 			limited++
 		}
 	}
@@ -182,7 +182,7 @@ func TestRelayIsLimitedAndDroppedOnDisconnect(t *testing.T) {
 		t.Errorf("rate-limited requests = %d, want 50", limited)
 	}
 	for _, id := range []string{"", strings.Repeat("x", maxRelayIDLength+1)} {
-		request := &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_Errand{Errand: broadcast(id)}}
+		request := &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_RelayRequest{RelayRequest: broadcast(id)}}
 		if err := requester.Receive(request); err == nil || !strings.Contains(err.Error(), "must have 1 to 128") {
 			t.Errorf("ID of %d bytes: error = %v, want a length error", len(id), err)
 		}

@@ -37,10 +37,10 @@ const (
 // plugin. Proxy and Cloud are set for a /cloud request from a player.
 type Request struct {
 	Pod ServerPod
-	Ask *agentv1alpha1.Ask
+	Ask *agentv1alpha1.PluginRequest
 
 	Proxy ProxyPod
-	Cloud *agentv1alpha1.CloudAsk
+	Cloud *agentv1alpha1.CommandRequest
 	// Rule is set if Cloud adds a JoinRule.
 	Rule RuleContext
 	// MemberIDs has the UUID of each online player to whom Cloud assigns a world, by the name in the request.
@@ -103,16 +103,16 @@ func (q *requestQueue) release(request Request) {
 
 // pluginRequests holds the requests of one server's plugins.
 type pluginRequests struct {
-	log requestLog[agentv1alpha1.Answer]
+	log requestLog[agentv1alpha1.PluginResponse]
 	// connectLimiter limits connect requests, and limiter limits all other requests.
 	limiter, connectLimiter *rate.Limiter
 }
 
 // isFinal reports whether a repeated request should get the same response. A request that failed or
 // was rate limited may succeed on a retry.
-func isFinal(response *agentv1alpha1.Answer) bool {
-	verdict := response.GetVerdict()
-	return verdict != agentv1alpha1.Verdict_VERDICT_TOO_OFTEN && verdict != agentv1alpha1.Verdict_VERDICT_FAILED
+func isFinal(response *agentv1alpha1.PluginResponse) bool {
+	verdict := response.GetResult()
+	return verdict != agentv1alpha1.Result_RESULT_TOO_OFTEN && verdict != agentv1alpha1.Result_RESULT_FAILED
 }
 
 // handle queues a server's request. A repeated request gets the same response again.
@@ -131,7 +131,7 @@ func (r *pluginRequests) handle(request Request, queue *requestQueue, now time.T
 		return nil
 	}
 	limiter, interval := r.limiterFor(request.Ask)
-	var response *agentv1alpha1.Answer
+	var response *agentv1alpha1.PluginResponse
 	switch pending := r.log.pending(); {
 	case pending >= maxPendingRequests:
 		response = rateLimited(id, fmt.Sprintf("this server already has %d pending requests; try again later", pending))
@@ -145,7 +145,7 @@ func (r *pluginRequests) handle(request Request, queue *requestQueue, now time.T
 }
 
 // limiterFor returns the rate limiter for the request and its interval.
-func (r *pluginRequests) limiterFor(request *agentv1alpha1.Ask) (*rate.Limiter, time.Duration) {
+func (r *pluginRequests) limiterFor(request *agentv1alpha1.PluginRequest) (*rate.Limiter, time.Duration) {
 	if r.limiter == nil {
 		r.limiter = rate.NewLimiter(rate.Every(requestInterval), requestBurst)
 		r.connectLimiter = rate.NewLimiter(rate.Every(connectInterval), connectBurst)
@@ -157,8 +157,8 @@ func (r *pluginRequests) limiterFor(request *agentv1alpha1.Ask) (*rate.Limiter, 
 	return r.limiter, requestInterval
 }
 
-func rateLimited(id, detail string) *agentv1alpha1.Answer {
-	return &agentv1alpha1.Answer{Id: id, Verdict: agentv1alpha1.Verdict_VERDICT_TOO_OFTEN, Detail: detail}
+func rateLimited(id, detail string) *agentv1alpha1.PluginResponse {
+	return &agentv1alpha1.PluginResponse{Id: id, Result: agentv1alpha1.Result_RESULT_TOO_OFTEN, Detail: detail}
 }
 
 // NextRequest blocks until a request is ready to be handled. The caller must respond to it. Until then,
@@ -181,7 +181,7 @@ func (s *Store) NextRequest(ctx context.Context) (Request, error) {
 
 // Respond sets the response to a server's request that NextRequest returned. The response is sent on the
 // current session. If it is lost, the agent gets it by repeating the request.
-func (s *Store) Respond(request Request, response *agentv1alpha1.Answer) {
+func (s *Store) Respond(request Request, response *agentv1alpha1.PluginResponse) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.requests.release(request)

@@ -16,7 +16,7 @@ import (
 
 func (f *fixture) sendRequest(session *ServerSession, id string) {
 	f.Helper()
-	err := session.Receive(&agentv1alpha1.ServerMessage{Message: &agentv1alpha1.ServerMessage_Ask{Ask: &agentv1alpha1.Ask{Id: id}}})
+	err := session.Receive(&agentv1alpha1.ServerMessage{Message: &agentv1alpha1.ServerMessage_PluginRequest{PluginRequest: &agentv1alpha1.PluginRequest{Id: id}}})
 	if err != nil {
 		f.Fatal(err)
 	}
@@ -53,8 +53,8 @@ func (f *fixture) openServer(pod ServerPod) *ServerSession {
 	return session
 }
 
-func done(detail string) *agentv1alpha1.Answer {
-	return &agentv1alpha1.Answer{Verdict: agentv1alpha1.Verdict_VERDICT_DONE, Detail: detail}
+func done(detail string) *agentv1alpha1.PluginResponse {
+	return &agentv1alpha1.PluginResponse{Result: agentv1alpha1.Result_RESULT_DONE, Detail: detail}
 }
 
 func TestRepeatedRequestIsHandledOnce(t *testing.T) {
@@ -69,13 +69,13 @@ func TestRepeatedRequestIsHandledOnce(t *testing.T) {
 	f.sendRequest(session, "a")
 	f.Respond(request, done("once"))
 	f.wantNoRequest()
-	if got := f.order(session).GetAnswer(); got.GetId() != "a" || got.GetDetail() != "once" {
+	if got := f.order(session).GetPluginResponse(); got.GetId() != "a" || got.GetDetail() != "once" {
 		t.Errorf("response = %v, want ID a with detail once", got)
 	}
 	f.wantIdle(anyOrder(session.pick))
 	f.sendRequest(session, "a")
 	f.wantNoRequest()
-	if got := f.order(session).GetAnswer(); got.GetDetail() != "once" {
+	if got := f.order(session).GetPluginResponse(); got.GetDetail() != "once" {
 		t.Errorf("response to the repeated request = %v, want the first response", got)
 	}
 }
@@ -88,13 +88,13 @@ func TestResponseSurvivesSessionRenewal(t *testing.T) {
 	renewed := f.openServer(serverPod("1"))
 	old.Close()
 	f.Respond(request, done("once"))
-	if got := f.order(renewed).GetAnswer(); got.GetDetail() != "once" {
+	if got := f.order(renewed).GetPluginResponse(); got.GetDetail() != "once" {
 		t.Errorf("response = %v, want detail once", got)
 	}
 	again := f.openServer(serverPod("1"))
 	f.wantIdle(anyOrder(again.pick))
 	f.sendRequest(again, "a")
-	if got := f.order(again).GetAnswer(); got.GetDetail() != "once" {
+	if got := f.order(again).GetPluginResponse(); got.GetDetail() != "once" {
 		t.Errorf("response in a new session = %v, want the first response", got)
 	}
 }
@@ -124,14 +124,14 @@ func TestPluginRequestsAreRateLimited(t *testing.T) {
 	for n := range requestBurst {
 		f.sendRequest(session, strconv.Itoa(n))
 		f.Respond(f.nextRequest(), done("granted"))
-		if got := f.order(session).GetAnswer().GetDetail(); got != "granted" {
+		if got := f.order(session).GetPluginResponse().GetDetail(); got != "granted" {
 			t.Fatalf("request %d: detail = %s, want granted", n, got)
 		}
 	}
 	f.sendRequest(session, "too many")
 	f.wantNoRequest()
-	got := f.order(session).GetAnswer()
-	if got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_TOO_OFTEN || !strings.Contains(got.GetDetail(), "exceeded the limit of one request every 3s") {
+	got := f.order(session).GetPluginResponse()
+	if got.GetResult() != agentv1alpha1.Result_RESULT_TOO_OFTEN || !strings.Contains(got.GetDetail(), "exceeded the limit of one request every 3s") {
 		t.Errorf("response = %v, want TOO_OFTEN", got)
 	}
 	f.clock.Step(requestInterval)
@@ -151,19 +151,19 @@ func TestFailedRequestCanBeRetriedWithSameID(t *testing.T) {
 	}
 	f.sendRequest(session, "round-7")
 	f.sendRequest(session, "round-7")
-	if got := f.order(session).GetAnswer(); got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_TOO_OFTEN {
+	if got := f.order(session).GetPluginResponse(); got.GetResult() != agentv1alpha1.Result_RESULT_TOO_OFTEN {
 		t.Fatalf("first response = %v, want TOO_OFTEN", got)
 	}
 	f.wantIdle(anyOrder(session.pick))
 	f.clock.Step(2 * requestInterval)
 	f.sendRequest(session, "round-7")
-	f.Respond(f.nextRequest(), &agentv1alpha1.Answer{Verdict: agentv1alpha1.Verdict_VERDICT_FAILED})
-	if got := f.order(session).GetAnswer(); got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_FAILED {
+	f.Respond(f.nextRequest(), &agentv1alpha1.PluginResponse{Result: agentv1alpha1.Result_RESULT_FAILED})
+	if got := f.order(session).GetPluginResponse(); got.GetResult() != agentv1alpha1.Result_RESULT_FAILED {
 		t.Fatalf("second response = %v, want FAILED", got)
 	}
 	f.sendRequest(session, "round-7")
 	f.Respond(f.nextRequest(), done("made"))
-	if got := f.order(session).GetAnswer(); got.GetId() != "round-7" || got.GetDetail() != "made" {
+	if got := f.order(session).GetPluginResponse(); got.GetId() != "round-7" || got.GetDetail() != "made" {
 		t.Errorf("third response = %v, want detail made", got)
 	}
 	f.sendRequest(session, "round-7")
@@ -190,7 +190,7 @@ func TestInvalidRequestIDEndsSession(t *testing.T) {
 	f := newFixture(t)
 	session := f.openServer(serverPod("1"))
 	for _, id := range []string{"", strings.Repeat("x", maxRequestIDLength+1)} {
-		message := &agentv1alpha1.ServerMessage{Message: &agentv1alpha1.ServerMessage_Ask{Ask: &agentv1alpha1.Ask{Id: id}}}
+		message := &agentv1alpha1.ServerMessage{Message: &agentv1alpha1.ServerMessage_PluginRequest{PluginRequest: &agentv1alpha1.PluginRequest{Id: id}}}
 		if err := session.Receive(message); err == nil {
 			t.Errorf("an ID of %d bytes was accepted, want an error", len(id))
 		}

@@ -86,7 +86,7 @@ func (c scope) filterWaiting(waiting []*agentv1alpha1.WaitingPlayers) []*agentv1
 }
 
 // refuseCloud returns the response to a /cloud request that names something outside the scope, or nil.
-func (c scope) refuseCloud(request *agentv1alpha1.CloudAsk) *agentv1alpha1.CloudAnswer {
+func (c scope) refuseCloud(request *agentv1alpha1.CommandRequest) *agentv1alpha1.CommandResponse {
 	groups := []string{
 		request.GetScaleGroup().GetGroup(), request.GetStartServers().GetGroup(), request.GetResetGroup().GetGroup(),
 		request.GetStopBoosts().GetGroup(), request.GetAddRule().GetGroup(), request.GetRemoveRule().GetGroup(),
@@ -100,7 +100,7 @@ func (c scope) refuseCloud(request *agentv1alpha1.CloudAsk) *agentv1alpha1.Cloud
 	)
 	for _, name := range outside {
 		if name != "" {
-			return cloudResponse(request, agentv1alpha1.Verdict_VERDICT_NOT_FOUND, unknownTarget(name))
+			return cloudResponse(request, agentv1alpha1.Result_RESULT_NOT_FOUND, unknownTarget(name))
 		}
 	}
 	return nil
@@ -173,8 +173,8 @@ func (c scopeCursor) filterDirectory(order *agentv1alpha1.Directory, before *dir
 
 // exitOnly returns an entry with which a proxy can drain a server, but cannot connect to it.
 func exitOnly(server *agentv1alpha1.DirectoryServer) *agentv1alpha1.DirectoryServer {
-	door := agentv1alpha1.DoorState_DOOR_STATE_CLOSED
-	if server.GetDoor() == agentv1alpha1.DoorState_DOOR_STATE_MOVING {
+	door := agentv1alpha1.AdmissionState_ADMISSION_STATE_CLOSED
+	if server.GetDoor() == agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING {
 		door = server.GetDoor()
 	}
 	return &agentv1alpha1.DirectoryServer{Name: server.GetName(), Group: server.GetGroup(), Door: door, DrainDeadline: server.GetDrainDeadline()}

@@ -59,13 +59,13 @@ func TestServerOutsideTheListIsListedOnlyForItsRemainingPlayers(t *testing.T) {
 	f := newFixture(t)
 	session := f.OpenProxy(proxyPod("q"), &agentv1alpha1.Hello{})
 	local := map[string]*agentv1alpha1.DirectoryServer{}
-	withDoor := func(door agentv1alpha1.DoorState) *agentv1alpha1.DirectoryServer {
+	withDoor := func(door agentv1alpha1.AdmissionState) *agentv1alpha1.DirectoryServer {
 		f.setServers(&agentv1alpha1.DirectoryServer{Name: "duels-a", Group: "duels", Door: door, Address: "192.0.2.1:25565", Phase: "Retiring"})
 		f.clock.Step(time.Second)
 		applyOrders(f, session, local)
 		return local["duels-a"]
 	}
-	const open, closed, moving = agentv1alpha1.DoorState_DOOR_STATE_OPEN, agentv1alpha1.DoorState_DOOR_STATE_CLOSED, agentv1alpha1.DoorState_DOOR_STATE_MOVING
+	const open, closed, moving = agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN, agentv1alpha1.AdmissionState_ADMISSION_STATE_CLOSED, agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING
 	withDoor(open)
 	f.SetAllowedGroups("q", []string{"lobby"})
 	if got := withDoor(open); got != nil {
@@ -112,16 +112,16 @@ func TestLimitedProxyCannotChangeOtherGroups(t *testing.T) {
 	session := f.limitedProxy(supportsRelay)
 	group, server := &agentv1alpha1.GroupName{Group: "duels"}, &agentv1alpha1.ServerName{Server: "duels-a"}
 	scale, rule := &agentv1alpha1.ScaleGroup{Group: "duels"}, &agentv1alpha1.RuleChange{Group: "duels"}
-	for i, request := range []*agentv1alpha1.CloudAsk{
-		{Ask: &agentv1alpha1.CloudAsk_ScaleGroup{ScaleGroup: scale}},
-		{Ask: &agentv1alpha1.CloudAsk_StartServers{StartServers: scale}},
-		{Ask: &agentv1alpha1.CloudAsk_ResetGroup{ResetGroup: group}},
-		{Ask: &agentv1alpha1.CloudAsk_StopBoosts{StopBoosts: group}},
-		{Ask: &agentv1alpha1.CloudAsk_RetireServer{RetireServer: server}},
-		{Ask: &agentv1alpha1.CloudAsk_UnretireServer{UnretireServer: server}},
-		{Ask: &agentv1alpha1.CloudAsk_AddRule{AddRule: rule}},
-		{Ask: &agentv1alpha1.CloudAsk_RemoveRule{RemoveRule: rule}},
-		{Ask: &agentv1alpha1.CloudAsk_AssignWorld{AssignWorld: &agentv1alpha1.AssignWorld{Group: "duels"}}},
+	for i, request := range []*agentv1alpha1.CommandRequest{
+		{Request: &agentv1alpha1.CommandRequest_ScaleGroup{ScaleGroup: scale}},
+		{Request: &agentv1alpha1.CommandRequest_StartServers{StartServers: scale}},
+		{Request: &agentv1alpha1.CommandRequest_ResetGroup{ResetGroup: group}},
+		{Request: &agentv1alpha1.CommandRequest_StopBoosts{StopBoosts: group}},
+		{Request: &agentv1alpha1.CommandRequest_RetireServer{RetireServer: server}},
+		{Request: &agentv1alpha1.CommandRequest_UnretireServer{UnretireServer: server}},
+		{Request: &agentv1alpha1.CommandRequest_AddRule{AddRule: rule}},
+		{Request: &agentv1alpha1.CommandRequest_RemoveRule{RemoveRule: rule}},
+		{Request: &agentv1alpha1.CommandRequest_AssignWorld{AssignWorld: &agentv1alpha1.AssignWorld{Group: "duels"}}},
 		moveRequest("duels-a", wholeNetwork()).Cloud,
 		stopBoosts("", "missing"),
 	} {
@@ -141,24 +141,24 @@ func TestLimitedProxyCannotChangeOtherGroups(t *testing.T) {
 func TestLimitedProxySeesNoPlayersOfOtherGroups(t *testing.T) {
 	f := newFixture(t)
 	session := f.limitedProxy(supportsRelay)
-	f.relay(session, &agentv1alpha1.Errand{Id: "1", Errand: &agentv1alpha1.Errand_ListPlayers{ListPlayers: &agentv1alpha1.ListPlayers{}}})
+	f.relay(session, &agentv1alpha1.RelayRequest{Id: "1", Request: &agentv1alpha1.RelayRequest_ListPlayers{ListPlayers: &agentv1alpha1.ListPlayers{}}})
 	for _, list := range []fmt.Stringer{f.relayResult(session), f.ListPlayers(Request{Proxy: session.proxy.pod})} {
 		if got := list.String(); !strings.Contains(got, "Ada") || strings.Contains(got, "Ben") {
 			t.Errorf("players = %s, want Ada and not Ben", got)
 		}
 	}
 	send := &agentv1alpha1.SendPlayer{Player: &agentv1alpha1.Player{Name: "Ada"}, To: "Duels"}
-	for _, request := range []*agentv1alpha1.Errand{
-		find("2", "Ben"), payloadFor("duels-a"), {Id: "3", Errand: &agentv1alpha1.Errand_SendPlayer{SendPlayer: send}},
+	for _, request := range []*agentv1alpha1.RelayRequest{
+		find("2", "Ben"), payloadFor("duels-a"), {Id: "3", Request: &agentv1alpha1.RelayRequest_SendPlayer{SendPlayer: send}},
 	} {
 		f.relay(session, request)
-		if got := f.relayResult(session); got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_NOT_FOUND {
+		if got := f.relayResult(session); got.GetResult() != agentv1alpha1.Result_RESULT_NOT_FOUND {
 			t.Errorf("result of %v = %v, want NOT_FOUND", request, got)
 		}
 	}
 	request := moveRequest("lobby", onePlayer("Ben"))
 	request.Proxy = session.proxy.pod
-	if got, _ := f.MovePlayers(f.Context(), request); got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_NOT_FOUND {
+	if got, _ := f.MovePlayers(f.Context(), request); got.GetResult() != agentv1alpha1.Result_RESULT_NOT_FOUND {
 		t.Errorf("response to sending Ben = %v, want NOT_FOUND", got)
 	}
 }
@@ -167,7 +167,7 @@ func TestPluginCannotConnectPlayerOfLimitedProxyElsewhere(t *testing.T) {
 	f := newFixture(t)
 	f.limitedProxy(supportsConnect)
 	got, _ := f.Connect(f.Context(), connectRequest(&agentv1alpha1.Player{Name: "Cleo"}, "duels"))
-	if got.GetVerdict() != agentv1alpha1.Verdict_VERDICT_REFUSED || !strings.Contains(got.GetDetail(), "routing.allowedGroups") {
+	if got.GetResult() != agentv1alpha1.Result_RESULT_REFUSED || !strings.Contains(got.GetDetail(), "routing.allowedGroups") {
 		t.Errorf("response = %v, want a refusal that names the field", got)
 	}
 }

@@ -164,11 +164,11 @@ func (s *ServerSession) pick(now time.Time) (*agentv1alpha1.ServerOrder, time.Du
 // returns how long to wait before checking again.
 func (s *ServerSession) pickUpdate(now time.Time) (*agentv1alpha1.ServerOrder, time.Duration) {
 	if response := s.server.requests.log.nextResponse(); response != nil {
-		return &agentv1alpha1.ServerOrder{Order: &agentv1alpha1.ServerOrder_Answer{Answer: response}}, 0
+		return &agentv1alpha1.ServerOrder{Order: &agentv1alpha1.ServerOrder_PluginResponse{PluginResponse: response}}, 0
 	}
 	spectators, wait := s.pickSpectators(now)
 	if spectators != nil {
-		return &agentv1alpha1.ServerOrder{Order: &agentv1alpha1.ServerOrder_Watchers{Watchers: spectators}}, 0
+		return &agentv1alpha1.ServerOrder{Order: &agentv1alpha1.ServerOrder_Spectators{Spectators: spectators}}, 0
 	}
 	network, until := s.pickView(now)
 	if network != nil {
@@ -193,9 +193,9 @@ func (s *ServerSession) Receive(message *agentv1alpha1.ServerMessage) error {
 		if s.server.save.finish(body.SaveResult, now) {
 			s.store.triggers.add(Server, s.server.pod.Server.Namespace, s.server.pod.Server.Name)
 		}
-	case *agentv1alpha1.ServerMessage_Ask:
+	case *agentv1alpha1.ServerMessage_PluginRequest:
 		defer s.server.notify()
-		return s.server.requests.handle(Request{Pod: s.server.pod, Ask: body.Ask}, &s.store.requests, now)
+		return s.server.requests.handle(Request{Pod: s.server.pod, Ask: body.PluginRequest}, &s.store.requests, now)
 	}
 	return nil
 }

@@ -14,13 +14,13 @@ import (
 
 // sentSpectators is the spectator list that was last sent to a session.
 type sentSpectators struct {
-	spectators *agentv1alpha1.Watchers
+	spectators *agentv1alpha1.Spectators
 	at         time.Time
 }
 
 // pickSpectators returns the server's spectator list if it has changed or a resync is due. A
 // session starts with an empty list, so nothing is sent until there is a spectator.
-func (s *ServerSession) pickSpectators(now time.Time) (*agentv1alpha1.Watchers, time.Duration) {
+func (s *ServerSession) pickSpectators(now time.Time) (*agentv1alpha1.Spectators, time.Duration) {
 	if !s.server.supports(agentv1alpha1.CapabilityWatchers) {
 		return nil, ResyncInterval
 	}
@@ -40,8 +40,8 @@ func (s *ServerSession) pickSpectators(now time.Time) (*agentv1alpha1.Watchers, 
 
 // listSpectators lists the spectators on a server, from the latest reports of its network's proxies.
 // A spectator is a player who joined with the permission to join full servers.
-func (s *server) listSpectators() *agentv1alpha1.Watchers {
-	list := &agentv1alpha1.Watchers{}
+func (s *server) listSpectators() *agentv1alpha1.Spectators {
+	list := &agentv1alpha1.Spectators{}
 	for _, entry := range s.place.entries {
 		if entry.spectator && entry.proxy.pod.Network == s.pod.Network {
 			list.Players = append(list.Players, entry.identity())

@@ -18,11 +18,11 @@ func roster(entries ...*agentv1alpha1.RosterEntry) *agentv1alpha1.ProxyReport {
 }
 
 func spectators(names ...string) *agentv1alpha1.ServerOrder {
-	list := &agentv1alpha1.Watchers{}
+	list := &agentv1alpha1.Spectators{}
 	for _, name := range names {
 		list.Players = append(list.Players, &agentv1alpha1.Player{Name: name})
 	}
-	return &agentv1alpha1.ServerOrder{Order: &agentv1alpha1.ServerOrder_Watchers{Watchers: list}}
+	return &agentv1alpha1.ServerOrder{Order: &agentv1alpha1.ServerOrder_Spectators{Spectators: list}}
 }
 
 var supportsSpectators = &agentv1alpha1.Hello{Capabilities: []string{agentv1alpha1.CapabilityWatchers}}

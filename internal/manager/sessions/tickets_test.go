@@ -42,7 +42,7 @@ func (d *proxyFixture) responses(proxy string) []string {
 		if order == nil {
 			return list
 		}
-		if response := order.GetTicketAnswer(); response != nil {
+		if response := order.GetTicketResponse(); response != nil {
 			list = append(list, response.GetId()+": "+strings.TrimPrefix(response.GetState().String(), "TICKET_STATE_"))
 		}
 	}

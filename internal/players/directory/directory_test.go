@@ -17,7 +17,7 @@ import (
 )
 
 func server(name, group string) *agentv1alpha1.DirectoryServer {
-	return &agentv1alpha1.DirectoryServer{Name: name, Group: group, Address: "10.0.0.1:25565", Door: agentv1alpha1.DoorState_DOOR_STATE_OPEN}
+	return &agentv1alpha1.DirectoryServer{Name: name, Group: group, Address: "10.0.0.1:25565", Door: agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN}
 }
 
 func full(revision uint64, servers ...*agentv1alpha1.DirectoryServer) *agentv1alpha1.Directory {
@@ -50,7 +50,7 @@ func TestApplyFullListAndUpdate(t *testing.T) {
 		t.Errorf("Complete() = %v with %d players, want true with 7", before.Complete(), before.NetworkPlayers)
 	}
 	moved := server("lobby-b", "lobby")
-	moved.Door = agentv1alpha1.DoorState_DOOR_STATE_MOVING
+	moved.Door = agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING
 	s.Apply(&agentv1alpha1.Directory{Revision: 11, Servers: []*agentv1alpha1.DirectoryServer{moved, server("lobby-c", "lobby")}, Removed: []string{"lobby-a"}})
 
 	if diff := cmp.Diff([]string{"lobby-b", "lobby-c"}, names(s.View(), "lobby")); diff != "" {

@@ -48,7 +48,7 @@ func (v *View) All() []*agentv1alpha1.DirectoryServer {
 // Moving returns the servers that are being drained, sorted by name.
 func (v *View) Moving() []*agentv1alpha1.DirectoryServer {
 	return v.filter(func(s *agentv1alpha1.DirectoryServer) bool {
-		return s.GetDoor() == agentv1alpha1.DoorState_DOOR_STATE_MOVING
+		return s.GetDoor() == agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING
 	})
 }
 
@@ -100,7 +100,7 @@ func (v *View) directory() *agentv1alpha1.Directory {
 
 // Joinable reports whether players can join a server, at least by name.
 func Joinable(s *agentv1alpha1.DirectoryServer) bool {
-	return s.GetDoor() == agentv1alpha1.DoorState_DOOR_STATE_OPEN || s.GetDoor() == agentv1alpha1.DoorState_DOOR_STATE_BY_NAME
+	return s.GetDoor() == agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN || s.GetDoor() == agentv1alpha1.AdmissionState_ADMISSION_STATE_BY_NAME
 }
 
 // ForRouting converts a joinable server to the input of routing.Rank.
@@ -112,7 +112,7 @@ func ForRouting(s *agentv1alpha1.DirectoryServer) routing.Server {
 	if s.Players == nil {
 		server.Counts = seats.CountsUnknown
 	}
-	if s.GetDoor() == agentv1alpha1.DoorState_DOOR_STATE_BY_NAME {
+	if s.GetDoor() == agentv1alpha1.AdmissionState_ADMISSION_STATE_BY_NAME {
 		server.Door = seats.DoorClosed
 	}
 	return server
@@ -131,10 +131,10 @@ func (v *View) Wakes(name, from string) bool {
 	}
 	running := int32(0)
 	for _, server := range v.Servers(name) {
-		if server.GetDoor() == agentv1alpha1.DoorState_DOOR_STATE_OPEN {
+		if server.GetDoor() == agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN {
 			return false
 		}
-		if server.GetDoor() == agentv1alpha1.DoorState_DOOR_STATE_BY_NAME {
+		if server.GetDoor() == agentv1alpha1.AdmissionState_ADMISSION_STATE_BY_NAME {
 			running++
 		}
 	}

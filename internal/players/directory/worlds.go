@@ -201,7 +201,7 @@ func (v *View) AllStopped(name string) bool {
 // number of players.
 func (v *View) MayHaveSeat(group string) bool {
 	return slices.ContainsFunc(v.Servers(group), func(s *agentv1alpha1.DirectoryServer) bool {
-		return s.FreeSeats() > 0 || s.GetDoor() == agentv1alpha1.DoorState_DOOR_STATE_OPEN && s.Players == nil
+		return s.FreeSeats() > 0 || s.GetDoor() == agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN && s.Players == nil
 	})
 }
 

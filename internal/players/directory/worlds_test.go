@@ -39,7 +39,7 @@ func TestWorldToWakeIsTheOneThatIsReadyFirst(t *testing.T) {
 		awaited, want string
 	}{
 		"the lowest ordinal":             {want: "my-world-0"},
-		"not a running world":            {server: &server{Name: "my-world-0", Door: agentv1alpha1.DoorState_DOOR_STATE_OPEN}, want: "my-world-2"},
+		"not a running world":            {server: &server{Name: "my-world-0", Door: agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN}, want: "my-world-2"},
 		"the awaited world":              {awaited: "my-world-5", want: "my-world-5"},
 		"not an awaited, stopped world":  {awaited: "my-world-1", want: "my-world-0"},
 		"a starting world":               {server: &server{Name: "my-world-10", Phase: "Starting"}, awaited: "my-world-5", want: "my-world-10"},

@@ -20,8 +20,8 @@ func (c *playerCommands) assign(caller Caller, arguments []string) Reply {
 		return usage("/cloud assign <group> <title> <player>...")
 	}
 	spec := &agentv1alpha1.AssignWorld{Group: arguments[0], Title: strings.ToLower(arguments[1]), Players: arguments[firstPlayer:]}
-	request := &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_AssignWorld{AssignWorld: spec}}
-	return callManager(c.manager, caller, request, func(response *agentv1alpha1.CloudAnswer) []protocol.Text {
+	request := &agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_AssignWorld{AssignWorld: spec}}
+	return callManager(c.manager, caller, request, func(response *agentv1alpha1.CommandResponse) []protocol.Text {
 		target, players := response.GetWorld().Target(), protocol.Plain(strings.Join(response.GetWorld().GetPlayers(), ", "))
 		if !response.GetCreated() {
 			return refuse(messages.CommandAssignExists, protocol.Plain(target), players).Lines

@@ -17,10 +17,10 @@ import (
 
 func TestAssignAsksTheManagerForAWorld(t *testing.T) {
 	world := &agentv1alpha1.PrivateWorld{Name: "islands-7", Group: "islands", Title: "ours", Players: []string{"Ada", "Ben"}}
-	for want, response := range map[string]*agentv1alpha1.CloudAnswer{
-		"islands/ours now belongs to Ada, Ben. They can join it with /server islands/ours": {Verdict: done, World: world, Created: true},
-		"islands/ours already belongs to Ada, Ben. Nothing was changed.":                   {Verdict: done, World: world},
-		"All worlds of islands are taken.":                                                 {Verdict: agentv1alpha1.Verdict_VERDICT_REFUSED, Detail: "all worlds of islands are taken"},
+	for want, response := range map[string]*agentv1alpha1.CommandResponse{
+		"islands/ours now belongs to Ada, Ben. They can join it with /server islands/ours": {Result: done, World: world, Created: true},
+		"islands/ours already belongs to Ada, Ben. Nothing was changed.":                   {Result: done, World: world},
+		"All worlds of islands are taken.":                                                 {Result: agentv1alpha1.Result_RESULT_REFUSED, Detail: "all worlds of islands are taken"},
 	} {
 		c, manager := newTestConsole(t, permissions.CloudAssign), &fakeManager{response: response}
 		c.Manager = manager

@@ -22,12 +22,12 @@ import (
 
 // fakeManager records the last request and returns a fixed response.
 type fakeManager struct {
-	request  *agentv1alpha1.CloudAsk
-	response *agentv1alpha1.CloudAnswer
+	request  *agentv1alpha1.CommandRequest
+	response *agentv1alpha1.CommandResponse
 	err      error
 }
 
-func (o *fakeManager) Ask(_ context.Context, _ permissions.Player, request *agentv1alpha1.CloudAsk) (*agentv1alpha1.CloudAnswer, error) {
+func (o *fakeManager) Ask(_ context.Context, _ permissions.Player, request *agentv1alpha1.CommandRequest) (*agentv1alpha1.CommandResponse, error) {
 	o.request = request
 	return o.response, o.err
 }
@@ -42,7 +42,7 @@ func (o *fakeManager) AddressOf(_ context.Context, player string) (netip.Addr, e
 	return netip.MustParseAddr(address), nil
 }
 
-const done = agentv1alpha1.Verdict_VERDICT_DONE
+const done = agentv1alpha1.Result_RESULT_DONE
 
 func group(name string) *agentv1alpha1.GroupName { return &agentv1alpha1.GroupName{Group: name} }
 
@@ -51,22 +51,22 @@ func scaleGroup(name string, replicas int32, seconds int64) *agentv1alpha1.Scale
 }
 
 // boostResponse returns the response for a created boost.
-func boostResponse(detail string) *agentv1alpha1.CloudAnswer {
+func boostResponse(detail string) *agentv1alpha1.CommandResponse {
 	until := time.Date(2030, 1, 1, 18, 0, 0, 0, time.UTC)
-	return &agentv1alpha1.CloudAnswer{Verdict: done, Detail: detail, Boosts: []*agentv1alpha1.OwnBoost{{Name: "lobby-x", ExpiresAt: timestamppb.New(until)}}}
+	return &agentv1alpha1.CommandResponse{Result: done, Detail: detail, Boosts: []*agentv1alpha1.OwnBoost{{Name: "lobby-x", ExpiresAt: timestamppb.New(until)}}}
 }
 
 func TestStaffCommandsSendRequestsToManager(t *testing.T) {
-	refused := &agentv1alpha1.CloudAnswer{Verdict: agentv1alpha1.Verdict_VERDICT_REFUSED, Detail: "9 servers are more than maxReplicas of lobby, which is 8"}
+	refused := &agentv1alpha1.CommandResponse{Result: agentv1alpha1.Result_RESULT_REFUSED, Detail: "9 servers are more than maxReplicas of lobby, which is 8"}
 	for name, tt := range map[string]struct {
 		line     string
-		request  *agentv1alpha1.CloudAsk
-		response *agentv1alpha1.CloudAnswer
+		request  *agentv1alpha1.CommandRequest
+		response *agentv1alpha1.CommandResponse
 		want     []string
 	}{
 		"scale": {
 			"cloud scale lobby 3",
-			&agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_ScaleGroup{ScaleGroup: scaleGroup("lobby", 3, 0)}}, boostResponse(""),
+			&agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_ScaleGroup{ScaleGroup: scaleGroup("lobby", 3, 0)}}, boostResponse(""),
 			[]string{
 				"lobby is pinned to 3 servers until 2030-01-01 18:00 UTC.",
 				"Created boost lobby-x. The group's spec is unchanged. To undo: /cloud scale lobby reset",
@@ -74,18 +74,18 @@ func TestStaffCommandsSendRequestsToManager(t *testing.T) {
 		},
 		"scale to zero for two days": {
 			"cloud scale lobby 0 for 2d",
-			&agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_ScaleGroup{ScaleGroup: scaleGroup("lobby", 0, 172800)}}, refused,
+			&agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_ScaleGroup{ScaleGroup: scaleGroup("lobby", 0, 172800)}}, refused,
 			[]string{"9 servers are more than maxReplicas of lobby, which is 8."},
 		},
 		"reset": {
 			"cloud scale lobby reset",
-			&agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_ResetGroup{ResetGroup: group("lobby")}},
-			&agentv1alpha1.CloudAnswer{Verdict: done, Boosts: []*agentv1alpha1.OwnBoost{{Name: "lobby-x"}}, ByHand: []string{"friday"}},
+			&agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_ResetGroup{ResetGroup: group("lobby")}},
+			&agentv1alpha1.CommandResponse{Result: done, Boosts: []*agentv1alpha1.OwnBoost{{Name: "lobby-x"}}, ByHand: []string{"friday"}},
 			[]string{"Ended boost lobby-x of lobby.", "Boost friday was created manually and was kept. To delete it: kubectl delete scaleboost friday"},
 		},
 		"start": {
 			"cloud start lobby 2 for 90m",
-			&agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_StartServers{StartServers: scaleGroup("lobby", 2, 5400)}},
+			&agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_StartServers{StartServers: scaleGroup("lobby", 2, 5400)}},
 			boostResponse("it adds nothing while boost friday holds the group at 1"),
 			[]string{
 				"Raised the minimum size of lobby by 2 until 2030-01-01 18:00 UTC.",
@@ -94,45 +94,45 @@ func TestStaffCommandsSendRequestsToManager(t *testing.T) {
 			},
 		},
 		"stop with its effect": {
-			"cloud stop lobby", &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_StopBoosts{StopBoosts: group("lobby")}},
+			"cloud stop lobby", &agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_StopBoosts{StopBoosts: group("lobby")}},
 			boostResponse("The group has 2 servers, and no server starts."),
 			[]string{"Ended boost lobby-x of lobby.", "The group has 2 servers, and no server starts."},
 		},
 		"stop without boosts": {
-			"cloud stop lobby", &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_StopBoosts{StopBoosts: group("lobby")}},
-			&agentv1alpha1.CloudAnswer{Verdict: done},
+			"cloud stop lobby", &agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_StopBoosts{StopBoosts: group("lobby")}},
+			&agentv1alpha1.CommandResponse{Result: done},
 			[]string{"lobby has no matching boost that was created by a command or plugin."},
 		},
 		"retire": {
 			"cloud retire lobby-a",
-			&agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_RetireServer{RetireServer: &agentv1alpha1.ServerName{Server: "lobby-a"}}},
-			&agentv1alpha1.CloudAnswer{Verdict: done},
+			&agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_RetireServer{RetireServer: &agentv1alpha1.ServerName{Server: "lobby-a"}}},
+			&agentv1alpha1.CommandResponse{Result: done},
 			[]string{"lobby-a is closed to new players and will stop when empty. To undo: /cloud unretire lobby-a"},
 		},
 		"unretire": {
 			"cloud unretire lobby-a",
-			&agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_UnretireServer{UnretireServer: &agentv1alpha1.ServerName{Server: "lobby-a"}}},
-			&agentv1alpha1.CloudAnswer{Verdict: done, Detail: "lobby-a is not retired"},
+			&agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_UnretireServer{UnretireServer: &agentv1alpha1.ServerName{Server: "lobby-a"}}},
+			&agentv1alpha1.CommandResponse{Result: done, Detail: "lobby-a is not retired"},
 			[]string{"lobby-a is not retired."},
 		},
 		"send a player": {
 			"cloud send Ben lobby", moveRequest("lobby", &agentv1alpha1.MovePlayers_Player{Player: &agentv1alpha1.Player{Name: "Ben"}}),
-			&agentv1alpha1.CloudAnswer{Verdict: done, Moved: 1},
+			&agentv1alpha1.CommandResponse{Result: done, Moved: 1},
 			[]string{"Sent 1 player to lobby."},
 		},
 		"send current": {
 			"send current lobby", moveRequest("lobby", &agentv1alpha1.MovePlayers_Server{Server: "survival-0"}),
-			&agentv1alpha1.CloudAnswer{Verdict: done, Moved: 3, Stayed: 1, Detail: "This round is full."},
+			&agentv1alpha1.CommandResponse{Result: done, Moved: 3, Stayed: 1, Detail: "This round is full."},
 			[]string{"Sent 3 players to lobby.", "Could not move 1 player: This round is full."},
 		},
 		"send all": {
 			"send all lobby", moveRequest("lobby", &agentv1alpha1.MovePlayers_Everybody{Everybody: &agentv1alpha1.Everybody{}}),
-			&agentv1alpha1.CloudAnswer{Verdict: done, Detail: "the players are already on lobby"},
+			&agentv1alpha1.CommandResponse{Result: done, Detail: "the players are already on lobby"},
 			[]string{"The players are already on lobby."},
 		},
 		"glist all": {
-			"glist all", &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_NamePlayers{NamePlayers: &agentv1alpha1.NamePlayers{}}},
-			&agentv1alpha1.CloudAnswer{Verdict: done, Players: []*agentv1alpha1.RosterEntry{
+			"glist all", &agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_NamePlayers{NamePlayers: &agentv1alpha1.NamePlayers{}}},
+			&agentv1alpha1.CommandResponse{Result: done, Players: []*agentv1alpha1.RosterEntry{
 				{Player: &agentv1alpha1.Player{Name: "ben"}, Server: "lobby-a"}, {Player: &agentv1alpha1.Player{Name: "Ada"}, Server: "lobby-a"}, {Player: &agentv1alpha1.Player{Name: "Eve"}},
 			}},
 			[]string{"3 players are online:", "  not on a server (1): Eve", "  lobby-a (2): Ada, ben"},
@@ -154,7 +154,7 @@ func TestStaffCommandsSendRequestsToManager(t *testing.T) {
 
 func moveRequest[W interface {
 	*agentv1alpha1.MovePlayers_Player | *agentv1alpha1.MovePlayers_Server | *agentv1alpha1.MovePlayers_Everybody
-}](to string, player W) *agentv1alpha1.CloudAsk {
+}](to string, player W) *agentv1alpha1.CommandRequest {
 	spec := &agentv1alpha1.MovePlayers{To: to}
 	switch player := any(player).(type) {
 	case *agentv1alpha1.MovePlayers_Player:
@@ -164,7 +164,7 @@ func moveRequest[W interface {
 	case *agentv1alpha1.MovePlayers_Everybody:
 		spec.Who = player
 	}
-	return &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_MovePlayers{MovePlayers: spec}}
+	return &agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_MovePlayers{MovePlayers: spec}}
 }
 
 func TestInvalidArgumentsShowUsage(t *testing.T) {

@@ -52,7 +52,7 @@ type ReturningCaller interface {
 type Manager interface {
 	// Ask sends a request and waits for the response. ErrNoManager and ErrOldManager mean that the
 	// request was not sent. After any other error, the request may still have been applied.
-	Ask(ctx context.Context, player permissions.Player, request *agentv1alpha1.CloudAsk) (*agentv1alpha1.CloudAnswer, error)
+	Ask(ctx context.Context, player permissions.Player, request *agentv1alpha1.CommandRequest) (*agentv1alpha1.CommandResponse, error)
 	// Names returns player names for tab completion.
 	Names() []string
 	// AddressOf returns the address of a player on any proxy, by name or UUID. ErrNotOnline means that

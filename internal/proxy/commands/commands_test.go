@@ -91,10 +91,10 @@ func newTestConsole(t *testing.T, nodes ...string) *testConsole {
 		Revision: 1, Full: true,
 		Groups: []*agentv1alpha1.DirectoryGroup{{Name: "survival"}, {Name: "lobby"}, {Name: "events"}},
 		Servers: []*agentv1alpha1.DirectoryServer{
-			{Name: "lobby-a", Group: "lobby", Door: agentv1alpha1.DoorState_DOOR_STATE_OPEN, Players: new(int32(3)), Slots: 20, PlayableSlots: 12, Phase: "Ready"},
-			{Name: "lobby-b", Group: "lobby", Door: agentv1alpha1.DoorState_DOOR_STATE_MOVING, Players: new(int32(2)), Slots: 20, PlayableSlots: 12, Phase: "Draining"},
-			{Name: "lobby-c", Group: "lobby", Door: agentv1alpha1.DoorState_DOOR_STATE_OPEN, Players: new(int32(15)), Slots: 20, PlayableSlots: 12, Phase: "Ready"},
-			{Name: "survival-0", Group: "survival", Door: agentv1alpha1.DoorState_DOOR_STATE_OPEN, Slots: 100, PlayableSlots: 100, Phase: "Starting"},
+			{Name: "lobby-a", Group: "lobby", Door: agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN, Players: new(int32(3)), Slots: 20, PlayableSlots: 12, Phase: "Ready"},
+			{Name: "lobby-b", Group: "lobby", Door: agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING, Players: new(int32(2)), Slots: 20, PlayableSlots: 12, Phase: "Draining"},
+			{Name: "lobby-c", Group: "lobby", Door: agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN, Players: new(int32(15)), Slots: 20, PlayableSlots: 12, Phase: "Ready"},
+			{Name: "survival-0", Group: "survival", Door: agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN, Slots: 100, PlayableSlots: 100, Phase: "Starting"},
 		},
 	})
 	c := &testConsole{Grants: fakeGrants(nodes), Manager: &fakeManager{}}

@@ -88,7 +88,7 @@ func TestServerListIsTruncated(t *testing.T) {
 	c := newTestConsole(t)
 	var servers []*agentv1alpha1.DirectoryServer
 	for i := range 33 {
-		servers = append(servers, &agentv1alpha1.DirectoryServer{Name: "game-" + string(rune('A'+i)), Group: "game", Door: agentv1alpha1.DoorState_DOOR_STATE_OPEN})
+		servers = append(servers, &agentv1alpha1.DirectoryServer{Name: "game-" + string(rune('A'+i)), Group: "game", Door: agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN})
 	}
 	c.store.Apply(&agentv1alpha1.Directory{Revision: 2, Full: true, Servers: servers, Groups: []*agentv1alpha1.DirectoryGroup{{Name: "game"}}})
 	got := run(t, c, &fakeCaller{}, "server")[1]

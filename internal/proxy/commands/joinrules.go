@@ -31,8 +31,8 @@ type ruleCommands struct {
 // addRule asks the manager for a JoinRule. done says what the rule does, and undo is the command that
 // deletes it.
 func (c *ruleCommands) addRule(caller Caller, change *agentv1alpha1.RuleChange, done protocol.Text, undo string) Reply {
-	request := &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_AddRule{AddRule: change}}
-	return callManager(c.manager, caller, request, func(response *agentv1alpha1.CloudAnswer) []protocol.Text {
+	request := &agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_AddRule{AddRule: change}}
+	return callManager(c.manager, caller, request, func(response *agentv1alpha1.CommandResponse) []protocol.Text {
 		var lines []protocol.Text
 		for _, rule := range response.GetRules() {
 			lines = append(lines, joinrules.Explain(done, rule, joinrules.Chat),
@@ -44,8 +44,8 @@ func (c *ruleCommands) addRule(caller Caller, change *agentv1alpha1.RuleChange, 
 
 // removeRule asks the manager to delete JoinRules. It shows done only if no other rule still applies.
 func (c *ruleCommands) removeRule(caller Caller, change *agentv1alpha1.RuleChange, done protocol.Text) Reply {
-	request := &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_RemoveRule{RemoveRule: change}}
-	return callManager(c.manager, caller, request, func(response *agentv1alpha1.CloudAnswer) []protocol.Text {
+	request := &agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_RemoveRule{RemoveRule: change}}
+	return callManager(c.manager, caller, request, func(response *agentv1alpha1.CommandResponse) []protocol.Text {
 		var lines []protocol.Text
 		for _, rule := range response.GetRules() {
 			lines = append(lines, messages.Text(messages.CommandRuleDeleted, protocol.Plain(rule.GetName())))
@@ -89,7 +89,7 @@ func joinPairs(entries []joinrules.Entry) []joinrules.Entry {
 }
 
 // formatRuleNotes names the rules that a command did not change, and shows the manager's warning.
-func formatRuleNotes(response *agentv1alpha1.CloudAnswer) []protocol.Text {
+func formatRuleNotes(response *agentv1alpha1.CommandResponse) []protocol.Text {
 	var lines []protocol.Text
 	kept := response.GetByHand()
 	for _, name := range kept[:min(len(kept), entriesPerPage)] {

@@ -20,7 +20,7 @@ func newRuleConsole(t *testing.T, rules ...*agentv1alpha1.JoinRule) (*testConsol
 	t.Helper()
 	c := newTestConsole(t, "spawnery.cloud.ban", "spawnery.cloud.ban-ip", "spawnery.cloud.allowlist", "spawnery.cloud.maintenance", "spawnery.cloud.queue", "spawnery.maintenance.bypass.lobby")
 	c.store.SetRules(&agentv1alpha1.JoinRules{Rules: rules})
-	manager := &fakeManager{response: &agentv1alpha1.CloudAnswer{Verdict: done, Rules: []*agentv1alpha1.JoinRule{{Name: "rule-x"}}}}
+	manager := &fakeManager{response: &agentv1alpha1.CommandResponse{Result: done, Rules: []*agentv1alpha1.JoinRule{{Name: "rule-x"}}}}
 	c.Manager = manager
 	return c, manager
 }

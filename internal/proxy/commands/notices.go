@@ -27,10 +27,10 @@ func (c *playerCommands) find(caller Caller, arguments []string) Reply {
 		return usage("/cloud find <player>")
 	}
 	find := &agentv1alpha1.FindPlayer{Player: PlayerRef(notices.Clean(arguments[0]))}
-	return callManager(c.manager, caller, &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_FindPlayer{FindPlayer: find}}, formatLocation)
+	return callManager(c.manager, caller, &agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_FindPlayer{FindPlayer: find}}, formatLocation)
 }
 
-func formatLocation(response *agentv1alpha1.CloudAnswer) []protocol.Text {
+func formatLocation(response *agentv1alpha1.CommandResponse) []protocol.Text {
 	at := response.GetLocation()
 	name, group := protocol.Plain(at.GetPlayer().GetName()), protocol.Plain(at.GetWaitingFor())
 	lines := []protocol.Text{messages.Text(messages.CommandFoundNowhere, name)}
@@ -57,8 +57,8 @@ func (c *playerCommands) kick(caller Caller, arguments []string) Reply {
 		return usage("/cloud kick <player> [reason]")
 	}
 	kick := &agentv1alpha1.KickPlayer{Player: PlayerRef(notices.Clean(arguments[0])), Reason: strings.Join(arguments[1:], " ")}
-	request := &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_KickPlayer{KickPlayer: kick}}
-	return callManager(c.manager, caller, request, func(response *agentv1alpha1.CloudAnswer) []protocol.Text {
+	request := &agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_KickPlayer{KickPlayer: kick}}
+	return callManager(c.manager, caller, request, func(response *agentv1alpha1.CommandResponse) []protocol.Text {
 		if response.GetReached() == 0 {
 			return formatUnreached(response)
 		}
@@ -71,13 +71,13 @@ func (c *playerCommands) announce(caller Caller, arguments []string) Reply {
 	if len(arguments) == 0 {
 		return usage("/cloud announce <message>")
 	}
-	request := &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_Announce{Announce: &agentv1alpha1.Announce{Text: strings.Join(arguments, " ")}}}
-	return callManager(c.manager, caller, request, func(response *agentv1alpha1.CloudAnswer) []protocol.Text {
+	request := &agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_Announce{Announce: &agentv1alpha1.Announce{Text: strings.Join(arguments, " ")}}}
+	return callManager(c.manager, caller, request, func(response *agentv1alpha1.CommandResponse) []protocol.Text {
 		return append([]protocol.Text{messages.Text(messages.CommandAnnounced, number(int(response.GetReached())))}, formatUnreached(response)...)
 	})
 }
 
-func formatUnreached(response *agentv1alpha1.CloudAnswer) []protocol.Text {
+func formatUnreached(response *agentv1alpha1.CommandResponse) []protocol.Text {
 	var lines []protocol.Text
 	for _, missed := range response.GetUnreached() {
 		who := protocol.Plain(notices.Missed(missed.GetNames(), int(missed.GetPlayers())))

@@ -109,15 +109,15 @@ func infoServer(s *agentv1alpha1.DirectoryServer) []protocol.Text {
 	return []protocol.Text{colored(groupColor, listServer(s)), messages.Text(messages.CommandInfoServer, groupLink, messages.Text(doorKey(s.GetDoor())))}
 }
 
-func doorKey(door agentv1alpha1.DoorState) messages.Key {
+func doorKey(door agentv1alpha1.AdmissionState) messages.Key {
 	switch door {
-	case agentv1alpha1.DoorState_DOOR_STATE_OPEN:
+	case agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN:
 		return messages.CommandDoorOpen
-	case agentv1alpha1.DoorState_DOOR_STATE_BY_NAME:
+	case agentv1alpha1.AdmissionState_ADMISSION_STATE_BY_NAME:
 		return messages.CommandDoorByName
-	case agentv1alpha1.DoorState_DOOR_STATE_MOVING:
+	case agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING:
 		return messages.CommandDoorMoving
-	case agentv1alpha1.DoorState_DOOR_STATE_CLOSED, agentv1alpha1.DoorState_DOOR_STATE_UNSPECIFIED:
+	case agentv1alpha1.AdmissionState_ADMISSION_STATE_CLOSED, agentv1alpha1.AdmissionState_ADMISSION_STATE_UNSPECIFIED:
 	}
 	return messages.CommandDoorClosed
 }

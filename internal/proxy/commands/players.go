@@ -25,7 +25,7 @@ func (c *playerCommands) glist(caller Caller, arguments []string) Reply {
 	view := c.store.View()
 	lines := []protocol.Text{messages.Text(messages.CommandGlist, number(view.NetworkPlayers))}
 	if len(arguments) > 0 && strings.EqualFold(arguments[0], allPlayers) {
-		return callManager(c.manager, caller, &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_NamePlayers{NamePlayers: &agentv1alpha1.NamePlayers{}}}, formatPlayerList)
+		return callManager(c.manager, caller, &agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_NamePlayers{NamePlayers: &agentv1alpha1.NamePlayers{}}}, formatPlayerList)
 	}
 	for _, group := range view.Groups() {
 		players := 0
@@ -40,7 +40,7 @@ func (c *playerCommands) glist(caller Caller, arguments []string) Reply {
 }
 
 // formatPlayerList lists the players of each server.
-func formatPlayerList(response *agentv1alpha1.CloudAnswer) []protocol.Text {
+func formatPlayerList(response *agentv1alpha1.CommandResponse) []protocol.Text {
 	lines := []protocol.Text{messages.Text(messages.CommandGlist, number(len(response.GetPlayers())))}
 	servers := map[string][]string{}
 	for _, entry := range response.GetPlayers() {
@@ -90,8 +90,8 @@ func (c *playerCommands) moveOne(caller Caller, player, to string) Reply {
 }
 
 func (c *playerCommands) move(caller Caller, spec *agentv1alpha1.MovePlayers) Reply {
-	request := &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_MovePlayers{MovePlayers: spec}}
-	return callManager(c.manager, caller, request, func(response *agentv1alpha1.CloudAnswer) []protocol.Text {
+	request := &agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_MovePlayers{MovePlayers: spec}}
+	return callManager(c.manager, caller, request, func(response *agentv1alpha1.CommandResponse) []protocol.Text {
 		if response.GetMoved() == 0 && response.GetStayed() == 0 {
 			return []protocol.Text{protocol.Plain(sentence(response.GetDetail()))}
 		}

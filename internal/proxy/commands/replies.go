@@ -43,7 +43,7 @@ func refuse(key messages.Key, arguments ...protocol.Text) Reply {
 
 // callManager returns a reply that sends a request to the manager. onSuccess formats a successful response.
 // Errors and refusals are shown in red.
-func callManager(manager Manager, caller Caller, request *agentv1alpha1.CloudAsk, onSuccess func(*agentv1alpha1.CloudAnswer) []protocol.Text) Reply {
+func callManager(manager Manager, caller Caller, request *agentv1alpha1.CommandRequest, onSuccess func(*agentv1alpha1.CommandResponse) []protocol.Text) Reply {
 	return Reply{Deferred: func(ctx context.Context) []protocol.Text {
 		response, err := manager.Ask(ctx, caller.Identity(), request)
 		switch {
@@ -53,7 +53,7 @@ func callManager(manager Manager, caller Caller, request *agentv1alpha1.CloudAsk
 			return refuse(messages.CommandOldManager).Lines
 		case err != nil:
 			return refuse(messages.CommandManagerTimeout).Lines
-		case response.GetVerdict() != agentv1alpha1.Verdict_VERDICT_DONE:
+		case response.GetResult() != agentv1alpha1.Result_RESULT_DONE:
 			return []protocol.Text{problem(response.GetDetail())}
 		}
 		return onSuccess(response)

@@ -36,15 +36,15 @@ type scaleCommands struct {
 // scale pins a group, which fixes its number of servers, or removes the pin.
 func (c *scaleCommands) scale(caller Caller, arguments []string) Reply {
 	if len(arguments) == 2 && arguments[1] == resetWord {
-		request := &agentv1alpha1.CloudAsk_ResetGroup{ResetGroup: &agentv1alpha1.GroupName{Group: arguments[0]}}
-		return callManager(c.manager, caller, &agentv1alpha1.CloudAsk{Ask: request}, formatEndedBoosts(arguments[0]))
+		request := &agentv1alpha1.CommandRequest_ResetGroup{ResetGroup: &agentv1alpha1.GroupName{Group: arguments[0]}}
+		return callManager(c.manager, caller, &agentv1alpha1.CommandRequest{Request: request}, formatEndedBoosts(arguments[0]))
 	}
 	spec, ok := parseScaleArguments(arguments)
 	if !ok {
 		return usage(usageScale)
 	}
-	return callManager(c.manager, caller, &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_ScaleGroup{ScaleGroup: spec}},
-		func(response *agentv1alpha1.CloudAnswer) []protocol.Text {
+	return callManager(c.manager, caller, &agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_ScaleGroup{ScaleGroup: spec}},
+		func(response *agentv1alpha1.CommandResponse) []protocol.Text {
 			return formatCreatedBoost(messages.CommandScaled, spec, response, "/cloud scale "+spec.GetGroup()+" "+resetWord)
 		})
 }
@@ -55,8 +55,8 @@ func (c *scaleCommands) start(caller Caller, arguments []string) Reply {
 	if !ok {
 		return usage(usageStart)
 	}
-	return callManager(c.manager, caller, &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_StartServers{StartServers: spec}},
-		func(response *agentv1alpha1.CloudAnswer) []protocol.Text {
+	return callManager(c.manager, caller, &agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_StartServers{StartServers: spec}},
+		func(response *agentv1alpha1.CommandResponse) []protocol.Text {
 			return formatCreatedBoost(messages.CommandStarted, spec, response, "/cloud stop "+spec.GetGroup())
 		})
 }
@@ -66,8 +66,8 @@ func (c *scaleCommands) stop(caller Caller, arguments []string) Reply {
 	if len(arguments) != 1 {
 		return usage(usageStop)
 	}
-	request := &agentv1alpha1.CloudAsk_StopBoosts{StopBoosts: &agentv1alpha1.GroupName{Group: arguments[0]}}
-	return callManager(c.manager, caller, &agentv1alpha1.CloudAsk{Ask: request}, formatEndedBoosts(arguments[0]))
+	request := &agentv1alpha1.CommandRequest_StopBoosts{StopBoosts: &agentv1alpha1.GroupName{Group: arguments[0]}}
+	return callManager(c.manager, caller, &agentv1alpha1.CommandRequest{Request: request}, formatEndedBoosts(arguments[0]))
 }
 
 // parseScaleArguments parses "<group> <servers> [for <duration>]".
@@ -91,7 +91,7 @@ func parseScaleArguments(arguments []string) (*agentv1alpha1.ScaleGroup, bool) {
 }
 
 // formatCreatedBoost describes a new boost: its effect, its expiry and the command that ends it.
-func formatCreatedBoost(key messages.Key, spec *agentv1alpha1.ScaleGroup, response *agentv1alpha1.CloudAnswer, undoCommand string) []protocol.Text {
+func formatCreatedBoost(key messages.Key, spec *agentv1alpha1.ScaleGroup, response *agentv1alpha1.CommandResponse, undoCommand string) []protocol.Text {
 	var boost *agentv1alpha1.OwnBoost
 	if boosts := response.GetBoosts(); len(boosts) > 0 {
 		boost = boosts[0]
@@ -104,7 +104,7 @@ func formatCreatedBoost(key messages.Key, spec *agentv1alpha1.ScaleGroup, respon
 }
 
 // appendEffect adds the manager's description of what a change of boosts does to the group.
-func appendEffect(lines []protocol.Text, response *agentv1alpha1.CloudAnswer) []protocol.Text {
+func appendEffect(lines []protocol.Text, response *agentv1alpha1.CommandResponse) []protocol.Text {
 	if response.GetDetail() == "" {
 		return lines
 	}
@@ -112,8 +112,8 @@ func appendEffect(lines []protocol.Text, response *agentv1alpha1.CloudAnswer) []
 }
 
 // formatEndedBoosts returns a formatter that lists the deleted and the kept boosts of a group.
-func formatEndedBoosts(group string) func(*agentv1alpha1.CloudAnswer) []protocol.Text {
-	return func(response *agentv1alpha1.CloudAnswer) []protocol.Text {
+func formatEndedBoosts(group string) func(*agentv1alpha1.CommandResponse) []protocol.Text {
+	return func(response *agentv1alpha1.CommandResponse) []protocol.Text {
 		var lines []protocol.Text
 		for _, boost := range response.GetBoosts() {
 			lines = append(lines, messages.Text(messages.CommandBoostEnded, protocol.Plain(boost.GetName()), protocol.Plain(group)))
@@ -132,8 +132,8 @@ func (c *scaleCommands) retire(caller Caller, arguments []string) Reply {
 	if len(arguments) != 1 {
 		return usage(usageRetire)
 	}
-	request := &agentv1alpha1.CloudAsk_RetireServer{RetireServer: &agentv1alpha1.ServerName{Server: arguments[0]}}
-	return callManager(c.manager, caller, &agentv1alpha1.CloudAsk{Ask: request}, formatDetailOr(
+	request := &agentv1alpha1.CommandRequest_RetireServer{RetireServer: &agentv1alpha1.ServerName{Server: arguments[0]}}
+	return callManager(c.manager, caller, &agentv1alpha1.CommandRequest{Request: request}, formatDetailOr(
 		messages.Text(messages.CommandRetired, protocol.Plain(arguments[0]), clickable("/cloud unretire "+arguments[0]))))
 }
 
@@ -141,14 +141,14 @@ func (c *scaleCommands) unretire(caller Caller, arguments []string) Reply {
 	if len(arguments) != 1 {
 		return usage(usageUnretire)
 	}
-	request := &agentv1alpha1.CloudAsk_UnretireServer{UnretireServer: &agentv1alpha1.ServerName{Server: arguments[0]}}
-	return callManager(c.manager, caller, &agentv1alpha1.CloudAsk{Ask: request}, formatDetailOr(messages.Text(messages.CommandUnretired, protocol.Plain(arguments[0]))))
+	request := &agentv1alpha1.CommandRequest_UnretireServer{UnretireServer: &agentv1alpha1.ServerName{Server: arguments[0]}}
+	return callManager(c.manager, caller, &agentv1alpha1.CommandRequest{Request: request}, formatDetailOr(messages.Text(messages.CommandUnretired, protocol.Plain(arguments[0]))))
 }
 
 // formatDetailOr returns a formatter that shows the Detail field of the manager's response, or line
 // if that field is empty.
-func formatDetailOr(line protocol.Text) func(*agentv1alpha1.CloudAnswer) []protocol.Text {
-	return func(response *agentv1alpha1.CloudAnswer) []protocol.Text {
+func formatDetailOr(line protocol.Text) func(*agentv1alpha1.CommandResponse) []protocol.Text {
+	return func(response *agentv1alpha1.CommandResponse) []protocol.Text {
 		if response.GetDetail() != "" {
 			return []protocol.Text{protocol.Plain(sentence(response.GetDetail()))}
 		}

@@ -40,7 +40,7 @@ func (r *connectReply) finish(result *agentv1alpha1.ConnectResult) {
 
 // reportUnfinished does nothing if the order already has a result.
 func (r *connectReply) reportUnfinished(id string) {
-	result := &agentv1alpha1.ConnectResult{Id: id, Verdict: agentv1alpha1.Verdict_VERDICT_FAILED, Detail: unfinishedSwitch}
+	result := &agentv1alpha1.ConnectResult{Id: id, Result: agentv1alpha1.Result_RESULT_FAILED, Detail: unfinishedSwitch}
 	if r.latest.CompareAndSwap(nil, result) {
 		r.send(connectMessage(result))
 	}
@@ -77,15 +77,15 @@ func (o *Orders) switchPlayer(ctx context.Context, order *agentv1alpha1.ConnectO
 	slow := time.AfterFunc(ConnectTimeout, func() { reply.reportUnfinished(order.GetId()) })
 	defer slow.Stop()
 	verdict, detail := o.connect(ctx, order)
-	reply.finish(&agentv1alpha1.ConnectResult{Id: order.GetId(), Verdict: verdict, Detail: detail})
+	reply.finish(&agentv1alpha1.ConnectResult{Id: order.GetId(), Result: verdict, Detail: detail})
 }
 
 // connect moves a player to the order's target, if the player is still on the server that the order
 // names as the source. It returns the result and its detail.
-func (o *Orders) connect(ctx context.Context, order *agentv1alpha1.ConnectOrder) (agentv1alpha1.Verdict, string) {
+func (o *Orders) connect(ctx context.Context, order *agentv1alpha1.ConnectOrder) (agentv1alpha1.Result, string) {
 	p := o.Roster.Find(&agentv1alpha1.Player{Uuid: order.GetPlayer().GetUuid()})
 	if p == nil || p.Server() != order.GetFrom() {
-		return agentv1alpha1.Verdict_VERDICT_NOT_FOUND, "the player is no longer on " + order.GetFrom()
+		return agentv1alpha1.Result_RESULT_NOT_FOUND, "the player is no longer on " + order.GetFrom()
 	}
 	var err error
 	switch {
@@ -97,14 +97,14 @@ func (o *Orders) connect(ctx context.Context, order *agentv1alpha1.ConnectOrder)
 		err = p.Switch(ctx, order.GetTo())
 	}
 	if _, refused := errors.AsType[*player.SwitchError](err); refused {
-		return agentv1alpha1.Verdict_VERDICT_REFUSED, err.Error()
+		return agentv1alpha1.Result_RESULT_REFUSED, err.Error()
 	}
 	if _, waiting := errors.AsType[*player.WaitingError](err); waiting {
 		// DONE would mean that the player has arrived, and REFUSED that the player stays.
-		return agentv1alpha1.Verdict_VERDICT_FAILED, err.Error()
+		return agentv1alpha1.Result_RESULT_FAILED, err.Error()
 	}
 	if err != nil {
-		return agentv1alpha1.Verdict_VERDICT_FAILED, fmt.Sprintf("%s: %v", unfinishedSwitch, err)
+		return agentv1alpha1.Result_RESULT_FAILED, fmt.Sprintf("%s: %v", unfinishedSwitch, err)
 	}
-	return agentv1alpha1.Verdict_VERDICT_DONE, ""
+	return agentv1alpha1.Result_RESULT_DONE, ""
 }

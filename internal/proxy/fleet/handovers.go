@@ -70,7 +70,7 @@ func (h *Handovers) put(ctx context.Context, id uuid.UUID, t ticket.Ticket, cont
 func (h *Handovers) Take(ctx context.Context, id uuid.UUID) (*ticket.Ticket, *protocol.Text) {
 	request := &agentv1alpha1.TakeHandover{Id: uuid.NewString(), Uuid: id[:]}
 	response, err := h.request(ctx, request.GetId(), &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_TakeHandover{TakeHandover: request}})
-	content, own := response.GetHandoverAnswer().GetHandover(), h.takeLocal(id)
+	content, own := response.GetHandoverResponse().GetHandover(), h.takeLocal(id)
 	if err != nil {
 		content = own
 	}

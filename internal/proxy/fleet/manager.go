@@ -74,8 +74,8 @@ func (m *Manager) Peer(report func() *agentv1alpha1.ProxyMessage, orders *Orders
 
 // responseID returns the ID of the request that an order responds to, or "" if it is no response.
 func responseID(order *agentv1alpha1.ProxyOrder) string {
-	return cmp.Or(order.GetNewcomerAnswer().GetId(), order.GetErrandResult().GetId(), order.GetTicketAnswer().GetId(),
-		order.GetHandoverAnswer().GetId(), order.GetCloudAnswer().GetId())
+	return cmp.Or(order.GetLoginClaimResponse().GetId(), order.GetRelayResponse().GetId(), order.GetTicketResponse().GetId(),
+		order.GetHandoverResponse().GetId(), order.GetCommandResponse().GetId())
 }
 
 // Connected reports whether the proxy has a session with the manager.
@@ -93,7 +93,7 @@ func (m *Manager) MarkUsed(ctx context.Context, id uuid.UUID) (bool, error) {
 		Message:        &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_TicketUse{TicketUse: use}},
 		ResendInterval: resendInterval, OnDisconnect: channel.FailAtResend,
 	})
-	switch state := response.GetTicketAnswer().GetState(); {
+	switch state := response.GetTicketResponse().GetState(); {
 	case errors.Is(err, channel.ErrUnavailable):
 		return false, ErrNoTicketManager
 	case err != nil:

@@ -42,8 +42,8 @@ func TestTicketCheckIsResentUntilAnswered(t *testing.T) {
 				case row.lost < 0:
 					m.Disconnect()
 				case uses[use.GetId()] > row.lost:
-					answer := &agentv1alpha1.TicketAnswer{Id: use.GetId(), State: row.state}
-					m.Peer(nil, nil).OnOrder(t.Context(), &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_TicketAnswer{TicketAnswer: answer}}, nil)
+					answer := &agentv1alpha1.TicketResponse{Id: use.GetId(), State: row.state}
+					m.Peer(nil, nil).OnOrder(t.Context(), &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_TicketResponse{TicketResponse: answer}}, nil)
 				}
 			})
 			timeout := time.Hour

@@ -38,10 +38,10 @@ func (o *Orders) execute(ctx context.Context, order *agentv1alpha1.ProxyOrder, s
 	switch order := order.GetOrder().(type) {
 	case *agentv1alpha1.ProxyOrder_Connect:
 		o.handleConnect(ctx, order.Connect, send)
-	case *agentv1alpha1.ProxyOrder_MakeWay:
-		o.handleEviction(ctx, order.MakeWay, send)
-	case *agentv1alpha1.ProxyOrder_Errand:
-		o.handleRelayed(ctx, order.Errand, send)
+	case *agentv1alpha1.ProxyOrder_EvictSession:
+		o.handleEviction(ctx, order.EvictSession, send)
+	case *agentv1alpha1.ProxyOrder_RelayRequest:
+		o.handleRelayed(ctx, order.RelayRequest, send)
 	case *agentv1alpha1.ProxyOrder_JoinRules:
 		o.Store.SetRules(order.JoinRules)
 	case *agentv1alpha1.ProxyOrder_Queues:
@@ -62,17 +62,17 @@ func (o *Orders) execute(ctx context.Context, order *agentv1alpha1.ProxyOrder, s
 // whether this proxy has a session of the same player, and evicts that session if the order's
 // precedence allows it. Logins that the manager has not confirmed yet are ignored, because the
 // manager itself chooses between them.
-func (o *Orders) handleEviction(ctx context.Context, order *agentv1alpha1.MakeWay, send func(*agentv1alpha1.ProxyMessage)) {
-	respond := func(way agentv1alpha1.Way, name string) {
-		result := &agentv1alpha1.MakeWayResult{Id: order.GetId(), Way: way, Name: name}
-		send(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_MakeWayResult{MakeWayResult: result}})
+func (o *Orders) handleEviction(ctx context.Context, order *agentv1alpha1.EvictSession, send func(*agentv1alpha1.ProxyMessage)) {
+	respond := func(way agentv1alpha1.LoginClaimResult, name string) {
+		result := &agentv1alpha1.EvictSessionResponse{Id: order.GetId(), Result: way, Name: name}
+		send(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_EvictSessionResponse{EvictSessionResponse: result}})
 	}
 	older := o.Roster.FindConfirmed(order.GetPlayer())
 	if older == nil {
-		respond(agentv1alpha1.Way_WAY_FREE, "")
+		respond(agentv1alpha1.LoginClaimResult_LOGIN_CLAIM_RESULT_FREE, "")
 		return
 	}
-	respond(agentv1alpha1.Way_WAY_TRYING, "")
+	respond(agentv1alpha1.LoginClaimResult_LOGIN_CLAIM_RESULT_TRYING, "")
 	go func() {
 		defer o.OnPanic.Recover()
 		ctx, cancel := context.WithTimeout(ctx, EvictionTimeout)
@@ -82,9 +82,9 @@ func (o *Orders) handleEviction(ctx context.Context, order *agentv1alpha1.MakeWa
 			return
 		}
 		if !o.Roster.Evict(ctx, older, order.GetPrecedence()) {
-			respond(agentv1alpha1.Way_WAY_TAKEN, older.Profile().Name)
+			respond(agentv1alpha1.LoginClaimResult_LOGIN_CLAIM_RESULT_TAKEN, older.Profile().Name)
 			return
 		}
-		respond(agentv1alpha1.Way_WAY_FREE, "")
+		respond(agentv1alpha1.LoginClaimResult_LOGIN_CLAIM_RESULT_FREE, "")
 	}()
 }

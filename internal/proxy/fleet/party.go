@@ -79,14 +79,14 @@ func (o *Orders) findMember(order *agentv1alpha1.ConnectOrder) player.PartyMembe
 }
 
 func describeSearch(found player.PartySearch, result *agentv1alpha1.ConnectResult) {
-	result.Verdict = agentv1alpha1.Verdict_VERDICT_DONE
+	result.Result = agentv1alpha1.Result_RESULT_DONE
 	result.Party = &agentv1alpha1.PartySeats{
 		Server: found.Seats.Server, Seats: found.Seats.IDs, WaitSeconds: int32(found.MayWait / time.Second), TimedOut: found.TimedOut,
 	}
 	if _, waiting := errors.AsType[*player.WaitingError](found.Err); waiting {
 		// The world has stopped during the login, and the player may still be moved.
-		result.Verdict, result.Detail = agentv1alpha1.Verdict_VERDICT_FAILED, found.Err.Error()
+		result.Result, result.Detail = agentv1alpha1.Result_RESULT_FAILED, found.Err.Error()
 	} else if found.Err != nil {
-		result.Verdict, result.Detail = agentv1alpha1.Verdict_VERDICT_REFUSED, found.Err.Error()
+		result.Result, result.Detail = agentv1alpha1.Result_RESULT_REFUSED, found.Err.Error()
 	}
 }

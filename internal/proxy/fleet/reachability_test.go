@@ -36,7 +36,7 @@ func TestEveryServerIsCheckedAndOnlyALastingFailureIsReported(t *testing.T) {
 	const servers, rounds = 200, 200/checksPerRound + 2*failuresToReport
 	list := &agentv1alpha1.Directory{Revision: 1, Full: true, Servers: []*agentv1alpha1.DirectoryServer{{Name: "starting"}}}
 	for i := range servers {
-		list.Servers = append(list.Servers, &agentv1alpha1.DirectoryServer{Name: fmt.Sprint("hub-", i), Door: agentv1alpha1.DoorState_DOOR_STATE_OPEN})
+		list.Servers = append(list.Servers, &agentv1alpha1.DirectoryServer{Name: fmt.Sprint("hub-", i), Door: agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN})
 	}
 	r := &Reachability{Store: directory.NewStore()}
 	r.Store.Apply(list)

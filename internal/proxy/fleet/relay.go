@@ -30,7 +30,7 @@ const (
 )
 
 // Relay sends requests to the network's other proxies through the manager. The channel API calls a
-// relayed request an Errand.
+// relayed request a RelayRequest.
 type Relay struct {
 	manager *Manager
 	clock   clock.PassiveClock
@@ -54,7 +54,7 @@ func NewRelay(manager *Manager, clk clock.PassiveClock) *Relay {
 type Call = channel.Call[agentv1alpha1.ProxyMessage, agentv1alpha1.ProxyOrder]
 
 // do sends a request and waits for its result.
-func (r *Relay) do(ctx context.Context, request *agentv1alpha1.Errand) *agentv1alpha1.ErrandResult {
+func (r *Relay) do(ctx context.Context, request *agentv1alpha1.RelayRequest) *agentv1alpha1.RelayResponse {
 	call, failure := r.Start(request)
 	if call == nil {
 		return failure
@@ -63,21 +63,21 @@ func (r *Relay) do(ctx context.Context, request *agentv1alpha1.Errand) *agentv1a
 }
 
 // Await waits for the result of a call, and reports a timeout as a failed result.
-func Await(ctx context.Context, call *Call) *agentv1alpha1.ErrandResult {
+func Await(ctx context.Context, call *Call) *agentv1alpha1.RelayResponse {
 	order, err := call.Wait(ctx)
 	if err != nil {
-		return &agentv1alpha1.ErrandResult{
-			Verdict: agentv1alpha1.Verdict_VERDICT_FAILED, Detail: "the manager did not respond in time",
+		return &agentv1alpha1.RelayResponse{
+			Result: agentv1alpha1.Result_RESULT_FAILED, Detail: "the manager did not respond in time",
 		}
 	}
-	return order.GetErrandResult()
+	return order.GetRelayResponse()
 }
 
 // Start sends a request without waiting for its result. Requests are sent in the order of the
 // calls. If the request cannot be sent, Start returns a failed result with the reason.
-func (r *Relay) Start(request *agentv1alpha1.Errand) (*Call, *agentv1alpha1.ErrandResult) {
-	unavailable := &agentv1alpha1.ErrandResult{
-		Verdict: agentv1alpha1.Verdict_VERDICT_FAILED, Detail: "no manager is connected, or the manager does not relay requests to other proxies",
+func (r *Relay) Start(request *agentv1alpha1.RelayRequest) (*Call, *agentv1alpha1.RelayResponse) {
+	unavailable := &agentv1alpha1.RelayResponse{
+		Result: agentv1alpha1.Result_RESULT_FAILED, Detail: "no manager is connected, or the manager does not relay requests to other proxies",
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -86,16 +86,16 @@ func (r *Relay) Start(request *agentv1alpha1.Errand) (*Call, *agentv1alpha1.Erra
 		return nil, unavailable
 	}
 	if !r.limiter.AllowN(r.clock.Now(), 1) {
-		return nil, &agentv1alpha1.ErrandResult{
-			Verdict: agentv1alpha1.Verdict_VERDICT_TOO_OFTEN,
-			Detail:  fmt.Sprintf("requests from servers exceed this proxy's limit of %d requests per second", relaysPerSecond),
+		return nil, &agentv1alpha1.RelayResponse{
+			Result: agentv1alpha1.Result_RESULT_TOO_OFTEN,
+			Detail: fmt.Sprintf("requests from servers exceed this proxy's limit of %d requests per second", relaysPerSecond),
 		}
 	}
 	r.lastID++
 	request.Id = r.prefix + strconv.Itoa(r.lastID)
 	call, err := r.manager.Start(Request{
 		ID: request.GetId(), Capability: agentv1alpha1.CapabilityErrands, Timeout: relayTimeout,
-		Message: &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_Errand{Errand: request}},
+		Message: &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_RelayRequest{RelayRequest: request}},
 	})
 	if err != nil {
 		return nil, unavailable
@@ -113,10 +113,10 @@ func (r *Relay) RemotePlayers(ctx context.Context) []*agentv1alpha1.RosterEntry 
 		return cached
 	}
 	list, _, _ := r.flight.Do("others", func() (any, error) {
-		result := r.do(ctx, &agentv1alpha1.Errand{
-			Errand: &agentv1alpha1.Errand_ListPlayers{ListPlayers: &agentv1alpha1.ListPlayers{}},
+		result := r.do(ctx, &agentv1alpha1.RelayRequest{
+			Request: &agentv1alpha1.RelayRequest_ListPlayers{ListPlayers: &agentv1alpha1.ListPlayers{}},
 		})
-		if result.GetVerdict() != agentv1alpha1.Verdict_VERDICT_DONE {
+		if result.GetResult() != agentv1alpha1.Result_RESULT_DONE {
 			return []*agentv1alpha1.RosterEntry(nil), nil
 		}
 		r.mu.Lock()
@@ -128,10 +128,10 @@ func (r *Relay) RemotePlayers(ctx context.Context) []*agentv1alpha1.RosterEntry 
 }
 
 // FindAddress asks the other proxies for a player's address. If it is invalid, the result says why.
-func (r *Relay) FindAddress(ctx context.Context, ref *agentv1alpha1.Player) (netip.AddrPort, *agentv1alpha1.ErrandResult) {
-	result := r.do(ctx, &agentv1alpha1.Errand{Errand: &agentv1alpha1.Errand_FindPlayer{FindPlayer: &agentv1alpha1.FindPlayer{Player: ref}}})
+func (r *Relay) FindAddress(ctx context.Context, ref *agentv1alpha1.Player) (netip.AddrPort, *agentv1alpha1.RelayResponse) {
+	result := r.do(ctx, &agentv1alpha1.RelayRequest{Request: &agentv1alpha1.RelayRequest_FindPlayer{FindPlayer: &agentv1alpha1.FindPlayer{Player: ref}}})
 	address, err := netip.ParseAddrPort(result.GetAddress())
-	if err != nil || result.GetVerdict() != agentv1alpha1.Verdict_VERDICT_DONE {
+	if err != nil || result.GetResult() != agentv1alpha1.Result_RESULT_DONE {
 		return netip.AddrPort{}, result
 	}
 	return address, result

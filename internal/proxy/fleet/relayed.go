@@ -58,12 +58,12 @@ var (
 )
 
 // handleRelayed executes a request from another proxy and sends the result.
-func (o *Orders) handleRelayed(ctx context.Context, request *agentv1alpha1.Errand, send func(*agentv1alpha1.ProxyMessage)) {
-	result := &agentv1alpha1.ErrandResult{Id: request.GetId(), Verdict: agentv1alpha1.Verdict_VERDICT_DONE}
-	response := &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_ErrandResult{ErrandResult: result}}
+func (o *Orders) handleRelayed(ctx context.Context, request *agentv1alpha1.RelayRequest, send func(*agentv1alpha1.ProxyMessage)) {
+	result := &agentv1alpha1.RelayResponse{Id: request.GetId(), Result: agentv1alpha1.Result_RESULT_DONE}
+	response := &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_RelayResponse{RelayResponse: result}}
 	task := func(ctx context.Context) {
 		if err := o.executeRelayed(ctx, request, result); err != nil {
-			result.Verdict, result.Detail = verdictOf(err), err.Error()
+			result.Result, result.Detail = verdictOf(err), err.Error()
 		}
 		send(response)
 	}
@@ -73,39 +73,39 @@ func (o *Orders) handleRelayed(ctx context.Context, request *agentv1alpha1.Erran
 		// inline, because plugins rely on their order.
 		task(ctx)
 	case !o.Tasks.Add(task):
-		result.Verdict, result.Detail = agentv1alpha1.Verdict_VERDICT_TOO_OFTEN, "the task queue of this proxy is full"
+		result.Result, result.Detail = agentv1alpha1.Result_RESULT_TOO_OFTEN, "the task queue of this proxy is full"
 		send(response)
 	}
 }
 
-func verdictOf(err error) agentv1alpha1.Verdict {
+func verdictOf(err error) agentv1alpha1.Result {
 	switch {
 	case errors.Is(err, errPlayerNotFound), errors.Is(err, errNoCarrier):
-		return agentv1alpha1.Verdict_VERDICT_NOT_FOUND
+		return agentv1alpha1.Result_RESULT_NOT_FOUND
 	case errors.Is(err, protocol.ErrMalformed):
-		return agentv1alpha1.Verdict_VERDICT_MALFORMED
+		return agentv1alpha1.Result_RESULT_MALFORMED
 	}
-	return agentv1alpha1.Verdict_VERDICT_REFUSED
+	return agentv1alpha1.Result_RESULT_REFUSED
 }
 
 // executeRelayed executes a relayed request. For FindPlayer and for an announcement, it completes result.
-func (o *Orders) executeRelayed(ctx context.Context, request *agentv1alpha1.Errand, result *agentv1alpha1.ErrandResult) error {
-	switch body := request.GetErrand().(type) {
-	case *agentv1alpha1.Errand_FindPlayer:
+func (o *Orders) executeRelayed(ctx context.Context, request *agentv1alpha1.RelayRequest, result *agentv1alpha1.RelayResponse) error {
+	switch body := request.GetRequest().(type) {
+	case *agentv1alpha1.RelayRequest_FindPlayer:
 		return o.withPlayer(body.FindPlayer.GetPlayer(), func(p *player.Player) error {
 			result.Address = p.RemoteAddr().String()
 			return nil
 		})
-	case *agentv1alpha1.Errand_SendPlayer:
+	case *agentv1alpha1.RelayRequest_SendPlayer:
 		return o.withPlayer(body.SendPlayer.GetPlayer(), func(p *player.Player) error { return SendPlayer(ctx, p, body.SendPlayer.GetTo()) })
-	case *agentv1alpha1.Errand_TellPlayers:
+	case *agentv1alpha1.RelayRequest_TellPlayers:
 		return o.tell(body.TellPlayers, result)
-	case *agentv1alpha1.Errand_PluginPayload:
+	case *agentv1alpha1.RelayRequest_PluginPayload:
 		if !o.Roster.Deliver(body.PluginPayload) {
 			return errNoCarrier
 		}
 		return nil
-	case *agentv1alpha1.Errand_DisconnectPlayer:
+	case *agentv1alpha1.RelayRequest_DisconnectPlayer:
 		return o.withPlayer(body.DisconnectPlayer.GetPlayer(), func(p *player.Player) error {
 			reason, err := protocol.ParseTextJSON(body.DisconnectPlayer.GetReason())
 			if err != nil {
@@ -124,7 +124,7 @@ func (o *Orders) withPlayer(ref *agentv1alpha1.Player, do func(*player.Player) e
 	return errPlayerNotFound
 }
 
-func (o *Orders) tell(body *agentv1alpha1.TellPlayers, result *agentv1alpha1.ErrandResult) error {
+func (o *Orders) tell(body *agentv1alpha1.TellPlayers, result *agentv1alpha1.RelayResponse) error {
 	line, err := protocol.ParseTextJSON(body.GetText())
 	if err != nil {
 		return err

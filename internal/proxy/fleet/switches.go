@@ -34,16 +34,16 @@ func (s Switches) Offer(ctx context.Context, profile protocol.Profile, login *ag
 		return openHandover(ctx, offerSwitch(ctx, older, who, login))
 	}
 	// With this precedence, a proxy that does not know switches keeps its player.
-	claim := &agentv1alpha1.Newcomer{Id: uuid.NewString(), Player: who, Precedence: agentv1alpha1.Precedence_PRECEDENCE_OLDER_STAYS, UpstreamSwitch: login}
+	claim := &agentv1alpha1.LoginClaim{Id: uuid.NewString(), Player: who, Precedence: agentv1alpha1.Precedence_PRECEDENCE_OLDER_STAYS, UpstreamSwitch: login}
 	response, err := s.Manager.Do(ctx, Request{
 		ID: claim.GetId(), Capability: agentv1alpha1.CapabilityNewcomers,
-		Message: &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_Newcomer{Newcomer: claim}},
+		Message: &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_LoginClaim{LoginClaim: claim}},
 		Timeout: switchTimeout, ResendInterval: resendInterval, OnDisconnect: channel.FailImmediately,
 	})
 	if err != nil {
 		return nil, nil
 	}
-	return openHandover(ctx, response.GetNewcomerAnswer().GetHandover())
+	return openHandover(ctx, response.GetLoginClaimResponse().GetHandover())
 }
 
 // offerSwitch returns the answer of an older session, or nil if the login does not continue it.
@@ -68,9 +68,9 @@ func offerSwitch(ctx context.Context, older *player.Player, who *agentv1alpha1.P
 }
 
 func switchResult(id string, handover *agentv1alpha1.Handover) *agentv1alpha1.ProxyMessage {
-	result := &agentv1alpha1.MakeWayResult{Id: id, Way: agentv1alpha1.Way_WAY_FREE, Handover: handover}
+	result := &agentv1alpha1.EvictSessionResponse{Id: id, Result: agentv1alpha1.LoginClaimResult_LOGIN_CLAIM_RESULT_FREE, Handover: handover}
 	if handover != nil {
-		result.Way = agentv1alpha1.Way_WAY_TAKEN
+		result.Result = agentv1alpha1.LoginClaimResult_LOGIN_CLAIM_RESULT_TAKEN
 	}
-	return &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_MakeWayResult{MakeWayResult: result}}
+	return &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_EvictSessionResponse{EvictSessionResponse: result}}
 }

@@ -28,7 +28,7 @@ func TestSeatIsReleasedIfPlayerLeavesDuringRequest(t *testing.T) {
 	}
 	t.Cleanup(a.Close)
 	n.listed = append(n.listed, &agentv1alpha1.DirectoryServer{
-		Name: "lobby-a", Group: "lobby", SeatAddress: a.Address(), Door: agentv1alpha1.DoorState_DOOR_STATE_OPEN,
+		Name: "lobby-a", Group: "lobby", SeatAddress: a.Address(), Door: agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN,
 		Players: new(int32), PlayableSlots: 20, Slots: 20,
 	})
 	n.publish()

@@ -52,7 +52,7 @@ func (n *network) add(name string, players, playable, slots int) *agentv1alpha1.
 	group, _, _ := strings.Cut(name, "-")
 	count := int32(players)
 	server := &agentv1alpha1.DirectoryServer{
-		Name: name, Group: group, SeatAddress: a.Address(), Door: agentv1alpha1.DoorState_DOOR_STATE_OPEN,
+		Name: name, Group: group, SeatAddress: a.Address(), Door: agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN,
 		Players: &count, PlayableSlots: int32(playable), Slots: int32(slots),
 	}
 	n.agents[name], n.listed = a, append(n.listed, server)
@@ -172,7 +172,7 @@ func TestGroupsAreTriedInOrder(t *testing.T) {
 }
 
 func TestFindReportsWhyThereIsNoPlace(t *testing.T) {
-	closed := agentv1alpha1.DoorState_DOOR_STATE_CLOSED
+	closed := agentv1alpha1.AdmissionState_ADMISSION_STATE_CLOSED
 	for name, tt := range map[string]struct {
 		prepare func(n *network)
 		want    NoPlaceError
@@ -209,16 +209,16 @@ func TestAccessToSpectatorSeats(t *testing.T) {
 	for name, tt := range map[string]struct {
 		kind      routing.JoinKind
 		privilege routing.Privilege
-		door      agentv1alpha1.DoorState
+		door      agentv1alpha1.AdmissionState
 		want      bool
 	}{
-		"refuses a join by choice":                    {kind: routing.ByChoice, door: agentv1alpha1.DoorState_DOOR_STATE_OPEN},
-		"admits a join by need":                       {kind: routing.ByNeed, door: agentv1alpha1.DoorState_DOOR_STATE_OPEN, want: true},
-		"admits a player who may join full rounds":    {kind: routing.ByChoice, privilege: routing.MayJoinFull, door: agentv1alpha1.DoorState_DOOR_STATE_OPEN, want: true},
-		"admits a join by name":                       {kind: routing.ByName, door: agentv1alpha1.DoorState_DOOR_STATE_BY_NAME, want: true},
-		"refuses a join by need at a by-name door":    {kind: routing.ByNeed, door: agentv1alpha1.DoorState_DOOR_STATE_BY_NAME},
-		"refuses a join by name at a closed server":   {kind: routing.ByName, door: agentv1alpha1.DoorState_DOOR_STATE_CLOSED},
-		"refuses a join by name at a draining server": {kind: routing.ByName, door: agentv1alpha1.DoorState_DOOR_STATE_MOVING},
+		"refuses a join by choice":                    {kind: routing.ByChoice, door: agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN},
+		"admits a join by need":                       {kind: routing.ByNeed, door: agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN, want: true},
+		"admits a player who may join full rounds":    {kind: routing.ByChoice, privilege: routing.MayJoinFull, door: agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN, want: true},
+		"admits a join by name":                       {kind: routing.ByName, door: agentv1alpha1.AdmissionState_ADMISSION_STATE_BY_NAME, want: true},
+		"refuses a join by need at a by-name door":    {kind: routing.ByNeed, door: agentv1alpha1.AdmissionState_ADMISSION_STATE_BY_NAME},
+		"refuses a join by name at a closed server":   {kind: routing.ByName, door: agentv1alpha1.AdmissionState_ADMISSION_STATE_CLOSED},
+		"refuses a join by name at a draining server": {kind: routing.ByName, door: agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING},
 	} {
 		t.Run(name, func(t *testing.T) {
 			n := newNetwork(t)

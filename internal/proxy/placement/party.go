@@ -71,7 +71,7 @@ func (r Request) mostSeats(view *directory.View) int {
 	}
 	group, most := r.preferredGroup(view), int32(0)
 	for _, server := range view.Servers(group) {
-		if server.GetDoor() == agentv1alpha1.DoorState_DOOR_STATE_OPEN {
+		if server.GetDoor() == agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN {
 			most = max(most, server.GetPlayableSlots())
 		}
 	}

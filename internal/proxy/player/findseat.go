@@ -214,7 +214,7 @@ func (c *coordinator) answersPing(ctx context.Context, server *agentv1alpha1.Dir
 func (c *coordinator) candidate(name string) *agentv1alpha1.DirectoryServer {
 	view := c.deps.Store.View()
 	server := view.Server(name)
-	if server.GetDoor() != agentv1alpha1.DoorState_DOOR_STATE_OPEN || !slices.Contains(c.search.groups(view), server.GetGroup()) {
+	if server.GetDoor() != agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN || !slices.Contains(c.search.groups(view), server.GetGroup()) {
 		return nil
 	}
 	return server

@@ -120,7 +120,7 @@ func (c *coordinator) queuedGroups(view *directory.View, req moveRequest) []stri
 // isQueueable reports whether a server is open, or is a world that will open when it wakes.
 func isQueueable(view *directory.View, name string) bool {
 	server := view.Server(name)
-	return server.GetDoor() == agentv1alpha1.DoorState_DOOR_STATE_OPEN || !directory.Joinable(server) && view.World(name).Wakes()
+	return server.GetDoor() == agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN || !directory.Joinable(server) && view.World(name).Wakes()
 }
 
 // moveOrEnter is the move at the end of a wait. The player may be in a world or at the proxy.
@@ -196,7 +196,7 @@ func (c *coordinator) drainCancelled(req moveRequest) bool {
 	if req.cause == forMaintenance {
 		return c.deps.Store.View().Rules.GroupMaintenance(from.GetGroup(), c.deps.Clock.Now()) == nil
 	}
-	return from != nil && from.GetDoor() != agentv1alpha1.DoorState_DOOR_STATE_MOVING
+	return from != nil && from.GetDoor() != agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING
 }
 
 // completeWaits ends the waits of a player who is about to move to a server. A player keeps a return,

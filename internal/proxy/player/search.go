@@ -123,7 +123,7 @@ func (s *search) mayWake(now time.Time) bool {
 func (s *search) pruneExclusions(view *directory.View) {
 	for name := range s.exclusions {
 		server := view.Server(name)
-		if server == nil || server.GetDoor() == agentv1alpha1.DoorState_DOOR_STATE_CLOSED {
+		if server == nil || server.GetDoor() == agentv1alpha1.AdmissionState_ADMISSION_STATE_CLOSED {
 			delete(s.exclusions, name)
 		}
 	}

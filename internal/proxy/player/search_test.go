@@ -24,7 +24,7 @@ var (
 	group       = protocol.Plain("BedWars")
 )
 
-func viewOf(doors map[string]agentv1alpha1.DoorState) *directory.View {
+func viewOf(doors map[string]agentv1alpha1.AdmissionState) *directory.View {
 	store := directory.NewStore()
 	list := &agentv1alpha1.Directory{Revision: 1, Full: true}
 	for name, door := range doors {
@@ -50,15 +50,15 @@ func TestFailedServerBacksOffExponentially(t *testing.T) {
 }
 
 func TestAvoidedServerIsExcludedUntilItCloses(t *testing.T) {
-	open, closed := agentv1alpha1.DoorState_DOOR_STATE_OPEN, agentv1alpha1.DoorState_DOOR_STATE_CLOSED
+	open, closed := agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN, agentv1alpha1.AdmissionState_ADMISSION_STATE_CLOSED
 	for name, tt := range map[string]struct {
-		doors map[string]agentv1alpha1.DoorState
+		doors map[string]agentv1alpha1.AdmissionState
 		want  int
 	}{
-		"server is open":           {map[string]agentv1alpha1.DoorState{"lobby-a": open}, 1},
-		"server is draining":       {map[string]agentv1alpha1.DoorState{"lobby-a": agentv1alpha1.DoorState_DOOR_STATE_MOVING}, 1},
-		"a plugin closed the door": {map[string]agentv1alpha1.DoorState{"lobby-a": agentv1alpha1.DoorState_DOOR_STATE_BY_NAME}, 1},
-		"server is closed":         {map[string]agentv1alpha1.DoorState{"lobby-a": closed}, 0},
+		"server is open":           {map[string]agentv1alpha1.AdmissionState{"lobby-a": open}, 1},
+		"server is draining":       {map[string]agentv1alpha1.AdmissionState{"lobby-a": agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING}, 1},
+		"a plugin closed the door": {map[string]agentv1alpha1.AdmissionState{"lobby-a": agentv1alpha1.AdmissionState_ADMISSION_STATE_BY_NAME}, 1},
+		"server is closed":         {map[string]agentv1alpha1.AdmissionState{"lobby-a": closed}, 0},
 		"server is removed":        {nil, 0},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -85,7 +85,7 @@ func (s *worldStops) onLeft(name string, stayed time.Duration) {
 
 // crashedAgain reports whether a world stops without a drain, soon after the player has returned to it.
 func (s *worldStops) crashedAgain(world directory.World) bool {
-	drained := world.Server.GetDoor() == agentv1alpha1.DoorState_DOOR_STATE_MOVING && world.Server.GetPhase() != directory.PhaseFailed
+	drained := world.Server.GetDoor() == agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING && world.Server.GetPhase() != directory.PhaseFailed
 	return !drained && world.Name == s.returnedTo && s.c.deps.Clock.Since(s.returnedAt) < crashLoopWindow
 }
 

@@ -41,7 +41,7 @@ type Agent struct {
 
 	clock     clock.WithTicker
 	changed   chan struct{}
-	responses chan *agentv1alpha1.Answer
+	responses chan *agentv1alpha1.PluginResponse
 
 	mu       sync.Mutex
 	game     Game
@@ -52,7 +52,7 @@ type Agent struct {
 
 // New returns an agent that is not connected yet.
 func New(clk clock.WithTicker, game Game) *Agent {
-	return &Agent{clock: clk, game: game, changed: make(chan struct{}, 1), responses: make(chan *agentv1alpha1.Answer, 8)}
+	return &Agent{clock: clk, game: game, changed: make(chan struct{}, 1), responses: make(chan *agentv1alpha1.PluginResponse, 8)}
 }
 
 // Run connects to the manager with the channel's files in directory, until ctx ends.
@@ -115,11 +115,11 @@ func (a *Agent) report() *agentv1alpha1.ServerMessage {
 }
 
 // Request sends a plugin's request to the manager. It returns the response, or nil if ctx ends.
-func (a *Agent) Request(ctx context.Context, request *agentv1alpha1.Ask) *agentv1alpha1.Answer {
+func (a *Agent) Request(ctx context.Context, request *agentv1alpha1.PluginRequest) *agentv1alpha1.PluginResponse {
 	a.mu.Lock()
 	send := a.send
 	a.mu.Unlock()
-	send(&agentv1alpha1.ServerMessage{Message: &agentv1alpha1.ServerMessage_Ask{Ask: request}})
+	send(&agentv1alpha1.ServerMessage{Message: &agentv1alpha1.ServerMessage_PluginRequest{PluginRequest: request}})
 	select {
 	case response := <-a.responses:
 		return response
@@ -142,7 +142,7 @@ func (a *Agent) handleOrder(_ context.Context, order *agentv1alpha1.ServerOrder,
 			a.RequestReport()
 		}
 	}
-	if response := order.GetAnswer(); response != nil {
+	if response := order.GetPluginResponse(); response != nil {
 		a.responses <- response
 	}
 	if save := order.GetSave(); save != nil {

@@ -27,7 +27,7 @@ func runAgent(ctx context.Context, agent *agenttest.Agent, server, directory str
 }
 
 // request returns the manager's response, or nil on timeout.
-func (a *runningAgent) request(request *agentv1alpha1.Ask) *agentv1alpha1.Answer {
+func (a *runningAgent) request(request *agentv1alpha1.PluginRequest) *agentv1alpha1.PluginResponse {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	return a.Request(ctx, request)

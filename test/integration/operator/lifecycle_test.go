@@ -108,12 +108,12 @@ var _ = Describe("The operator", Ordered, orderLong, Label("lifecycle"), func() 
 
 	It("adds and ends a boost at a plugin's request", func() {
 		agent := c.kubelet.agentOf(c.readyHubs()[0])
-		added := agent.request(&agentv1alpha1.Ask{Id: "more", Ask: &agentv1alpha1.Ask_AddBoost{AddBoost: &agentv1alpha1.AddBoost{Replicas: 1}}})
-		Expect(added.GetVerdict()).To(Equal(agentv1alpha1.Verdict_VERDICT_DONE), added.GetDetail())
+		added := agent.request(&agentv1alpha1.PluginRequest{Id: "more", Request: &agentv1alpha1.PluginRequest_AddBoost{AddBoost: &agentv1alpha1.AddBoost{Replicas: 1}}})
+		Expect(added.GetResult()).To(Equal(agentv1alpha1.Result_RESULT_DONE), added.GetDetail())
 		Eventually(c.readyHubs).Should(HaveLen(3), "minReplicas is 2 and the boost adds 1")
 		end := &agentv1alpha1.EndBoost{Name: added.GetBoosts()[0].GetName()}
-		ended := agent.request(&agentv1alpha1.Ask{Id: "enough", Ask: &agentv1alpha1.Ask_EndBoost{EndBoost: end}})
-		Expect(ended.GetVerdict()).To(Equal(agentv1alpha1.Verdict_VERDICT_DONE), ended.GetDetail())
+		ended := agent.request(&agentv1alpha1.PluginRequest{Id: "enough", Request: &agentv1alpha1.PluginRequest_EndBoost{EndBoost: end}})
+		Expect(ended.GetResult()).To(Equal(agentv1alpha1.Result_RESULT_DONE), ended.GetDetail())
 		Eventually(func() *int32 { return c.group("hub").Status.BoostedReplicas }).Should(HaveValue(BeEquivalentTo(0)))
 		Eventually(c.readyHubs).Should(HaveLen(2))
 	})

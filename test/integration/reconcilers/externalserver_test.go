@@ -94,7 +94,7 @@ var _ = Describe("An ExternalServer", Label("network"), func() {
 		GinkgoHelper()
 		f.reconcileAndExpect(externalKind, modded, conditionType, prefix)
 	}
-	expectDoor := func(door agentv1alpha1.DoorState) {
+	expectDoor := func(door agentv1alpha1.AdmissionState) {
 		GinkgoHelper()
 		Expect(directoryOfOldProxy().GetServers()).To(ConsistOf(And(HaveField("Name", moddedPod), HaveField("Door", door))))
 	}
@@ -125,7 +125,7 @@ var _ = Describe("An ExternalServer", Label("network"), func() {
 		Expect(directory.GetGroups()).To(ConsistOf(And(HaveField("Name", modded), HaveField("MaxQueueLength", BeEquivalentTo(500)))))
 		Expect(directory.GetServers()).To(ConsistOf(And(
 			HaveField("Group", modded), HaveField("Address", "10.0.0.9:25565"), HaveField("SeatAddress", "10.0.0.9:9357"),
-			HaveField("Door", agentv1alpha1.DoorState_DOOR_STATE_OPEN), HaveField("FreeSeats()", 37),
+			HaveField("Door", agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN), HaveField("FreeSeats()", 37),
 		)))
 
 		editAndReconcile("front", func(group *v1alpha1.ProxyGroup) { group.Spec.Routing.FallbackGroups = []string{modded} })
@@ -154,11 +154,11 @@ var _ = Describe("An ExternalServer", Label("network"), func() {
 			expect(words[1], words[2])
 			expect("Ready", "False GameNotReady")
 			Expect(f.get.health(externalKind, modded)).To(HavePrefix(words[0]), want)
-			expectDoor(agentv1alpha1.DoorState_DOOR_STATE_CLOSED)
+			expectDoor(agentv1alpha1.AdmissionState_ADMISSION_STATE_CLOSED)
 		}
 		f.reconcileAfter(24*time.Hour, externalKind, modded)
 		reportExternal(readyExternal(0))
-		expectDoor(agentv1alpha1.DoorState_DOOR_STATE_OPEN)
+		expectDoor(agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN)
 		Expect(podUID()).To(Equal(before))
 	})
 
@@ -172,7 +172,7 @@ var _ = Describe("An ExternalServer", Label("network"), func() {
 
 		f.restartManager()
 		expect("Ready", "True GameReady")
-		expectDoor(agentv1alpha1.DoorState_DOOR_STATE_OPEN)
+		expectDoor(agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN)
 		Expect(podUID()).To(Equal(before))
 		Expect(f.isDeleted(&corev1.Pod{}, moddedPod)).To(BeFalse())
 	})
@@ -182,7 +182,7 @@ var _ = Describe("An ExternalServer", Label("network"), func() {
 		before := podUID()
 		editAndReconcile(modded, func(external *v1alpha1.ExternalServer) { external.Spec.Address = "192.0.2.8:25565" })
 		expect("Ready", "False Draining")
-		expectDoor(agentv1alpha1.DoorState_DOOR_STATE_MOVING)
+		expectDoor(agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING)
 
 		f.clock.SetTime(get[corev1.Pod](moddedPod).DeletionTimestamp.Add(time.Minute))
 		f.reconcile(externalKind, modded)
@@ -223,7 +223,7 @@ var _ = Describe("An ExternalServer", Label("network"), func() {
 		before := get[corev1.Pod](moddedPod)
 		f.nodes.cordon(before.Spec.NodeName)
 		expect("NodeDraining", "True NodeDraining: modded-external on "+before.Spec.NodeName+": the node is cordoned or tainted for removal, so the players are moved within 60 seconds")
-		expectDoor(agentv1alpha1.DoorState_DOOR_STATE_MOVING)
+		expectDoor(agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING)
 		Expect(get[corev1.Pod](moddedPod).DeletionGracePeriodSeconds).To(HaveValue(BeEquivalentTo(60)))
 
 		f.clock.SetTime(get[corev1.Pod](moddedPod).DeletionTimestamp.Add(30 * time.Second))
@@ -242,7 +242,7 @@ var _ = Describe("An ExternalServer", Label("network"), func() {
 		prepare()
 		f.nodes.cordon(node)
 		expect("NodeDraining", "True NodeDraining: modded-external on "+node+": the node is cordoned or tainted for removal, but "+cause)
-		expectDoor(agentv1alpha1.DoorState_DOOR_STATE_OPEN)
+		expectDoor(agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN)
 
 		f.nodes.setUnschedulable(node, false)
 		expect("Ready", "True")
@@ -251,7 +251,7 @@ var _ = Describe("An ExternalServer", Label("network"), func() {
 		f.nodes.cordon(node)
 		expect("Ready", "True")
 		Expect(evict()).To(Succeed())
-		expectDoor(agentv1alpha1.DoorState_DOOR_STATE_MOVING)
+		expectDoor(agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING)
 	},
 		Entry("without another node", "no other node can run the pod", func() {
 			f.nodes.cordon(node1)
@@ -270,7 +270,7 @@ var _ = Describe("An ExternalServer", Label("network"), func() {
 		broken.LoginFailure = "EOF"
 		reportExternal(broken)
 		expect("Joinable", "False Unreachable: recent player logins to modded.example.org:25565 were interrupted (EOF)")
-		expectDoor(agentv1alpha1.DoorState_DOOR_STATE_OPEN)
+		expectDoor(agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN)
 		reportExternal(readyExternal(1))
 		Expect(f.get.health(externalKind, modded)).To(HavePrefix("Current"))
 	})
@@ -281,7 +281,7 @@ var _ = Describe("An ExternalServer", Label("network"), func() {
 		f.reconcile(externalKind, modded)
 		directory := directoryOfOldProxy()
 		Expect(directory.GetGroups()).To(BeEmpty())
-		Expect(directory.GetServers()).To(ConsistOf(And(HaveField("Door", agentv1alpha1.DoorState_DOOR_STATE_MOVING), HaveField("DrainDeadline", Not(BeNil())))))
+		Expect(directory.GetServers()).To(ConsistOf(And(HaveField("Door", agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING), HaveField("DrainDeadline", Not(BeNil())))))
 		f.kubelet.removePod(moddedPod)
 		f.reconcile(externalKind, modded)
 		Expect(directoryOfOldProxy().GetServers()).To(BeEmpty())
@@ -296,14 +296,14 @@ var _ = Describe("An ExternalServer", Label("network"), func() {
 		f.reconcileUntilStable(serverKind, "modded-0")
 		expect("Accepted", "True Accepted: ServerGroup modded takes this name as soon as it is ready")
 		Expect(directoryOfOldProxy().GetGroups()).To(ConsistOf(HaveField("Type", "External")))
-		expectDoor(agentv1alpha1.DoorState_DOOR_STATE_OPEN)
+		expectDoor(agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN)
 
 		f.startServer("modded-0", 0)
 		f.reconcileUntilStable(serverGroupKind, modded)
 		expect("Accepted", "False NameTaken: the name is taken by ServerGroup modded")
 		Expect(directoryOfOldProxy().GetServers()).To(ConsistOf(
-			And(HaveField("Name", "modded-0"), HaveField("Door", agentv1alpha1.DoorState_DOOR_STATE_OPEN)),
-			And(HaveField("Name", moddedPod), HaveField("Door", agentv1alpha1.DoorState_DOOR_STATE_MOVING))))
+			And(HaveField("Name", "modded-0"), HaveField("Door", agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN)),
+			And(HaveField("Name", moddedPod), HaveField("Door", agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING))))
 
 		f.deleteServer("modded-0")
 		f.reconcileUntilStable(serverGroupKind, modded)
@@ -356,21 +356,21 @@ var _ = Describe("An ExternalServer", Label("network"), func() {
 	It("can be put under maintenance in the game, but not be scaled", func() {
 		startExternal()
 		proxy := f.proxies.open("front", "front", &agentv1alpha1.Hello{})
-		ask := func(request *agentv1alpha1.CloudAsk) agentv1alpha1.Verdict {
+		ask := func(request *agentv1alpha1.CommandRequest) agentv1alpha1.Result {
 			request.Id = string(uuid.NewUUID())
-			Expect(proxy.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_CloudAsk{CloudAsk: request}})).To(Succeed())
+			Expect(proxy.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_CommandRequest{CommandRequest: request}})).To(Succeed())
 			Expect(f.handler.HandleNext(f.ctx)).To(Succeed())
 			for {
 				order, err := proxy.Next(f.ctx)
 				Expect(err).NotTo(HaveOccurred())
-				if answer := order.GetCloudAnswer(); answer != nil {
-					return answer.GetVerdict()
+				if answer := order.GetCommandResponse(); answer != nil {
+					return answer.GetResult()
 				}
 			}
 		}
 		maintenance := &agentv1alpha1.RuleChange{Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_MAINTENANCE, Group: modded}
-		Expect(ask(&agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_AddRule{AddRule: maintenance}})).To(Equal(agentv1alpha1.Verdict_VERDICT_DONE))
+		Expect(ask(&agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_AddRule{AddRule: maintenance}})).To(Equal(agentv1alpha1.Result_RESULT_DONE))
 		boost := &agentv1alpha1.ScaleGroup{Group: modded, Replicas: 1}
-		Expect(ask(&agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_StartServers{StartServers: boost}})).To(Equal(agentv1alpha1.Verdict_VERDICT_NOT_FOUND))
+		Expect(ask(&agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_StartServers{StartServers: boost}})).To(Equal(agentv1alpha1.Result_RESULT_NOT_FOUND))
 	})
 })

@@ -154,17 +154,17 @@ func (f *fixture) expectWaitForClaim(server, problem string) {
 
 // sendRequest sends a plugin's request from a server, lets the handler process it, and returns the
 // response.
-func (f *fixture) sendRequest(server string, request *agentv1alpha1.Ask) *agentv1alpha1.Answer {
+func (f *fixture) sendRequest(server string, request *agentv1alpha1.PluginRequest) *agentv1alpha1.PluginResponse {
 	GinkgoHelper()
 	session := f.agents.session(server)
-	Expect(session.Receive(&agentv1alpha1.ServerMessage{Message: &agentv1alpha1.ServerMessage_Ask{Ask: request}})).To(Succeed())
+	Expect(session.Receive(&agentv1alpha1.ServerMessage{Message: &agentv1alpha1.ServerMessage_PluginRequest{PluginRequest: request}})).To(Succeed())
 	ctx, cancel := context.WithTimeout(f.ctx, 30*time.Second)
 	defer cancel()
 	Expect(f.handler.HandleNext(ctx)).To(Succeed())
 	for {
 		order, err := session.Next(ctx)
 		Expect(err).NotTo(HaveOccurred(), "the agent received no response")
-		if response := order.GetAnswer(); response != nil {
+		if response := order.GetPluginResponse(); response != nil {
 			Expect(response.GetId()).To(Equal(request.GetId()))
 			return response
 		}

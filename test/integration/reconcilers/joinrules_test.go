@@ -119,11 +119,11 @@ var _ = Describe("JoinRules", Label("network"), func() {
 			{Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_QUEUE, Group: "survival"},
 		}
 		for i, change := range changes {
-			request := &agentv1alpha1.CloudAsk{Id: strconv.Itoa(i), Ask: &agentv1alpha1.CloudAsk_AddRule{AddRule: change}}
-			Expect(proxy.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_CloudAsk{CloudAsk: request}})).To(Succeed())
+			request := &agentv1alpha1.CommandRequest{Id: strconv.Itoa(i), Request: &agentv1alpha1.CommandRequest_AddRule{AddRule: change}}
+			Expect(proxy.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_CommandRequest{CommandRequest: request}})).To(Succeed())
 			Expect(f.handler.HandleNext(ctx)).To(Succeed())
-			response := next(ctx, proxy, func(order *agentv1alpha1.ProxyOrder) bool { return order.GetCloudAnswer() != nil }).GetCloudAnswer()
-			Expect(response.GetVerdict()).To(Equal(agentv1alpha1.Verdict_VERDICT_DONE), response.GetDetail())
+			response := next(ctx, proxy, func(order *agentv1alpha1.ProxyOrder) bool { return order.GetCommandResponse() != nil }).GetCommandResponse()
+			Expect(response.GetResult()).To(Equal(agentv1alpha1.Result_RESULT_DONE), response.GetDetail())
 		}
 		var rules v1alpha1.JoinRuleList
 		Expect(f.Client.List(ctx, &rules, client.InNamespace(f.namespace))).To(Succeed())

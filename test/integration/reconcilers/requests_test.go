@@ -22,7 +22,7 @@ var _ = Describe("A plugin request", Label("requests"), func() {
 	It("creates one boost for the server's group, even if it is repeated", func() {
 		name := f.startRequester()
 		response := f.sendRequest(name, addBoostRequest("a", 2, 2*time.Hour))
-		Expect(response.GetVerdict()).To(Equal(resultDone), response.GetDetail())
+		Expect(response.GetResult()).To(Equal(resultDone), response.GetDetail())
 		Expect(f.get.boosts()).To(HaveLen(1))
 		boost := f.get.boosts()[0]
 		Expect(kube.OwnedBy(&boost, get[v1alpha1.ServerGroup]("hub").UID)).To(BeTrue(), "the group owns the boost")
@@ -37,7 +37,7 @@ var _ = Describe("A plugin request", Label("requests"), func() {
 		f.restartManager()
 		f.agents.report(name, 0)
 		again := f.sendRequest(name, addBoostRequest("a", 2, 2*time.Hour))
-		Expect(again.GetVerdict()).To(Equal(resultDone), again.GetDetail())
+		Expect(again.GetResult()).To(Equal(resultDone), again.GetDetail())
 		Expect(again.GetBoosts()[0].GetName()).To(Equal(boost.Name))
 		Expect(f.get.boosts()).To(HaveLen(1), "a repeated request creates no second boost")
 		Expect(f.takeEvents()).NotTo(ContainSubstring("BoostAdded"))
@@ -56,12 +56,12 @@ var _ = Describe("A plugin request", Label("requests"), func() {
 			Spec:       v1alpha1.ScaleBoostSpec{GroupRef: v1alpha1.GroupReference{Name: "hub"}, Replicas: new(int32(2))},
 		})
 		response := f.sendRequest(name, addBoostRequest("a", 2, 0))
-		Expect(response.GetVerdict()).To(Equal(resultRefused))
+		Expect(response.GetResult()).To(Equal(resultRefused))
 		const reason = "the boost would raise the minimum number of servers to 5 (minReplicas 1 + active boosts 2 + requested 2), but maxReplicas of hub is 4"
 		Expect(response.GetDetail()).To(Equal(reason))
 		Expect(f.takeEvents()).To(Equal("Normal AskRefused " + name + ": a plugin requested 2 more servers: " + reason))
 		response = f.sendRequest(name, addBoostRequest("b", 1, 8*24*time.Hour))
-		Expect(response.GetVerdict()).To(Equal(agentv1alpha1.Verdict_VERDICT_MALFORMED))
+		Expect(response.GetResult()).To(Equal(agentv1alpha1.Result_RESULT_MALFORMED))
 		Expect(f.takeEvents()).To(BeEmpty(), "a malformed request is reported only to the plugin")
 		Expect(f.get.boosts()).To(HaveLen(1))
 	})
@@ -70,13 +70,13 @@ var _ = Describe("A plugin request", Label("requests"), func() {
 		name := f.startRequester()
 		edit("hub", func(g *v1alpha1.ServerGroup) { g.Spec.Scaling.MaxReplicas = 100 })
 		for n := range 3 {
-			Expect(f.sendRequest(name, addBoostRequest(strconv.Itoa(n), 1, time.Hour)).GetVerdict()).To(Equal(resultDone))
+			Expect(f.sendRequest(name, addBoostRequest(strconv.Itoa(n), 1, time.Hour)).GetResult()).To(Equal(resultDone))
 		}
 		response := f.sendRequest(name, addBoostRequest("4", 1, 0))
-		Expect(response.GetVerdict()).To(Equal(resultRefused))
+		Expect(response.GetResult()).To(Equal(resultRefused))
 		Expect(response.GetDetail()).To(ContainSubstring(name + " already has 3 active boosts"))
 		f.clock.Step(time.Hour)
-		Expect(f.sendRequest(name, addBoostRequest("5", 1, 0)).GetVerdict()).To(Equal(resultDone), "expired boosts do not count")
+		Expect(f.sendRequest(name, addBoostRequest("5", 1, 0)).GetResult()).To(Equal(resultDone), "expired boosts do not count")
 	})
 
 	It("ends only a boost that the same server created", func() {
@@ -88,11 +88,11 @@ var _ = Describe("A plugin request", Label("requests"), func() {
 		created := f.sendRequest(name, addBoostRequest("a", 1, 0)).GetBoosts()[0].GetName()
 		f.takeEvents()
 		response := f.sendRequest(name, endBoostRequest("b", "friday"))
-		Expect(response.GetVerdict()).To(Equal(agentv1alpha1.Verdict_VERDICT_NOT_FOUND), "a user created this boost")
-		response = f.sendRequest(name, &agentv1alpha1.Ask{Id: "c", Ask: &agentv1alpha1.Ask_ListBoosts{ListBoosts: &agentv1alpha1.ListBoosts{}}})
+		Expect(response.GetResult()).To(Equal(agentv1alpha1.Result_RESULT_NOT_FOUND), "a user created this boost")
+		response = f.sendRequest(name, &agentv1alpha1.PluginRequest{Id: "c", Request: &agentv1alpha1.PluginRequest_ListBoosts{ListBoosts: &agentv1alpha1.ListBoosts{}}})
 		Expect(response.GetBoosts()).To(HaveLen(1))
 		response = f.sendRequest(name, endBoostRequest("d", created))
-		Expect(response.GetVerdict()).To(Equal(resultDone))
+		Expect(response.GetResult()).To(Equal(resultDone))
 		Expect(response.GetBoosts()).To(BeEmpty())
 		Expect(f.get.boosts()).To(HaveLen(1))
 		Expect(f.takeEvents()).To(Equal("Normal BoostEnded " + created + ": a plugin of server " + name + " ended this boost"))
@@ -101,12 +101,12 @@ var _ = Describe("A plugin request", Label("requests"), func() {
 	It("cannot boost a Persistent group or retire its servers", func() {
 		f.startSurvival(0)
 		f.clock.Step(10 * time.Minute)
-		for wantDetail, request := range map[string]*agentv1alpha1.Ask{
+		for wantDetail, request := range map[string]*agentv1alpha1.PluginRequest{
 			"group survival is persistent":                        addBoostRequest("a", 1, 0),
 			"survival-0 belongs to the persistent group survival": retireRequest("b"),
 		} {
 			response := f.sendRequest("survival-0", request)
-			Expect(response.GetVerdict()).To(Equal(resultRefused))
+			Expect(response.GetResult()).To(Equal(resultRefused))
 			Expect(response.GetDetail()).To(HavePrefix(wantDetail))
 		}
 		Expect(f.get.boosts()).To(BeEmpty())
@@ -120,9 +120,9 @@ var _ = Describe("A plugin request", Label("requests"), func() {
 		f.reportAndReconcile(name, 3)
 		f.takeEvents()
 		response := f.sendRequest(name, retireRequest("a"))
-		Expect(response.GetVerdict()).To(Equal(resultDone), response.GetDetail())
+		Expect(response.GetResult()).To(Equal(resultDone), response.GetDetail())
 		Expect(f.takeEvents()).To(Equal("Normal ServerRetired " + name + ": a plugin of this server requested its retirement"))
-		Expect(f.sendRequest(name, retireRequest("b")).GetVerdict()).To(Equal(resultDone), "a repeated request succeeds")
+		Expect(f.sendRequest(name, retireRequest("b")).GetResult()).To(Equal(resultDone), "a repeated request succeeds")
 		Expect(f.takeEvents()).To(BeEmpty())
 		f.reconcileUntilStable(serverKind, name)
 		Expect(f.get.serverStatus(name).Phase).To(Equal(v1alpha1.ServerRetiring))
@@ -139,7 +139,7 @@ var _ = Describe("A plugin request", Label("requests"), func() {
 		name := f.startRequester()
 		f.clock.Step(12 * time.Second)
 		response := f.sendRequest(name, retireRequest("a"))
-		Expect(response.GetVerdict()).To(Equal(resultRefused))
+		Expect(response.GetResult()).To(Equal(resultRefused))
 		Expect(response.GetDetail()).To(ContainSubstring("has been ready for"))
 		Expect(f.takeEvents()).To(HavePrefix("Normal AskRefused " + name + ": a plugin requested its retirement: "))
 		Expect(get[v1alpha1.Server](name).Spec.RetireReason).To(BeEmpty())
@@ -161,20 +161,20 @@ var _ = Describe("A plugin request", Label("requests"), func() {
 					return
 				}
 				if connect := order.GetConnect(); connect != nil {
-					result := &agentv1alpha1.ConnectResult{Id: connect.GetId(), Verdict: resultDone}
+					result := &agentv1alpha1.ConnectResult{Id: connect.GetId(), Result: resultDone}
 					_ = proxy.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_ConnectResult{ConnectResult: result}})
 				}
 			}
 		}()
-		connect := func(id, player string) *agentv1alpha1.Answer {
-			return f.sendRequest(name, &agentv1alpha1.Ask{Id: id, Ask: &agentv1alpha1.Ask_Connect{Connect: &agentv1alpha1.Connect{
+		connect := func(id, player string) *agentv1alpha1.PluginResponse {
+			return f.sendRequest(name, &agentv1alpha1.PluginRequest{Id: id, Request: &agentv1alpha1.PluginRequest_Connect{Connect: &agentv1alpha1.Connect{
 				Player: &agentv1alpha1.Player{Name: player}, To: "hub",
 			}}})
 		}
 		response := connect("a", "Ada")
-		Expect(response.GetVerdict()).To(Equal(resultDone), response.GetDetail())
+		Expect(response.GetResult()).To(Equal(resultDone), response.GetDetail())
 		Expect(f.takeEvents()).To(Equal("Normal PlayerSent " + name + ": a plugin sent Ada to hub"))
-		Expect(connect("b", "Eve").GetVerdict()).To(Equal(agentv1alpha1.Verdict_VERDICT_NOT_FOUND))
+		Expect(connect("b", "Eve").GetResult()).To(Equal(agentv1alpha1.Result_RESULT_NOT_FOUND))
 		Expect(f.takeEvents()).To(BeEmpty())
 	})
 
@@ -186,27 +186,27 @@ var _ = Describe("A plugin request", Label("requests"), func() {
 		Expect(f.Client.Status().Update(f.ctx, server)).To(Succeed())
 		f.agents.sessions["another"] = old
 		response := f.sendRequest(name, addBoostRequest("a", 1, 0))
-		Expect(response.GetVerdict()).To(Equal(agentv1alpha1.Verdict_VERDICT_FAILED))
+		Expect(response.GetResult()).To(Equal(agentv1alpha1.Result_RESULT_FAILED))
 		Expect(response.GetDetail()).To(ContainSubstring("has a different pod now"))
 		Expect(f.get.boosts()).To(BeEmpty())
 	})
 })
 
 const (
-	resultDone    = agentv1alpha1.Verdict_VERDICT_DONE
-	resultRefused = agentv1alpha1.Verdict_VERDICT_REFUSED
+	resultDone    = agentv1alpha1.Result_RESULT_DONE
+	resultRefused = agentv1alpha1.Result_RESULT_REFUSED
 )
 
-func addBoostRequest(id string, replicas int32, duration time.Duration) *agentv1alpha1.Ask {
-	return &agentv1alpha1.Ask{Id: id, Ask: &agentv1alpha1.Ask_AddBoost{AddBoost: &agentv1alpha1.AddBoost{
+func addBoostRequest(id string, replicas int32, duration time.Duration) *agentv1alpha1.PluginRequest {
+	return &agentv1alpha1.PluginRequest{Id: id, Request: &agentv1alpha1.PluginRequest_AddBoost{AddBoost: &agentv1alpha1.AddBoost{
 		Replicas: replicas, Seconds: int64(duration / time.Second),
 	}}}
 }
 
-func endBoostRequest(id, name string) *agentv1alpha1.Ask {
-	return &agentv1alpha1.Ask{Id: id, Ask: &agentv1alpha1.Ask_EndBoost{EndBoost: &agentv1alpha1.EndBoost{Name: name}}}
+func endBoostRequest(id, name string) *agentv1alpha1.PluginRequest {
+	return &agentv1alpha1.PluginRequest{Id: id, Request: &agentv1alpha1.PluginRequest_EndBoost{EndBoost: &agentv1alpha1.EndBoost{Name: name}}}
 }
 
-func retireRequest(id string) *agentv1alpha1.Ask {
-	return &agentv1alpha1.Ask{Id: id, Ask: &agentv1alpha1.Ask_Retire{Retire: &agentv1alpha1.Retire{}}}
+func retireRequest(id string) *agentv1alpha1.PluginRequest {
+	return &agentv1alpha1.PluginRequest{Id: id, Request: &agentv1alpha1.PluginRequest_Retire{Retire: &agentv1alpha1.Retire{}}}
 }

@@ -75,7 +75,7 @@ func expectReturnToService(name, group string) {
 	f.reportAndReconcile(name, 1)
 	status := f.get.serverStatus(name)
 	Expect(status.Phase).To(Equal(v1alpha1.ServerReady))
-	Expect(observe.DoorOf(&status)).To(Equal(agentv1alpha1.DoorState_DOOR_STATE_OPEN))
+	Expect(observe.DoorOf(&status)).To(Equal(agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN))
 	Expect(status.FailedAt).To(BeNil())
 	Expect(status.DrainStartedAt).To(BeNil(), "a later drain gets its full timeout")
 	f.reconcileUntilStable(serverGroupKind, group)

@@ -136,7 +136,7 @@ var _ = Describe("A group with boost schedules", Label("servergroup", "scaling",
 		f.startServer(server, 0)
 		Expect(f.sendRequest(server, addBoostRequest("two", 2, time.Hour)).GetDetail()).To(ContainSubstring("active boosts 2"))
 		f.clock.Step(time.Minute)
-		Expect(f.sendRequest(server, endBoostRequest("end", boost.Name)).GetVerdict()).To(Equal(agentv1alpha1.Verdict_VERDICT_NOT_FOUND))
+		Expect(f.sendRequest(server, endBoostRequest("end", boost.Name)).GetResult()).To(Equal(agentv1alpha1.Result_RESULT_NOT_FOUND))
 	})
 
 	It("recognizes its boost after a restore, which drops the status and the owner references", func() {

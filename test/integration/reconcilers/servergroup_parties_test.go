@@ -55,17 +55,17 @@ func beginPartyWait(group string, size int) {
 	DeferCleanup(cancel)
 	go f.store.MoveParty(ctx, sessions.Request{
 		Pod: sessions.ServerPod{Server: types.NamespacedName{Namespace: f.namespace, Name: "lobby-a"}, Network: network.Name},
-		Ask: &agentv1alpha1.Ask{Ask: &agentv1alpha1.Ask_Connect{Connect: &agentv1alpha1.Connect{Party: party, To: group}}},
-	}, func(*agentv1alpha1.Answer) {})
+		Ask: &agentv1alpha1.PluginRequest{Request: &agentv1alpha1.PluginRequest_Connect{Connect: &agentv1alpha1.Connect{Party: party, To: group}}},
+	}, func(*agentv1alpha1.PluginResponse) {})
 	for {
 		next, err := proxy.Next(ctx)
 		Expect(err).NotTo(HaveOccurred())
 		order := next.GetConnect()
-		result := &agentv1alpha1.ConnectResult{Id: order.GetId(), Verdict: agentv1alpha1.Verdict_VERDICT_DONE}
+		result := &agentv1alpha1.ConnectResult{Id: order.GetId(), Result: agentv1alpha1.Result_RESULT_DONE}
 		if step := order.GetParty().GetStep(); step == agentv1alpha1.PartyStep_PARTY_STEP_WAIT {
 			return
 		} else if step == agentv1alpha1.PartyStep_PARTY_STEP_RESERVE {
-			result.Verdict, result.Party = agentv1alpha1.Verdict_VERDICT_REFUSED, &agentv1alpha1.PartySeats{WaitSeconds: 3600}
+			result.Result, result.Party = agentv1alpha1.Result_RESULT_REFUSED, &agentv1alpha1.PartySeats{WaitSeconds: 3600}
 		}
 		Expect(proxy.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_ConnectResult{ConnectResult: result}})).To(Succeed())
 	}

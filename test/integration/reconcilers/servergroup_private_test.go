@@ -40,8 +40,8 @@ func createTitledClaim(ordinal int32, title string) {
 	f.create(podspec.WithTitle(podspec.BuildDataClaim(get[v1alpha1.ServerGroup]("survival"), ordinal), title))
 }
 
-func askForWorld(id, title string, players ...string) *agentv1alpha1.Ask {
-	return &agentv1alpha1.Ask{Id: id, Ask: &agentv1alpha1.Ask_AssignWorld{AssignWorld: &agentv1alpha1.AssignWorld{Group: "survival", Title: title, Players: players}}}
+func askForWorld(id, title string, players ...string) *agentv1alpha1.PluginRequest {
+	return &agentv1alpha1.PluginRequest{Id: id, Request: &agentv1alpha1.PluginRequest_AssignWorld{AssignWorld: &agentv1alpha1.AssignWorld{Group: "survival", Title: title, Players: players}}}
 }
 
 var _ = Describe("Private worlds", Label("servergroup", "persistent", "private"), func() {
@@ -151,17 +151,17 @@ var _ = Describe("Private worlds", Label("servergroup", "persistent", "private")
 		create(1)
 		id := uuid.New()
 		f.proxies.send(proxy, &agentv1alpha1.ProxyReport{Roster: []*agentv1alpha1.RosterEntry{{Player: &agentv1alpha1.Player{Name: "Ada", Uuid: id[:]}}}})
-		assign := func(title string, players ...string) *agentv1alpha1.CloudAnswer {
+		assign := func(title string, players ...string) *agentv1alpha1.CommandResponse {
 			GinkgoHelper()
 			session := f.proxies.session(proxy)
-			Expect(session.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_CloudAsk{CloudAsk: &agentv1alpha1.CloudAsk{
-				Id: title, By: &agentv1alpha1.Player{Name: "Mod"}, Ask: &agentv1alpha1.CloudAsk_AssignWorld{AssignWorld: askForWorld("", title, players...).GetAssignWorld()},
+			Expect(session.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_CommandRequest{CommandRequest: &agentv1alpha1.CommandRequest{
+				Id: title, By: &agentv1alpha1.Player{Name: "Mod"}, Request: &agentv1alpha1.CommandRequest_AssignWorld{AssignWorld: askForWorld("", title, players...).GetAssignWorld()},
 			}}})).To(Succeed())
 			Expect(f.handler.HandleNext(f.ctx)).To(Succeed())
 			for {
 				order, err := session.Next(f.ctx)
 				Expect(err).NotTo(HaveOccurred())
-				if answer := order.GetCloudAnswer(); answer != nil {
+				if answer := order.GetCommandResponse(); answer != nil {
 					return answer
 				}
 			}
@@ -349,14 +349,14 @@ var _ = Describe("A request for a private world", Label("requests", "private"), 
 		Expect(f.sendRequest(hub, askForWorld("2", "ada", "Eve"))).To(And(
 			HaveField("World.Name", "survival-3"), HaveField("World.Players", ConsistOf("Ada")), HaveField("Created", false)))
 		Expect(f.sendRequest(hub, askForWorld("3", "lost", "Eve")).GetDetail()).To(HavePrefix("claim survival-0-data holds a world with this title"))
-		Expect(f.sendRequest(hub, askForWorld("4", "Ben", "Ben")).GetVerdict()).To(Equal(agentv1alpha1.Verdict_VERDICT_MALFORMED))
+		Expect(f.sendRequest(hub, askForWorld("4", "Ben", "Ben")).GetResult()).To(Equal(agentv1alpha1.Result_RESULT_MALFORMED))
 		Expect(f.sendRequest(hub, askForWorld("5", "ben", "Ben")).GetWorld().GetName()).To(Equal("survival-4"))
 		Expect(f.sendRequest(hub, askForWorld("6", "dan", "Dan")).GetDetail()).To(HavePrefix("all worlds of survival are taken"))
 
 		By("a command in the game")
 		staff := f.proxies.open("front-a", "proxy", &agentv1alpha1.Hello{})
-		Expect(staff.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_CloudAsk{CloudAsk: &agentv1alpha1.CloudAsk{
-			Id: "1", By: &agentv1alpha1.Player{Name: "Mod"}, Ask: &agentv1alpha1.CloudAsk_AssignWorld{AssignWorld: askForWorld("", "dan", "Dan").GetAssignWorld()},
+		Expect(staff.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_CommandRequest{CommandRequest: &agentv1alpha1.CommandRequest{
+			Id: "1", By: &agentv1alpha1.Player{Name: "Mod"}, Request: &agentv1alpha1.CommandRequest_AssignWorld{AssignWorld: askForWorld("", "dan", "Dan").GetAssignWorld()},
 		}}})).To(Succeed())
 		edit("survival", func(group *v1alpha1.ServerGroup) { group.Spec.Replicas = new(int32(6)) })
 		Expect(f.handler.HandleNext(f.ctx)).To(Succeed())

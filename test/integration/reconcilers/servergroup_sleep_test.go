@@ -159,7 +159,7 @@ var _ = Describe("Worlds that sleep", Label("servergroup", "persistent", "sleep"
 		Expect(f.get.serverNames()).To(ConsistOf(first))
 		Expect(world(0)).To(And(HaveField("State", v1alpha1.WorldWaking), HaveField("StoppedAt", BeNil())))
 		Expect(f.takeEvents()).To(ContainSubstring("Normal WorldWaking survival-0: waking, because a player is waiting"))
-		Expect(directory().GetServers()).To(ConsistOf(HaveField("Door", agentv1alpha1.DoorState_DOOR_STATE_CLOSED)))
+		Expect(directory().GetServers()).To(ConsistOf(HaveField("Door", agentv1alpha1.AdmissionState_ADMISSION_STATE_CLOSED)))
 
 		By("a start that takes longer than the player may wait")
 		f.runServerPod(first)

@@ -23,7 +23,7 @@ type agent struct {
 	*agenttest.Agent
 	fleet    *Fleet
 	server   string
-	requests *channel.Tracker[agentv1alpha1.ServerMessage, agentv1alpha1.Answer]
+	requests *channel.Tracker[agentv1alpha1.ServerMessage, agentv1alpha1.PluginResponse]
 
 	// admitted are the players who have a seat and are still connecting.
 	online, admitted []*agentv1alpha1.Player
@@ -39,7 +39,7 @@ func (f *Fleet) addAgent(pod *corev1.Pod) *agent {
 	defer f.mu.Unlock()
 	a := &agent{
 		Agent: agenttest.New(clock.RealClock{}, agenttest.Game{Slots: Slots}), fleet: f, server: server,
-		requests: channel.NewTracker[agentv1alpha1.ServerMessage, agentv1alpha1.Answer](clock.RealClock{}),
+		requests: channel.NewTracker[agentv1alpha1.ServerMessage, agentv1alpha1.PluginResponse](clock.RealClock{}),
 	}
 	if pod.Namespace == f.config.Namespace && len(f.groups[group]) < ServersPerGroup {
 		f.groups[group], f.populated = append(f.groups[group], a), append(f.populated, a)

@@ -24,20 +24,20 @@ func (a *agent) handleOrder(_ context.Context, order *agentv1alpha1.ServerOrder,
 		a.requests.Connect(welcome, send)
 	}
 	// A request that may succeed later stays pending, so that it is sent again.
-	answer := order.GetAnswer()
-	if verdict := answer.GetVerdict(); answer != nil && verdict != agentv1alpha1.Verdict_VERDICT_TOO_OFTEN && verdict != agentv1alpha1.Verdict_VERDICT_FAILED {
+	answer := order.GetPluginResponse()
+	if verdict := answer.GetResult(); answer != nil && verdict != agentv1alpha1.Result_RESULT_TOO_OFTEN && verdict != agentv1alpha1.Result_RESULT_FAILED {
 		a.requests.Deliver(answer.GetId(), answer)
 	}
 }
 
 // AssignWorld sends a plugin's request from one of the first servers, which are numbered from 0.
-func (f *Fleet) AssignWorld(ctx context.Context, server int, request *agentv1alpha1.AssignWorld) (*agentv1alpha1.Answer, error) {
+func (f *Fleet) AssignWorld(ctx context.Context, server int, request *agentv1alpha1.AssignWorld) (*agentv1alpha1.PluginResponse, error) {
 	f.mu.Lock()
 	a := f.populated[server%int(f.config.Size)]
 	f.mu.Unlock()
-	ask := &agentv1alpha1.Ask{Id: uuid.NewString(), Ask: &agentv1alpha1.Ask_AssignWorld{AssignWorld: request}}
-	answer, err := a.requests.Do(ctx, channel.Request[agentv1alpha1.ServerMessage, agentv1alpha1.Answer]{
-		ID: ask.GetId(), Message: &agentv1alpha1.ServerMessage{Message: &agentv1alpha1.ServerMessage_Ask{Ask: ask}},
+	ask := &agentv1alpha1.PluginRequest{Id: uuid.NewString(), Request: &agentv1alpha1.PluginRequest_AssignWorld{AssignWorld: request}}
+	answer, err := a.requests.Do(ctx, channel.Request[agentv1alpha1.ServerMessage, agentv1alpha1.PluginResponse]{
+		ID: ask.GetId(), Message: &agentv1alpha1.ServerMessage{Message: &agentv1alpha1.ServerMessage_PluginRequest{PluginRequest: ask}},
 		Capability: agentv1alpha1.CapabilityPrivateWorlds, Timeout: requestTimeout, ResendInterval: resendInterval,
 	})
 	if err != nil {

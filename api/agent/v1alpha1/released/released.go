@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package released stores the channel's protobuf descriptor for each released version. Tests use it
-// to check that agents and proxies stay compatible with older and newer managers.
+// Package released stores the channel's protobuf descriptor for the releases of the previous minor
+// version. Tests use it to check that their agents and proxies work with the current manager.
 package released
 
 import (

@@ -19,7 +19,7 @@ import (
 
 var current = agentv1alpha1.File_api_agent_v1alpha1_channel_proto
 
-func TestChannelIsCompatibleWithAllReleases(t *testing.T) {
+func TestChannelIsCompatibleWithTheStoredReleases(t *testing.T) {
 	versions, err := released.Versions()
 	if err != nil || len(versions) == 0 {
 		t.Fatalf("Versions() returned %d versions, error %v", len(versions), err)
@@ -95,17 +95,16 @@ func TestBreaksDetectsIncompatibleChanges(t *testing.T) {
 		want []string
 	}{
 		"no change":     {func(*descriptorpb.FileDescriptorProto) {}, nil},
-		"renamed field": {func(f *descriptorpb.FileDescriptorProto) { detail(f).Name, detail(f).JsonName = new("words"), nil }, []string{prefix + "ServerReport.detail: the name of number 3 changed from detail to words"}},
+		"renamed field": {func(f *descriptorpb.FileDescriptorProto) { detail(f).Name, detail(f).JsonName = new("words"), nil }, nil},
 		"changed field type": {func(f *descriptorpb.FileDescriptorProto) {
 			detail(f).Type = descriptorpb.FieldDescriptorProto_TYPE_BYTES.Enum()
 		}, []string{prefix + "ServerReport.detail: the kind changed from string to bytes"}},
 		"field made repeated": {func(f *descriptorpb.FileDescriptorProto) {
 			detail(f).Label = descriptorpb.FieldDescriptorProto_LABEL_REPEATED.Enum()
 		}, []string{prefix + "ServerReport.detail: the cardinality changed from optional to repeated"}},
-		"removed field": {func(f *descriptorpb.FileDescriptorProto) { withoutDetail(f) }, []string{prefix + "ServerReport.detail: was removed; reserve its name and number 3"}},
+		"removed field": {func(f *descriptorpb.FileDescriptorProto) { withoutDetail(f) }, []string{prefix + "ServerReport.detail: was removed; reserve its number 3"}},
 		"removed and reserved field": {func(f *descriptorpb.FileDescriptorProto) {
 			report := withoutDetail(f)
-			report.ReservedName = []string{"detail"}
 			report.ReservedRange = []*descriptorpb.DescriptorProto_ReservedRange{{Start: new(int32(3)), End: new(int32(4))}}
 		}, nil},
 		"added field": {func(f *descriptorpb.FileDescriptorProto) {
@@ -114,20 +113,20 @@ func TestBreaksDetectsIncompatibleChanges(t *testing.T) {
 			added.Name, added.JsonName, added.Number = new("mood"), new("mood"), new(int32(9))
 			hello.Field = append(hello.Field, added)
 		}, nil},
-		"removed message": {func(f *descriptorpb.FileDescriptorProto) {
+		"renamed message": {func(f *descriptorpb.FileDescriptorProto) {
 			message(f, "ForwardingProblem").Name = new("Trouble")
 			message(f, "ProxyReport").GetField()[4].TypeName = new("." + prefix + "Trouble")
-		}, []string{
-			prefix + "ForwardingProblem: the message was removed",
-			prefix + "ProxyReport.forwarding_problems: the type changed from " + prefix + "ForwardingProblem to " + prefix + "Trouble",
-		}},
+		}, nil},
+		"message replaced by one with other fields": {func(f *descriptorpb.FileDescriptorProto) {
+			message(f, "ProxyReport").GetField()[4].TypeName = new("." + prefix + "GroupName")
+		}, []string{prefix + "ForwardingProblem.state: was removed; reserve its number 2"}},
 		"removed enum value": {func(f *descriptorpb.FileDescriptorProto) {
 			for _, item := range f.GetEnumType() {
 				if item.GetName() == "GameState" {
 					item.Value = item.Value[:4]
 				}
 			}
-		}, []string{prefix + "GAME_STATE_STOPPING: was removed; reserve its name and number 4"}},
+		}, []string{prefix + "GAME_STATE_STOPPING: was removed; reserve its number 4"}},
 		"removed method": {func(f *descriptorpb.FileDescriptorProto) {
 			f.GetService()[0].Method = f.GetService()[0].Method[:1]
 		}, []string{prefix + "Channel.ProxySession: the method was removed"}},

@@ -82,8 +82,8 @@ func (h Handovers) Take(from Sender, request *agentv1alpha1.TakeHandover, now ti
 }
 
 func handoverResponse(id string, content *agentv1alpha1.Handover) *agentv1alpha1.ProxyOrder {
-	return &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_HandoverAnswer{
-		HandoverAnswer: &agentv1alpha1.HandoverAnswer{Id: id, Handover: content},
+	return &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_HandoverResponse{
+		HandoverResponse: &agentv1alpha1.HandoverResponse{Id: id, Handover: content},
 	}}
 }
 

@@ -93,8 +93,8 @@ func (u Used) Use(from Sender, request *agentv1alpha1.TicketUse, now time.Time) 
 	if used.use(ticket, requestKey{from.Proxy, id}, now) {
 		state = agentv1alpha1.TicketState_TICKET_STATE_FIRST
 	}
-	return &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_TicketAnswer{
-		TicketAnswer: &agentv1alpha1.TicketAnswer{Id: id, State: state},
+	return &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_TicketResponse{
+		TicketResponse: &agentv1alpha1.TicketResponse{Id: id, State: state},
 	}}, nil
 }
 

@@ -41,7 +41,7 @@ func (s *Server) sendParty(ctx context.Context, request admin.Request) ([]admin.
 		p := admin.Player{Name: member.GetPlayer().GetName(), UUID: id.String(), Problem: member.GetDetail()}
 		if result.GetServer() == "" {
 			p.WaitingFor = request.To
-		} else if member.GetVerdict() == agentv1alpha1.Verdict_VERDICT_DONE {
+		} else if member.GetResult() == agentv1alpha1.Result_RESULT_DONE {
 			p.Server, p.Group = result.GetServer(), s.Store.View().GroupOf(result.GetServer())
 		}
 		players = append(players, p)
@@ -50,12 +50,12 @@ func (s *Server) sendParty(ctx context.Context, request admin.Request) ([]admin.
 }
 
 func (s *Server) askManager(ctx context.Context, move *agentv1alpha1.MovePlayers) (*agentv1alpha1.PartyResult, error) {
-	ask := &agentv1alpha1.CloudAsk{Id: uuid.NewString(), Ask: &agentv1alpha1.CloudAsk_MovePlayers{MovePlayers: move}}
+	ask := &agentv1alpha1.CommandRequest{Id: uuid.NewString(), Request: &agentv1alpha1.CommandRequest_MovePlayers{MovePlayers: move}}
 	response, err := s.Manager.Do(ctx, fleet.Request{
 		ID: ask.GetId(), Capability: agentv1alpha1.CapabilityParties, Timeout: partyTimeout,
-		Message: &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_CloudAsk{CloudAsk: ask}},
+		Message: &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_CommandRequest{CommandRequest: ask}},
 	})
-	answer := response.GetCloudAnswer()
+	answer := response.GetCommandResponse()
 	switch _, tooOld := errors.AsType[*channel.UnsupportedError](err); {
 	case tooOld:
 		return nil, errors.New("the manager is too old for parties; upgrade the operator")
@@ -63,7 +63,7 @@ func (s *Server) askManager(ctx context.Context, move *agentv1alpha1.MovePlayers
 		return nil, errors.New("moving a party requires the manager, but no manager is connected; run kubectl spawnery doctor")
 	case err != nil:
 		return nil, fmt.Errorf("the manager did not respond, and the party may still be moved: %w", err)
-	case answer.GetVerdict() != agentv1alpha1.Verdict_VERDICT_DONE:
+	case answer.GetResult() != agentv1alpha1.Result_RESULT_DONE:
 		return nil, fmt.Errorf("nobody was moved: %s", answer.GetDetail())
 	}
 	return answer.GetParty(), nil

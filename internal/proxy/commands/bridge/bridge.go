@@ -29,14 +29,14 @@ type Manager struct {
 
 // Ask implements commands.Manager. It sends a /cloud request to the manager once
 // and waits for the response until ctx ends.
-func (m *Manager) Ask(ctx context.Context, by permissions.Player, request *agentv1alpha1.CloudAsk) (*agentv1alpha1.CloudAnswer, error) {
+func (m *Manager) Ask(ctx context.Context, by permissions.Player, request *agentv1alpha1.CommandRequest) (*agentv1alpha1.CommandResponse, error) {
 	request.Id, request.By = uuid.NewString(), &agentv1alpha1.Player{Name: by.Name}
 	if id, err := uuid.Parse(by.UUID); err == nil {
 		request.By.Uuid = id[:]
 	}
 	response, err := m.Channel.Do(ctx, fleet.Request{
 		ID: request.GetId(), Capability: agentv1alpha1.CapabilityCloud,
-		Message: &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_CloudAsk{CloudAsk: request}},
+		Message: &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_CommandRequest{CommandRequest: request}},
 	})
 	switch _, unsupported := errors.AsType[*channel.UnsupportedError](err); {
 	case unsupported:
@@ -46,7 +46,7 @@ func (m *Manager) Ask(ctx context.Context, by permissions.Player, request *agent
 	case err != nil:
 		return nil, fmt.Errorf("waiting for the manager: %w", err)
 	}
-	return response.GetCloudAnswer(), nil
+	return response.GetCommandResponse(), nil
 }
 
 // Names implements commands.Manager. It returns the names of this proxy's players.
@@ -71,7 +71,7 @@ func (m *Manager) AddressOf(ctx context.Context, nameOrID string) (netip.Addr, e
 	switch {
 	case address.IsValid():
 		return address.Addr(), nil
-	case result.GetVerdict() == agentv1alpha1.Verdict_VERDICT_NOT_FOUND:
+	case result.GetResult() == agentv1alpha1.Result_RESULT_NOT_FOUND:
 		return netip.Addr{}, commands.ErrNotOnline
 	}
 	return netip.Addr{}, errors.New(result.GetDetail())

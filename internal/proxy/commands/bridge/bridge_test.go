@@ -18,7 +18,7 @@ import (
 
 func TestCloudRequestFailsWhenManagerIsUnavailable(t *testing.T) {
 	request := func(m *Manager) error {
-		_, err := m.Ask(t.Context(), permissions.Player{Name: "Ada"}, &agentv1alpha1.CloudAsk{})
+		_, err := m.Ask(t.Context(), permissions.Player{Name: "Ada"}, &agentv1alpha1.CommandRequest{})
 		return err
 	}
 	m := &Manager{Channel: fleet.NewManager(clock.RealClock{})}
@@ -34,7 +34,7 @@ func TestCloudRequestFailsWhenManagerIsUnavailable(t *testing.T) {
 	m.Channel.Connect(&agentv1alpha1.Welcome{Capabilities: []string{agentv1alpha1.CapabilityCloud}}, send)
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Millisecond)
 	defer cancel()
-	if _, err := m.Ask(ctx, permissions.Player{Name: "Ada"}, &agentv1alpha1.CloudAsk{}); err == nil || sent != 1 || m.Channel.Pending() != 0 {
+	if _, err := m.Ask(ctx, permissions.Player{Name: "Ada"}, &agentv1alpha1.CommandRequest{}); err == nil || sent != 1 || m.Channel.Pending() != 0 {
 		t.Errorf("unanswered request = %v, %d sent, %d pending, want an error, 1 and 0", err, sent, m.Channel.Pending())
 	}
 	m.Channel.Deliver("late", &agentv1alpha1.ProxyOrder{})

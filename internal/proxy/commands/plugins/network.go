@@ -34,7 +34,7 @@ func (h *Handler) enqueueRemote(via player.ServerConn, r bungee.Request, task fu
 // relay sends a request to other proxies. Requests keep the order in which plugins sent them.
 // noRecipient is the outcome if no other proxy has a recipient. It is done for a request that this
 // proxy has already handled in part.
-func (h *Handler) relay(via player.ServerConn, r bungee.Request, noRecipient result, request *agentv1alpha1.Errand) result {
+func (h *Handler) relay(via player.ServerConn, r bungee.Request, noRecipient result, request *agentv1alpha1.RelayRequest) result {
 	if !via.AllowRelayedRequest() {
 		return refused
 	}
@@ -52,17 +52,17 @@ func (h *Handler) relay(via player.ServerConn, r bungee.Request, noRecipient res
 	return outcome
 }
 
-func relayOutcome(response *agentv1alpha1.ErrandResult, noRecipient result) result {
-	switch response.GetVerdict() {
-	case agentv1alpha1.Verdict_VERDICT_DONE:
+func relayOutcome(response *agentv1alpha1.RelayResponse, noRecipient result) result {
+	switch response.GetResult() {
+	case agentv1alpha1.Result_RESULT_DONE:
 		return done
-	case agentv1alpha1.Verdict_VERDICT_NOT_FOUND:
+	case agentv1alpha1.Result_RESULT_NOT_FOUND:
 		return noRecipient
-	case agentv1alpha1.Verdict_VERDICT_MALFORMED:
+	case agentv1alpha1.Result_RESULT_MALFORMED:
 		return malformed
-	case agentv1alpha1.Verdict_VERDICT_FAILED:
+	case agentv1alpha1.Result_RESULT_FAILED:
 		return unreachable
-	case agentv1alpha1.Verdict_VERDICT_REFUSED, agentv1alpha1.Verdict_VERDICT_TOO_OFTEN, agentv1alpha1.Verdict_VERDICT_UNSPECIFIED:
+	case agentv1alpha1.Result_RESULT_REFUSED, agentv1alpha1.Result_RESULT_TOO_OFTEN, agentv1alpha1.Result_RESULT_UNSPECIFIED:
 	}
 	return refused
 }
@@ -73,7 +73,7 @@ func (h *Handler) connectOther(via player.ServerConn, r bungee.Request) result {
 	if p := h.Roster.Named(r.Player); p != nil {
 		return h.send(p, r)
 	}
-	return h.relay(via, r, notFound, &agentv1alpha1.Errand{Errand: &agentv1alpha1.Errand_SendPlayer{
+	return h.relay(via, r, notFound, &agentv1alpha1.RelayRequest{Request: &agentv1alpha1.RelayRequest_SendPlayer{
 		SendPlayer: &agentv1alpha1.SendPlayer{Player: byName(r.Player), To: r.Target},
 	}})
 }
@@ -167,14 +167,14 @@ func (h *Handler) message(via player.ServerConn, r bungee.Request) result {
 			return refused
 		}
 		h.Roster.Broadcast(line)
-		return h.relay(via, r, done, &agentv1alpha1.Errand{Errand: &agentv1alpha1.Errand_TellPlayers{TellPlayers: chat}})
+		return h.relay(via, r, done, &agentv1alpha1.RelayRequest{Request: &agentv1alpha1.RelayRequest_TellPlayers{TellPlayers: chat}})
 	}
 	if p := h.Roster.Named(r.Player); p != nil {
 		p.QueueChat(line)
 		return done
 	}
 	chat.Player = byName(r.Player)
-	return h.relay(via, r, notFound, &agentv1alpha1.Errand{Errand: &agentv1alpha1.Errand_TellPlayers{TellPlayers: chat}})
+	return h.relay(via, r, notFound, &agentv1alpha1.RelayRequest{Request: &agentv1alpha1.RelayRequest_TellPlayers{TellPlayers: chat}})
 }
 
 func (h *Handler) kick(via player.ServerConn, r bungee.Request) result {
@@ -188,7 +188,7 @@ func (h *Handler) kick(via player.ServerConn, r bungee.Request) result {
 			return done
 		})
 	}
-	return h.relay(via, r, notFound, &agentv1alpha1.Errand{Errand: &agentv1alpha1.Errand_DisconnectPlayer{
+	return h.relay(via, r, notFound, &agentv1alpha1.RelayRequest{Request: &agentv1alpha1.RelayRequest_DisconnectPlayer{
 		DisconnectPlayer: &agentv1alpha1.DisconnectPlayer{Player: byName(r.Player), Reason: reason.JSON(notices.TextProtocol)},
 	}})
 }
@@ -199,7 +199,7 @@ func (h *Handler) forwardToPlayer(via player.ServerConn, r bungee.Request) resul
 	}
 	payload := &agentv1alpha1.PluginPayload{Player: byName(r.Player), Payload: slices.Clone(r.Payload)}
 	if h.Roster.Named(r.Player) == nil {
-		return h.relay(via, r, notFound, &agentv1alpha1.Errand{Errand: &agentv1alpha1.Errand_PluginPayload{PluginPayload: payload}})
+		return h.relay(via, r, notFound, &agentv1alpha1.RelayRequest{Request: &agentv1alpha1.RelayRequest_PluginPayload{PluginPayload: payload}})
 	}
 	if !h.Roster.Deliver(payload) {
 		return notFound
@@ -222,7 +222,7 @@ func (h *Handler) forward(via player.ServerConn, r bungee.Request) result {
 			payload.Servers = append(payload.Servers, server)
 		}
 	}
-	request := &agentv1alpha1.Errand{Errand: &agentv1alpha1.Errand_PluginPayload{PluginPayload: payload}}
+	request := &agentv1alpha1.RelayRequest{Request: &agentv1alpha1.RelayRequest_PluginPayload{PluginPayload: payload}}
 	switch len(payload.Servers) {
 	case 0:
 		return done

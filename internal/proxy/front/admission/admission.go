@@ -133,28 +133,28 @@ func precedence(p *player.Player, mode login.Mode) agentv1alpha1.Precedence {
 
 // claimLogin checks with the manager that no other proxy has the same player, and then confirms the
 // player on the roster. It returns the reason for a refusal, or nil. The channel API calls a login
-// claim a Newcomer.
+// claim a LoginClaim.
 func (a *Admission) claimLogin(ctx context.Context, p *player.Player, rule agentv1alpha1.Precedence) *protocol.Text {
 	profile := p.Profile()
-	claim := &agentv1alpha1.Newcomer{
+	claim := &agentv1alpha1.LoginClaim{
 		Id: uuid.NewString(), Player: &agentv1alpha1.Player{Uuid: profile.ID[:], Name: profile.Name}, Precedence: rule,
 	}
 	response, err := a.Manager.Do(ctx, fleet.Request{
 		ID: claim.GetId(), Capability: agentv1alpha1.CapabilityNewcomers,
-		Message: &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_Newcomer{Newcomer: claim}},
+		Message: &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_LoginClaim{LoginClaim: claim}},
 		Timeout: cmp.Or(a.ClaimTimeout, loginClaimTimeout), ResendInterval: loginClaimResendInterval,
 		OnDisconnect: channel.FailImmediately, Abort: p.Disconnecting(),
 		// Confirm the player on the roster before the manager's next order is handled. That order
 		// may evict the player, and an eviction ignores unconfirmed players.
 		OnResponse: func(response *agentv1alpha1.ProxyOrder) {
-			if response.GetNewcomerAnswer().GetWay() == agentv1alpha1.Way_WAY_FREE {
+			if response.GetLoginClaimResponse().GetResult() == agentv1alpha1.LoginClaimResult_LOGIN_CLAIM_RESULT_FREE {
 				a.Roster.Confirm(p)
 			}
 		},
 	})
 	switch {
 	case err == nil:
-		return refusalReason(response.GetNewcomerAnswer())
+		return refusalReason(response.GetLoginClaimResponse())
 	case errors.Is(err, channel.ErrAborted):
 		return new(messages.Text(messages.LoginElsewhere))
 	case errors.Is(err, channel.ErrTimeout):
@@ -170,13 +170,13 @@ func (a *Admission) claimLogin(ctx context.Context, p *player.Player, rule agent
 
 // refusalReason returns the disconnect message if the manager found a duplicate session that takes
 // precedence. It returns nil if the player may join.
-func refusalReason(response *agentv1alpha1.NewcomerAnswer) *protocol.Text {
-	switch response.GetWay() {
-	case agentv1alpha1.Way_WAY_TAKEN:
+func refusalReason(response *agentv1alpha1.LoginClaimResponse) *protocol.Text {
+	switch response.GetResult() {
+	case agentv1alpha1.LoginClaimResult_LOGIN_CLAIM_RESULT_TAKEN:
 		return duplicate(response.GetName())
-	case agentv1alpha1.Way_WAY_OVERTAKEN:
+	case agentv1alpha1.LoginClaimResult_LOGIN_CLAIM_RESULT_OVERTAKEN:
 		return new(messages.Text(messages.LoginElsewhere))
-	case agentv1alpha1.Way_WAY_UNSPECIFIED, agentv1alpha1.Way_WAY_FREE, agentv1alpha1.Way_WAY_TRYING:
+	case agentv1alpha1.LoginClaimResult_LOGIN_CLAIM_RESULT_UNSPECIFIED, agentv1alpha1.LoginClaimResult_LOGIN_CLAIM_RESULT_FREE, agentv1alpha1.LoginClaimResult_LOGIN_CLAIM_RESULT_TRYING:
 	}
 	return nil
 }

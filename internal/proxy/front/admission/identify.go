@@ -24,14 +24,14 @@ const (
 // BanIdentifier tells the manager the UUID of a player whom a ban knows only by name. A report that is lost is
 // repeated at the player's next login.
 type BanIdentifier struct {
-	ask     func(context.Context, permissions.Player, *agentv1alpha1.CloudAsk) (*agentv1alpha1.CloudAnswer, error)
+	ask     func(context.Context, permissions.Player, *agentv1alpha1.CommandRequest) (*agentv1alpha1.CommandResponse, error)
 	clock   clock.Clock
 	players chan permissions.Player
 }
 
 // NewBanIdentifier returns an identifier that sends its requests with ask.
 func NewBanIdentifier(
-	ask func(context.Context, permissions.Player, *agentv1alpha1.CloudAsk) (*agentv1alpha1.CloudAnswer, error), clk clock.Clock,
+	ask func(context.Context, permissions.Player, *agentv1alpha1.CommandRequest) (*agentv1alpha1.CommandResponse, error), clk clock.Clock,
 ) *BanIdentifier {
 	return &BanIdentifier{ask: ask, clock: clk, players: make(chan permissions.Player, maxUnidentified)}
 }
@@ -57,7 +57,7 @@ func (b *BanIdentifier) Run(ctx context.Context) {
 			return
 		case player := <-b.players:
 			asking, cancel := context.WithTimeout(ctx, identifyTimeout)
-			_, _ = b.ask(asking, player, &agentv1alpha1.CloudAsk{Ask: &agentv1alpha1.CloudAsk_IdentifyBan{IdentifyBan: &agentv1alpha1.IdentifyBan{}}})
+			_, _ = b.ask(asking, player, &agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_IdentifyBan{IdentifyBan: &agentv1alpha1.IdentifyBan{}}})
 			cancel()
 		}
 		select {
