@@ -57,7 +57,7 @@ type actResult struct {
 // write, are reported in the status and retried after a delay.
 func (d actResult) retryableErr() error {
 	var errs []error
-	for _, err := range []error{d.prepareErr, d.secretErr} {
+	for _, err := range []error{d.prepareErr, d.secretErr, d.rulesProblem.err} {
 		if err != nil && rejection.Reason(err) == "" && !errors.Is(err, errNoCertificate) && !errors.Is(err, errUnmanaged) {
 			errs = append(errs, err)
 		}
@@ -72,8 +72,10 @@ func (r *Reconciler) act(ctx context.Context, network *v1alpha1.Network, observe
 	// The directory comes first, so that a slow API server does not delay it.
 	acted := actResult{omittedRules: r.publish(network, observed)}
 	acted.recheck, acted.prepareErr = r.prepareNamespace(ctx, network, observed.now)
-	if acted.rulesProblem = r.keepRules(ctx, network, observed); acted.rulesProblem.reason != "" {
-		acted.recheck = result.Soonest(acted.recheck, rulesRetryDelay)
+	if acted.rulesProblem = r.keepRules(ctx, network, observed); observed.inherited.closed {
+		acted.recheck = result.Soonest(acted.recheck, closedRetryDelay)
+	} else if rejection.Reason(acted.rulesProblem.err) != "" {
+		acted.recheck = result.Soonest(acted.recheck, kube.RejectedRetryDelay)
 	}
 	if network.Spec.ForwardingSecretRef.Name == "" {
 		acted.secretErr = r.ensureSecret(ctx, network, observed, podspec.BuildForwardingSecret)
@@ -105,6 +107,39 @@ func (r *Reconciler) publish(network *v1alpha1.Network, observed observation) []
 	directory.Rules.PrivateWorlds = observed.privateWorlds
 	r.Sessions.SetDirectory(key, directory)
 	return omitted
+}
+
+// rulesProblem is zero if the copy of the JoinRules is in order. err is nil while the Network is closed, which has its own delay.
+type rulesProblem struct {
+	err             error
+	reason, message string
+}
+
+// keepRules restores the inherited rules, or saves the Network's own.
+func (r *Reconciler) keepRules(ctx context.Context, network *v1alpha1.Network, observed observation) rulesProblem {
+	const discard = "To do without those rules, run: kubectl delete configmap " + naming.JoinRulesConfigMap + " -n "
+	inherited := observed.inherited
+	switch err := inherited.err; {
+	case inherited.closed:
+		return rulesProblem{nil, v1alpha1.ReasonRulesNotRestored, fmt.Sprintf(
+			"the proxies admit no player, because the JoinRules of an earlier Network cannot be read: %v. %s", err, discard+network.Namespace)}
+	case len(inherited.rules) > 0:
+		if err := r.restoreRules(ctx, network, inherited.rules); err != nil {
+			return rulesProblem{err, v1alpha1.ReasonRulesNotRestored, fmt.Sprintf(
+				"the saved JoinRules are enforced, but cannot be restored as objects: %v. %s", err, discard+network.Namespace)}
+		}
+	default:
+		if err == nil {
+			err = r.saveRules(ctx, network, observed)
+		}
+		if errors.Is(err, errNoCRD) {
+			return rulesProblem{err, v1alpha1.ReasonRulesNotRestored, err.Error() + ". Apply the operator's CRDs again"}
+		} else if err != nil {
+			return rulesProblem{err, v1alpha1.ReasonRulesNotSaved, fmt.Sprintf("the JoinRules are enforced, but a backup or a reinstallation would "+
+				"not keep them: %v. Apply the manager's roles of this release, and check the namespace's quota", err)}
+		}
+	}
+	return rulesProblem{}
 }
 
 func (r *Reconciler) ensureServiceAccounts(ctx context.Context, namespace string) error {

@@ -13,30 +13,20 @@ import (
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/status"
 	"github.com/spawnery/spawnery-operator/internal/objects/joinrules"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/objects/savedrules"
 )
 
-const (
-	// resaveInterval is the time after which a copy that was deleted or damaged is written again.
-	resaveInterval = time.Minute
-	// rulesRetryDelay is short, because the proxies may be waiting for the rules.
-	rulesRetryDelay = time.Second
-	// restoreBatch limits the rules that one reconcile creates.
-	restoreBatch = 200
-)
+// resaveInterval is the time after which a copy that was deleted or damaged is written again.
+const resaveInterval = time.Minute
 
 var errNoCRD = errors.New("the CRD of JoinRules is deleted")
-
-var rulesRestoredEvent = status.Event{Reason: v1alpha1.EventJoinRuleAdded, Action: v1alpha1.EventActionRule}
 
 // lastSave is what this process knows about the copy of a Network's rules.
 type lastSave struct {
@@ -46,76 +36,6 @@ type lastSave struct {
 	// version identifies the rules in the copy.
 	version string
 	at      time.Time
-}
-
-// inheritance holds what an earlier Network has left to this one.
-type inheritance struct {
-	// rules are enforced from the copy until they exist as objects.
-	rules []v1alpha1.JoinRule
-	// err is set if the copy cannot be read. closed is true if it may have rules that this Network lacks.
-	err    error
-	closed bool
-}
-
-// observeInheritance reads the copy until it is known to be this Network's own.
-func (r *Reconciler) observeInheritance(ctx context.Context, network *v1alpha1.Network, observed observation) inheritance {
-	key := client.ObjectKeyFromObject(network)
-	if last, _ := r.saves.Get(key); last.network == network.UID {
-		return inheritance{}
-	}
-	stored, err := savedrules.Read(ctx, r.Live, network.Namespace)
-	if err != nil && (!hasOpened(network) || !errors.Is(err, savedrules.ErrDamaged)) {
-		return inheritance{err: fmt.Errorf("read ConfigMap %s: %w", naming.JoinRulesConfigMap, err), closed: !hasOpened(network)}
-	}
-	if len(stored.Rules) > 0 && stored.Network != network.UID {
-		if inherited := r.findInherited(ctx, stored, savedrules.Target{Network: key, Rules: observed.listedRules, Now: observed.now}); inherited.pending() {
-			return inherited
-		}
-	}
-	stored.Rules = nil
-	r.saves.Set(key, lastSave{network: network.UID, head: stored})
-	return inheritance{}
-}
-
-// findInherited also asks the API server, because the cache may still show rules that were deleted with their Network.
-func (r *Reconciler) findInherited(ctx context.Context, stored savedrules.Document, target savedrules.Target) inheritance {
-	if rules := stored.Inherited(target); len(rules) > 0 {
-		return inheritance{rules: rules}
-	}
-	var live v1alpha1.JoinRuleList
-	if err := r.Live.List(ctx, &live, client.InNamespace(target.Network.Namespace)); err != nil {
-		return inheritance{err: fmt.Errorf("list the join rules: %w", err)}
-	}
-	target.Rules = live.Items
-	return inheritance{rules: stored.Inherited(target)}
-}
-
-func (i inheritance) pending() bool { return len(i.rules) > 0 || i.err != nil }
-
-// hasOpened reports whether the Network has had the rules of its predecessor, by its last status.
-func hasOpened(network *v1alpha1.Network) bool {
-	enforced := apimeta.FindStatusCondition(network.Status.Conditions, v1alpha1.ConditionJoinRulesEnforced)
-	return apimeta.IsStatusConditionTrue(network.Status.Conditions, v1alpha1.ConditionAccepted) &&
-		(enforced == nil || enforced.Reason != v1alpha1.ReasonRulesNotRestored)
-}
-
-// restoreRules creates inherited rules. The watch of JoinRules brings the reconcile for the next batch.
-func (r *Reconciler) restoreRules(ctx context.Context, network *v1alpha1.Network, rules []v1alpha1.JoinRule) error {
-	var created []*v1alpha1.JoinRule
-	for i := range rules[:min(len(rules), restoreBatch)] {
-		rule := rules[i].DeepCopy()
-		switch err := r.Client.Create(ctx, rule, fieldOwner); {
-		case err == nil:
-			created = append(created, rule)
-		case !apierrors.IsAlreadyExists(err):
-			return fmt.Errorf("create JoinRule %s: %w", rule.Name, err)
-		}
-	}
-	if len(created) > 0 {
-		rulesRestoredEvent.Record(ctx, r.Events, network, created[0], fmt.Sprintf(
-			"restored this rule and %d more that commands had made for an earlier Network, from ConfigMap %s", len(created)-1, naming.JoinRulesConfigMap))
-	}
-	return nil
 }
 
 // saveRules updates the copy. A namespace that has never had a rule gets none.
@@ -210,33 +130,3 @@ func (r *Reconciler) writeCopy(ctx context.Context, namespace string, document s
 	}
 	return r.Client.Create(ctx, desired, fieldOwner)
 }
-
-// keepRules restores the inherited rules, or saves the Network's own. It returns the reason and the message of a problem.
-func (r *Reconciler) keepRules(ctx context.Context, network *v1alpha1.Network, observed observation) rulesProblem {
-	const discard = "To do without those rules, run: kubectl delete configmap " + naming.JoinRulesConfigMap + " -n "
-	inherited := observed.inherited
-	switch err := inherited.err; {
-	case inherited.closed:
-		return rulesProblem{v1alpha1.ReasonRulesNotRestored, fmt.Sprintf(
-			"the proxies admit no player, because the JoinRules of an earlier Network cannot be read: %v. %s", err, discard+network.Namespace)}
-	case len(inherited.rules) > 0:
-		if err := r.restoreRules(ctx, network, inherited.rules); err != nil {
-			return rulesProblem{v1alpha1.ReasonRulesNotRestored, fmt.Sprintf(
-				"the saved JoinRules are enforced, but cannot be restored as objects: %v. %s", err, discard+network.Namespace)}
-		}
-	default:
-		if err == nil {
-			err = r.saveRules(ctx, network, observed)
-		}
-		if errors.Is(err, errNoCRD) {
-			return rulesProblem{v1alpha1.ReasonRulesNotRestored, err.Error() + ". Apply the operator's CRDs again"}
-		} else if err != nil {
-			return rulesProblem{v1alpha1.ReasonRulesNotSaved, fmt.Sprintf("the JoinRules are enforced, but a backup or a reinstallation would "+
-				"not keep them: %v. Apply the manager's roles of this release, and check the namespace's quota", err)}
-		}
-	}
-	return rulesProblem{}
-}
-
-// rulesProblem is zero if the copy is in order.
-type rulesProblem struct{ reason, message string }

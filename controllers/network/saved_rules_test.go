@@ -4,6 +4,7 @@ package network
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"testing"
 
@@ -12,11 +13,16 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	kubefake "k8s.io/client-go/kubernetes/fake"
+	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/objects/joinrules"
 )
 
@@ -58,6 +64,41 @@ func TestRulesThatAreDeletedWithTheirCRDAreNotLifted(t *testing.T) {
 				if inherited := manager.observeInheritance(t.Context(), network, observation{now: now}); (len(inherited.rules) == 1) != test.kept || (problem.reason != "") != test.kept {
 					t.Errorf("the Network gets back %+v, and reports %+v", inherited, problem)
 				}
+			}
+		})
+	}
+}
+
+func TestFailedSaveOfTheRulesIsRetriedWithBackoff(t *testing.T) {
+	quota := apierrors.NewForbidden(schema.GroupResource{Resource: "configmaps"}, "rules", errors.New("exceeded quota"))
+	for name, test := range map[string]struct {
+		answer  error
+		backoff bool
+	}{
+		"the API server is overloaded":           {apierrors.NewTooManyRequests("busy", 0), true},
+		"a rejected write waits its fixed delay": {quota, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			scheme, network := runtime.NewScheme(), &v1alpha1.Network{ObjectMeta: metav1.ObjectMeta{Namespace: "games", Name: "net", UID: "uid"}}
+			if err := errors.Join(v1alpha1.AddToScheme(scheme), corev1.AddToScheme(scheme)); err != nil {
+				t.Fatal(err)
+			}
+			api := fake.NewClientBuilder().WithScheme(scheme).WithObjects(network).WithInterceptorFuncs(interceptor.Funcs{
+				Create: func(context.Context, client.WithWatch, client.Object, ...client.CreateOption) error {
+					return test.answer
+				},
+			}).Build()
+			r := &Reconciler{
+				Client: api, Live: api, Kube: kubefake.NewClientset(), Sessions: sessions.New(sessions.Config{Clock: clock.RealClock{}}), Random: rand.Read,
+				Channel: func() podspec.Channel { return podspec.Channel{CA: []byte("ca")} },
+			}
+			ban := v1alpha1.JoinRule{Spec: joinrules.NewSpec("net", v1alpha1.JoinRuleBan, []string{"Eve"})}
+			acted := r.act(t.Context(), network, observation{now: now, rules: []v1alpha1.JoinRule{ban}}, plan{accepted: true})
+			if acted.rulesProblem.reason != v1alpha1.ReasonRulesNotSaved || errors.Is(acted.retryableErr(), test.answer) != test.backoff {
+				t.Errorf("problem = %+v, error for the work queue = %v", acted.rulesProblem, acted.retryableErr())
+			}
+			if !test.backoff && acted.recheck != kube.RejectedRetryDelay {
+				t.Errorf("recheck = %s, want %s", acted.recheck, kube.RejectedRetryDelay)
 			}
 		})
 	}
