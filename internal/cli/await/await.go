@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
@@ -81,19 +82,17 @@ func (c *Command) Follow(ctx context.Context, task Task) error {
 		defer cancel()
 	}
 	sayWaiting := sync.OnceFunc(func() { c.Cmd.PrintErrln("  Waiting for the manager to apply the change.") })
-	for limited.Err() == nil {
-		if ended, err := task.Poll(limited); ended || err != nil {
-			return err
+	var ended bool
+	err := wait.PollUntilContextCancel(limited, PollInterval, true, func(ctx context.Context) (bool, error) {
+		done, err := task.Poll(ctx)
+		if ended = done || err != nil; ended || task.Reacted() || time.Since(since) < patience {
+			return done, err
 		}
-		if waited := time.Since(since); !task.Reacted() && waited >= patience {
-			if sayWaiting(); waited >= managerTimeout {
-				break
-			}
-		}
-		select {
-		case <-limited.Done():
-		case <-time.After(PollInterval):
-		}
+		sayWaiting()
+		return time.Since(since) >= managerTimeout, nil
+	})
+	if ended {
+		return err
 	}
 	return c.unfinished(ctx, task)
 }

@@ -5,10 +5,10 @@ package terminal
 
 import (
 	"cmp"
-	"fmt"
 	"strings"
-	"text/tabwriter"
 	"unicode"
+
+	"github.com/spawnery/spawnery-operator/internal/base/table"
 )
 
 // Clean makes text from a player, a server or an object safe to print on one line. It replaces
@@ -37,16 +37,11 @@ func CleanLines(text string) string {
 
 // Table aligns the cells of rows in columns. It cleans each cell, and shows an empty one as a dash.
 func Table(rows [][]string) string {
-	var text strings.Builder
-	table := tabwriter.NewWriter(&text, 0, 0, 3, ' ', 0)
-	for _, row := range rows {
-		cells := make([]string, len(row))
-		for i, cell := range row {
-			cells[i] = Clean(cmp.Or(cell, "-"))
+	cleaned := make([][]string, len(rows))
+	for i, row := range rows {
+		for _, cell := range row {
+			cleaned[i] = append(cleaned[i], Clean(cmp.Or(cell, "-")))
 		}
-		// A strings.Builder does not fail.
-		_, _ = fmt.Fprintln(table, strings.Join(cells, "\t"))
 	}
-	_ = table.Flush()
-	return text.String()
+	return table.Left(cleaned)
 }

@@ -6,11 +6,11 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/duration"
 
+	"github.com/spawnery/spawnery-operator/internal/base/table"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
@@ -89,7 +89,7 @@ func claimTable(claims []Claim, now time.Time) string {
 			claim.Namespace, claim.Name, cmp.Or(claim.Group, "-"), claim.size(), claim.age(now), claim.Usage.text(now), claim.Message,
 		})
 	}
-	return table(rows)
+	return table.Left(rows)
 }
 
 func waitTable(waits []WaitingOrdinal) string {
@@ -98,18 +98,7 @@ func waitTable(waits []WaitingOrdinal) string {
 		server := naming.PersistentServerName(wait.Group, wait.Ordinal.Ordinal)
 		rows = append(rows, []string{wait.Namespace, server, cmp.Or(wait.Claim, "none yet"), string(wait.Reason), wait.Message})
 	}
-	return table(rows)
-}
-
-// table formats rows with aligned columns, like the output of kubectl get.
-func table(rows [][]string) string {
-	var text strings.Builder
-	columns := tabwriter.NewWriter(&text, 0, 0, 3, ' ', 0)
-	for _, row := range rows {
-		_, _ = fmt.Fprintln(columns, strings.Join(row, "\t"))
-	}
-	_ = columns.Flush()
-	return text.String()
+	return table.Left(rows)
 }
 
 // size formats the requested and the provisioned size.

@@ -8,11 +8,12 @@ import (
 	"strconv"
 	"strings"
 	"time"
-	"unicode"
 
 	"github.com/dustin/go-humanize/english"
+	"github.com/mitchellh/go-wordwrap"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/base/table"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/simulator"
 )
@@ -46,8 +47,7 @@ func (r *Report) String() string {
 	if r.unscheduled != nil {
 		writeLine("schedules     %s", r.scheduleCost())
 	}
-	out.WriteString("\nother settings, with the same players\n\n")
-	r.writeTable(out)
+	out.WriteString("\nother settings, with the same players\n\n" + r.variantTable())
 	return out.String()
 }
 
@@ -90,17 +90,11 @@ func (r *Report) spareSummary() string {
 	return text
 }
 
-// writeTable writes one row per variant. The first row has the group's settings. In other rows, a
+// variantTable has one row per variant. The first row has the group's settings. In other rows, a
 // dot means the same value as in the first row.
-func (r *Report) writeTable(out *strings.Builder) {
-	write := func(cells ...string) {
-		if r.request.Width < 80 {
-			fmt.Fprintf(out, "%4s %4s %5s %4s %6s %6s %4s\n", cells[0], cells[1], cells[2], abbreviate(cells[3]), abbreviate(cells[4]), cells[5], abbreviate(cells[9]))
-			return
-		}
-		fmt.Fprintf(out, "%4s %4s %5s %13s %8s %7s %7s %5s %7s %7s\n", cells[0], cells[1], cells[2], cells[3], cells[4], cells[5], cells[6], cells[7], cells[8], cells[9])
-	}
-	write("min", "max", "spare", "consolidation", "strategy", "hours", "servers", "held", "longest", "refused")
+func (r *Report) variantTable() string {
+	// The spaces set the least width of a column.
+	rows := [][]string{{"min", " max", "spare", "consolidation", "strategy", "  hours", "servers", " held", "longest", "refused"}}
 	base := r.variants[0].settings
 	for i, v := range r.variants {
 		mark := func(number, baseValue any) string {
@@ -110,9 +104,18 @@ func (r *Report) writeTable(out *strings.Builder) {
 			return fmt.Sprint(number)
 		}
 		n, result := v.settings, v.result
-		write(mark(n.minReplicas, base.minReplicas), mark(n.maxReplicas, base.maxReplicas), mark(n.spare, base.spare), mark(n.consolidation, base.consolidation), mark(n.routing, base.routing),
-			fmt.Sprintf("%.1f", result.ServerTime.Hours()), strconv.Itoa(result.PeakServers), strconv.Itoa(result.Held), formatLongestHold(result), strconv.Itoa(result.Refused))
+		rows = append(rows, []string{
+			mark(n.minReplicas, base.minReplicas), mark(n.maxReplicas, base.maxReplicas), mark(n.spare, base.spare),
+			mark(n.consolidation, base.consolidation), mark(n.routing, base.routing), fmt.Sprintf("%.1f", result.ServerTime.Hours()),
+			strconv.Itoa(result.PeakServers), strconv.Itoa(result.Held), formatLongestHold(result), strconv.Itoa(result.Refused),
+		})
 	}
+	if r.request.Width < 80 {
+		for i, row := range rows {
+			rows[i] = []string{row[0], row[1], row[2], abbreviate(row[3]), abbreviate(row[4]), strings.TrimSpace(row[5]), abbreviate(row[9])}
+		}
+	}
+	return table.Right(rows)
 }
 
 // abbreviations shorten the cells of a narrow table.
@@ -150,32 +153,8 @@ func formatDuration(d time.Duration) string {
 	return text
 }
 
-// textWidth counts the characters of a text, except for combining accents.
-func textWidth(text string) int {
-	n := 0
-	for _, r := range text {
-		if !unicode.Is(unicode.Mn, r) {
-			n++
-		}
-	}
-	return n
-}
-
-// wrap breaks a line between words.
+// wrap breaks a line between words, and indents the rest.
 func wrap(text string, width int) string {
-	var all strings.Builder
-	used := 0
-	for i, word := range strings.SplitAfter(text, " ") {
-		if i > 0 && used+textWidth(strings.TrimRight(word, " ")) > width {
-			all.WriteString("\n  ")
-			used = 2
-		}
-		all.WriteString(word)
-		used += textWidth(word)
-	}
-	lines := strings.Split(all.String(), "\n")
-	for i := range lines {
-		lines[i] = strings.TrimRight(lines[i], " ")
-	}
-	return strings.Join(lines, "\n") + "\n"
+	const indent = "  "
+	return strings.ReplaceAll(wordwrap.WrapString(text, uint(width-len(indent))), "\n", "\n"+indent) + "\n"
 }

@@ -17,7 +17,8 @@ import (
 var lineEnds = strings.NewReplacer("\r\n", "\n", "\r", "\n")
 
 // decodeText returns a file as UTF-8 with LF line ends. A byte-order mark selects
-// UTF-8 or UTF-16. A file that is neither is read as Windows-1252.
+// UTF-8 or UTF-16. A file that is neither is read as Windows-1252. charset.NewReader would
+// decide by the first 1,024 bytes, and so misread a later thousands separator.
 func decodeText(content []byte) (string, error) {
 	if bytes.HasPrefix(content, []byte("PK\x03\x04")) {
 		return "", errors.New("the file is a workbook or a ZIP archive; save it as text (CSV for a trace)")

@@ -71,6 +71,16 @@ func wantCounts(t *testing.T, trace *Trace, want ...Count) {
 	}
 }
 
+// A trace has only ASCII until its first count with a thousands separator, which can be anywhere.
+func TestTheWholeTraceDecidesItsEncoding(t *testing.T) {
+	for encoding, space := range map[string]string{"UTF-8": "\u00a0", "Windows-1252": "\xa0"} {
+		t.Run(encoding, func(t *testing.T) {
+			text := "time;players\n17:00;35\n" + strings.Repeat("\n", 2000) + "18:00;1" + space + "080\n"
+			wantCounts(t, readTrace(t, text, TraceOptions{}), Count{at(17, 0), 35}, Count{at(18, 0), 1080})
+		})
+	}
+}
+
 func TestReadTraceAcceptsSpreadsheetAndGrafanaExports(t *testing.T) {
 	const series = `evening.csv:1: column "sum(spawnery_proxy_players)" is read as the number of players`
 	for name, row := range map[string]struct{ text, notes string }{

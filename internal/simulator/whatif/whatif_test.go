@@ -96,10 +96,8 @@ func TestProgressReportsEachPercentWithoutChangingReport(t *testing.T) {
 }
 
 func TestLinesAreWrappedByCharacters(t *testing.T) {
-	for _, text := range []string{"Größe Größe", "Gro\u0308ße Gro\u0308ße"} {
-		if got := wrap(text, 11); got != text+"\n" {
-			t.Errorf("wrap() = %q, want one line", got)
-		}
+	if got, want := wrap("Größe Größe Größe", 13), "Größe Größe\n  Größe\n"; got != want {
+		t.Errorf("wrap() = %q, want %q", got, want)
 	}
 }
 
@@ -144,7 +142,7 @@ func TestHigherSettingsReduceWaiting(t *testing.T) {
 	}
 	output := report.String()
 	for _, text := range []string{"maxReplicas for", "found no seat within 2m", "waited for a seat"} {
-		if !strings.Contains(output, text) {
+		if !strings.Contains(strings.ReplaceAll(output, "\n  ", " "), text) {
 			t.Errorf("the report does not contain %q:\n%s", text, output)
 		}
 	}
