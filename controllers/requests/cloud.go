@@ -20,6 +20,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/retirement"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/players/staff"
 )
 
 // staffRequest is a /cloud request. The player who ran the command is called a staff member.
@@ -57,8 +58,8 @@ func (h *Handler) handleStaffRequest(ctx context.Context, request sessions.Reque
 		h.moves.Go(func() { h.handleMove(ctx, sender) })
 		return
 	}
-	if request.Cloud.GetKickPlayer() != nil || request.Cloud.GetAnnounce() != nil {
-		h.moves.Go(func() { h.Sessions.RespondCloud(request, h.notify(ctx, sender)) })
+	if command, _, text := staff.FromChannel(request.Cloud); command != nil {
+		h.moves.Go(func() { h.Sessions.RespondCloud(request, h.runStaffCommand(ctx, sender, command, text)) })
 		return
 	}
 	requestCtx, cancel := context.WithTimeout(ctx, requestTimeout)

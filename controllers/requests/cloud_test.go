@@ -20,6 +20,7 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/players/staff"
 )
 
 // staffFixture is a fixture for /cloud requests. It has the group lobby with maxReplicas 4, one
@@ -108,6 +109,14 @@ func TestEveryCloudRequestIsHandled(t *testing.T) {
 		}
 		if f.roundTrip(session, request).GetDetail() == unsupportedRequest {
 			t.Errorf("request %s has no handler. Add its case to dispatchStaffRequest in controllers/requests/cloud.go.", request.GetId())
+		}
+	}
+}
+
+func TestEveryStaffCommandHasAnEvent(t *testing.T) {
+	for _, command := range staff.Commands {
+		if _, found := staffEvents[command]; !found {
+			t.Errorf("%s has no event. Add it to staffEvents in controllers/requests/cloud_staff.go.", command.Verb)
 		}
 	}
 }

@@ -65,8 +65,8 @@ type Players interface {
 	FindPlayer(request sessions.Request) *agentv1alpha1.CommandResponse
 	// Proxy returns what is known about a proxy's pod.
 	Proxy(uid types.UID) sessions.ProxyState
-	// Notify orders proxies to carry out a kick or an announcement, and waits for the result.
-	Notify(ctx context.Context, request sessions.Request) *agentv1alpha1.CommandResponse
+	// RunStaffCommand orders proxies to carry out a command of package staff, and waits for the result.
+	RunStaffCommand(ctx context.Context, request sessions.Request) *agentv1alpha1.CommandResponse
 }
 
 // Handler handles requests while this manager is the leader.

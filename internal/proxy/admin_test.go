@@ -4,8 +4,6 @@ package proxy
 
 import (
 	"encoding/json"
-	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
 
@@ -13,15 +11,12 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/admin"
-	"github.com/spawnery/spawnery-operator/internal/proxy/commands/adminsocket"
 )
 
 func (n *network) askAdmin(p *Proxy, request admin.Request) admin.Response {
 	n.t.Helper()
-	recorder := httptest.NewRecorder()
-	(&adminsocket.Server{Roster: p.roster, Passed: p.passed, Store: p.store, Manager: p.manager}).ServeHTTP(recorder, httptest.NewRequestWithContext(n.ctx, http.MethodPost, "/", strings.NewReader(request.String())))
 	var response admin.Response
-	if err := json.Unmarshal(recorder.Body.Bytes(), &response); err != nil {
+	if err := json.Unmarshal([]byte(serveAdmin(n.ctx, p, request.String())), &response); err != nil {
 		n.t.Fatal(err)
 	}
 	return response

@@ -27,16 +27,10 @@ func TestAdminSendsPartyThroughManager(t *testing.T) {
 	}
 }
 
-func TestAdminPartyNeedsManagerThatKnowsParties(t *testing.T) {
+func TestAdminPartyNeedsManager(t *testing.T) {
 	n := newNetwork(t)
 	p, request := n.startProxy(), admin.Request{Verb: admin.SendParty, To: "lobby"}
 	if got := n.askAdmin(p, request).Error; !strings.Contains(got, "no manager is connected") {
 		t.Errorf("without a manager: error = %q", got)
-	}
-	p.manager.Connect(&agentv1alpha1.Welcome{Capabilities: []string{agentv1alpha1.CapabilityCloud}}, func(message *agentv1alpha1.ProxyMessage) {
-		t.Errorf("the older manager got %v", message)
-	})
-	if got := n.askAdmin(p, request).Error; !strings.Contains(got, "the manager is too old for parties") {
-		t.Errorf("with an older manager: error = %q", got)
 	}
 }

@@ -22,6 +22,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/channel/admin"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/players/staff"
 )
 
 // gateway stands between the console and the API server. It can go away, and it answers in place of
@@ -135,10 +136,10 @@ func (g *gateway) askProxy(proxy string, request admin.Request) admin.Response {
 			response.Players = append(response.Players, *player)
 		}
 	}
-	if request.Verb == admin.KickPlayer || request.Verb == admin.Announce {
+	if request.Verb == staff.Kick.Verb || request.Verb == staff.Announce.Verb {
 		g.notices = append(g.notices, request)
 	}
-	if request.Verb == admin.KickPlayer {
+	if request.Verb == staff.Kick.Verb {
 		g.players[proxy] = slices.DeleteFunc(players, func(p admin.Player) bool { return p.UUID == request.Player })
 	}
 	return response

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/channel/admin"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
-	"github.com/spawnery/spawnery-operator/internal/players/notices"
+	"github.com/spawnery/spawnery-operator/internal/players/staff"
 )
 
 func kicksAndAnnounces(s scene) {
@@ -33,13 +33,13 @@ func kicksAndAnnounces(s scene) {
 	s.confirm("Kick", "Kicked 1 player: Mallory.")
 	s.waitFor("!document.querySelector('#online').textContent.includes('Mallory')")
 
-	announcement := admin.Request{Verb: admin.Announce, Text: text, By: s.namespace + "-admin"}
-	want := []admin.Request{announcement, announcement, {Verb: admin.KickPlayer, Player: uuid, Text: text, By: announcement.By}}
+	announcement := admin.Request{Verb: staff.Announce.Verb, Text: text, By: s.namespace + "-admin"}
+	want := []admin.Request{announcement, announcement, {Verb: staff.Kick.Verb, Player: uuid, Text: text, By: announcement.By}}
 	c.change(func() {
 		if diff := cmp.Diff(want, c.notices); diff != "" {
 			s.t.Errorf("requests to the two proxies (-want +got):\n%s", diff)
 		}
-		c.players["edge-b4mz"] = []admin.Player{{Name: "Pia", Server: "survival-0", Passed: true, Problem: notices.GameAuthenticates("survival-0")}}
+		c.players["edge-b4mz"] = []admin.Player{{Name: "Pia", Server: "survival-0", Passed: true, Problem: staff.GameAuthenticates("survival-0")}}
 	})
 	s.press("#heading", "Announce")
 	s.fill("[name=message]", "again")

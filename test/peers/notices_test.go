@@ -27,6 +27,7 @@ import (
 	"github.com/spawnery/spawnery-operator/controllers/requests"
 	"github.com/spawnery/spawnery-operator/internal/channel/admin"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/players/staff"
 	"github.com/spawnery/spawnery-operator/internal/proxy"
 	"github.com/spawnery/spawnery-operator/internal/proxy/commands/adminsocket"
 	"github.com/spawnery/spawnery-operator/internal/testing/managertest"
@@ -176,15 +177,15 @@ func TestStaffKickAndAnnounceAcrossTwoProxies(t *testing.T) {
 			t.Parallel()
 			f := newStaffFixture(t, version)
 			f.setDoor(agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN)
-			staff, playing, rude := f.join(0, "npmplayer"), f.join(1, "playing"), f.join(1, "rude")
-			expectWelcome(t, staff, "lobby-1", 1)
+			moderator, playing, rude := f.join(0, "npmplayer"), f.join(1, "playing"), f.join(1, "rude")
+			expectWelcome(t, moderator, "lobby-1", 1)
 			f.setDoor(agentv1alpha1.AdmissionState_ADMISSION_STATE_CLOSED)
 			waiting, hasty, pushy := f.join(1, "waiting"), f.join(1, "hasty"), f.join(0, "pushy")
-			expectReply(t, staff, "/cloud find hasty", "  Waiting for lobby")
-			expectReply(t, staff, "/kick rude", "You ran /kick")
+			expectReply(t, moderator, "/cloud find hasty", "  Waiting for lobby")
+			expectReply(t, moderator, "/kick rude", "You ran /kick")
 
-			expectReply(t, staff, "/cloud announce <red>From the game", "The announcement reached 6 players.")
-			if got := f.ask(admin.Request{Verb: admin.Announce, Text: "§cFrom the\nterminal"}); got != 6 {
+			expectReply(t, moderator, "/cloud announce <red>From the game", "The announcement reached 6 players.")
+			if got := f.ask(admin.Request{Verb: staff.Announce.Verb, Text: "§cFrom the\nterminal"}); got != 6 {
 				t.Errorf("the plugin's announcement reached %d players, want 6", got)
 			}
 			announcements := []string{"[Announcement] <red>From the game", "[Announcement] From the terminal"}
@@ -194,25 +195,25 @@ func TestStaffKickAndAnnounceAcrossTwoProxies(t *testing.T) {
 			}
 
 			for name, client := range map[string]*Peer{"rude": rude, "hasty": hasty} {
-				expectReply(t, staff, "/cloud kick "+name+" <b>Bye "+name, "Kicked 1 player: "+name+".")
+				expectReply(t, moderator, "/cloud kick "+name+" <b>Bye "+name, "Kicked 1 player: "+name+".")
 				f.expectKicked(client, name)
 			}
 			if left := expectEvent(t, f.lobby, "leave", ""); left.Username != "rude" {
 				t.Errorf("%s has left the lobby, want rude", left.Username)
 			}
-			f.ask(admin.Request{Verb: admin.KickPlayer, Player: "pushy", Text: "<b>Bye pushy"})
+			f.ask(admin.Request{Verb: staff.Kick.Verb, Player: "pushy", Text: "<b>Bye pushy"})
 			f.expectKicked(pushy, "pushy")
 
 			f.setDoor(agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN)
 			expectWelcome(t, waiting, "lobby-1", 1)
 			// Lines keep their order, so a duplicate would arrive before this one.
-			expectReply(t, staff, "/cloud announce The end", "The announcement reached 3 players.")
-			for name, client := range map[string]*Peer{"npmplayer": staff, "playing": playing, "waiting": waiting} {
+			expectReply(t, moderator, "/cloud announce The end", "The announcement reached 3 players.")
+			for name, client := range map[string]*Peer{"npmplayer": moderator, "playing": playing, "waiting": waiting} {
 				expectEvent(t, client, "chat", "[Announcement] The end")
 				expectAnnouncements(t, name, client, append(announcements, "[Announcement] The end"))
 			}
 			expectAnnouncements(t, "rude", rude, announcements)
-			f.ask(admin.Request{Verb: admin.KickPlayer, Player: "playing", Text: "<b>Bye playing"})
+			f.ask(admin.Request{Verb: staff.Kick.Verb, Player: "playing", Text: "<b>Bye playing"})
 			f.expectKicked(playing, "playing")
 		})
 	}

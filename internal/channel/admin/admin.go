@@ -16,7 +16,7 @@ const (
 	ProxyStateDir = "/var/lib/spawnery"
 )
 
-// Verb is an action of a proxy.
+// Verb is an action of a proxy. Each command of package staff is a verb too, which returns its players.
 type Verb string
 
 const (
@@ -26,10 +26,6 @@ const (
 	SendPlayer Verb = "send"
 	// SendParty moves players of any proxies to one server together, and returns them. It needs the manager.
 	SendParty Verb = "send-party"
-	// KickPlayer disconnects a player, and returns that player.
-	KickPlayer Verb = "kick"
-	// Announce shows a message to the proxy's players, and returns them.
-	Announce Verb = "announce"
 )
 
 // Request is a request to a proxy.
@@ -41,9 +37,9 @@ type Request struct {
 	Party []string `json:"party,omitempty"`
 	// To is the server or the group that SendPlayer and SendParty move the players to.
 	To string `json:"to,omitempty"`
-	// Text is the reason of KickPlayer, or the message of Announce.
+	// Text is the reason or the message of a staff command.
 	Text string `json:"text,omitempty"`
-	// By names the author of KickPlayer and Announce, for the proxy's log.
+	// By names the author of a staff command, for the proxy's log.
 	By string `json:"by,omitempty"`
 	// Addresses asks for the players' IP addresses.
 	Addresses bool `json:"addresses,omitempty"`

@@ -15,7 +15,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/direct"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/moderation"
-	"github.com/spawnery/spawnery-operator/internal/players/notices"
+	"github.com/spawnery/spawnery-operator/internal/players/staff"
 )
 
 // gameVerbs describes each change of a game's lists.
@@ -68,7 +68,7 @@ func (r *ruleChange) change(ctx context.Context, way direction, changeRules func
 	if err != nil {
 		return err
 	}
-	change := moderation.Change{Verb: to.verb, Player: r.Entry, Reason: notices.Clean(r.reason)}
+	change := moderation.Change{Verb: to.verb, Player: r.Entry, Reason: staff.Clean(r.reason)}
 	if to.rules {
 		err = changeRules(ctx)
 	} else if r.Cmd.Flags().Changed("uuid") {
@@ -94,7 +94,7 @@ func (r *ruleChange) checkForGames(change moderation.Change) error {
 	case r.reason != "" && change.Verb != moderation.Ban:
 		return errors.New("the game's whitelist has no reason; omit --reason")
 	}
-	if _, err := notices.Kick(r.reason); err != nil {
+	if err := staff.CheckLength("reason", r.reason); err != nil {
 		return err
 	}
 	return change.Check()

@@ -12,9 +12,6 @@ import (
 // Player is a player and their proxy, for the web console.
 type Player = player
 
-// State says what the player does, such as "waiting for hub".
-func (p player) State() string { return p.state() }
-
 // Online returns the players of all proxies, without their addresses. If a proxy does not answer, it
 // returns the players of the others, and an error.
 func Online(ctx context.Context, c *cluster.Client) ([]Player, error) {

@@ -11,6 +11,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/client-go/util/workqueue"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -19,7 +20,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/direct"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/moderation"
-	"github.com/spawnery/spawnery-operator/internal/players/notices"
+	"github.com/spawnery/spawnery-operator/internal/players/staff"
 )
 
 // announcementPrefix is the default of the proxies' message spawnery.announcement.
@@ -58,46 +59,25 @@ func inScope(world direct.World, scope client.Object) bool {
 	return scope == nil
 }
 
-// visit is what a command got from one running game.
-type visit struct {
-	world   direct.World
-	players []moderation.Player
-	err     error
-}
-
-// visitGames opens the running games of the wanted worlds. act may be nil.
-func (n network) visitGames(ctx context.Context, wanted func(direct.World) bool, act func(*moderation.Game) error) []visit {
-	var visits []visit
-	for _, world := range n.worlds {
-		if wanted(world) {
-			visits = append(visits, visit{world: world})
-		}
-	}
-	// After an interrupt, each remaining request fails, so that its game counts as unreachable.
-	workqueue.ParallelizeUntil(context.WithoutCancel(ctx), concurrency, len(visits), func(i int) {
-		game, err := n.open(ctx, visits[i].world)
-		if visits[i].err = err; err != nil {
-			return
-		}
-		if visits[i].players = game.Players; act != nil {
-			visits[i].err = act(game)
-		}
-	})
-	return slices.DeleteFunc(visits, func(v visit) bool { return direct.IsNotRunning(v.err) })
-}
-
 // list adds the direct players to those of the proxies. A game also lists those whom a proxy has passed through.
 func (n network) list(ctx context.Context, request admin.Request) list {
 	result := n.proxies.list(ctx, request)
-	for _, v := range n.visitGames(ctx, direct.World.IsDirect, nil) {
-		server := v.world.Name()
-		if v.err != nil {
-			result.Unreachable = append(result.Unreachable, failure{Server: server, Error: terminal.Clean(v.err.Error())})
+	worlds := slices.DeleteFunc(slices.Clone(n.worlds), func(w direct.World) bool { return !w.IsDirect() })
+	games, errs := make([]*moderation.Game, len(worlds)), make([]error, len(worlds))
+	// After an interrupt, each remaining request fails, so that its game counts as unreachable.
+	workqueue.ParallelizeUntil(context.WithoutCancel(ctx), concurrency, len(worlds), func(i int) { games[i], errs[i] = n.open(ctx, worlds[i]) })
+	for i, world := range worlds {
+		server := world.Name()
+		if errs[i] != nil {
+			if !direct.IsNotRunning(errs[i]) {
+				result.Unreachable = append(result.Unreachable, failure{Server: server, Error: terminal.Clean(errs[i].Error())})
+			}
+			continue
 		}
-		for _, online := range v.players {
+		for _, online := range games[i].Players {
 			passed := slices.ContainsFunc(result.Players, func(p player) bool { return p.Server == server && strings.EqualFold(p.Name, online.Name) })
 			if !passed && (request.Player == "" || online.Is(request.Player)) {
-				found := admin.Player{Name: online.Name, UUID: online.UUID, Server: server, Group: v.world.Group.Name}
+				found := admin.Player{Name: online.Name, UUID: online.UUID, Server: server, Group: world.Group.Name}
 				result.Players = append(result.Players, player{Player: found, Direct: true})
 			}
 		}
@@ -113,11 +93,11 @@ func (p player) inGame() bool { return p.Passed || p.Direct }
 func (n network) kickInGame(ctx context.Context, session player, reason string) error {
 	at := slices.IndexFunc(n.worlds, func(w direct.World) bool { return w.Name() == session.Server })
 	if at < 0 {
-		return fmt.Errorf("%s; run: kubectl spawnery exec %s -- kick %s", notices.GameAuthenticates(session.Server), session.Server, terminal.Shell(session.Name))
+		return fmt.Errorf("%s; run: kubectl spawnery exec %s -- kick %s", staff.GameAuthenticates(session.Server), session.Server, terminal.Shell(session.Name))
 	}
 	game, err := n.open(ctx, n.worlds[at])
 	if err == nil {
-		err = game.Kick(ctx, session.Name, notices.Clean(reason))
+		err = game.Kick(ctx, session.Name, staff.Clean(reason))
 	}
 	if err != nil {
 		return fmt.Errorf("server %s: %w", session.Server, err)
@@ -125,25 +105,46 @@ func (n network) kickInGame(ctx context.Context, session player, reason string) 
 	return nil
 }
 
-// announceInGames reaches the players whom the proxies have missed, and returns their number.
-func (n network) announceInGames(ctx context.Context, text string, missed map[string]unreached) int {
-	wanted := func(w direct.World) bool {
-		return w.IsDirect() || missed[notices.GameAuthenticates(w.Name())].Players > 0
-	}
-	reached := 0
-	for _, v := range n.visitGames(ctx, wanted, func(game *moderation.Game) error {
-		if len(game.Players) == 0 {
-			return nil
+// announce asks the proxies, and then the games that may have other players. The servers count the players of a game that does not answer.
+func (n network) announce(ctx context.Context, request admin.Request, servers []v1alpha1.Server) staff.Result {
+	result := n.runForAll(ctx, staff.Announce, request)
+	for i := range servers {
+		if players := int(ptr.Deref(servers[i].Status.Players, 0)); servers[i].GameAuthenticates() && players > 0 {
+			missed := takeGame(&result, servers[i].Name)
+			result.Miss(missed.Cause, max(missed.Players, players), missed.Names...)
 		}
-		return game.Announce(ctx, announcementPrefix+notices.Clean(text))
-	}) {
-		cause := notices.GameAuthenticates(v.world.Name())
-		if v.err == nil {
-			reached += len(v.players)
-		} else {
-			missed[fmt.Sprintf("server %s: %v", v.world.Name(), v.err)] = missed[cause]
-		}
-		delete(missed, cause)
 	}
-	return reached
+	var games []staff.Recipient
+	for _, world := range n.worlds {
+		if missed := takeGame(&result, world.Name()); world.IsDirect() || missed.Players > 0 {
+			send := func(ctx context.Context) (staff.Result, error) { return n.announceInGame(ctx, world, request.Text) }
+			games = append(games, staff.Recipient{Players: missed.Players, Names: missed.Names, Game: true, Send: send})
+		}
+	}
+	staff.Announce.Run(ctx, games, &result)
+	return result
+}
+
+// takeGame removes the players whom only a server's game can reach from a result, and returns them.
+func takeGame(result *staff.Result, server string) staff.Unreached {
+	missed := staff.Unreached{Cause: staff.GameAuthenticates(server)}
+	if i := slices.IndexFunc(result.Unreached, func(other staff.Unreached) bool { return other.Cause == missed.Cause }); i >= 0 {
+		missed = result.Unreached[i]
+		result.Unreached = slices.Delete(result.Unreached, i, i+1)
+	}
+	return missed
+}
+
+func (n network) announceInGame(ctx context.Context, world direct.World, text string) (staff.Result, error) {
+	game, err := n.open(ctx, world)
+	if direct.IsNotRunning(err) {
+		return staff.Result{}, nil
+	}
+	if err == nil && len(game.Players) > 0 {
+		err = game.Announce(ctx, announcementPrefix+staff.Clean(text))
+	}
+	if err != nil {
+		return staff.Result{}, fmt.Errorf("server %s: %w", world.Name(), err)
+	}
+	return staff.Result{Reached: len(game.Players)}, nil
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/direct"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/moderation"
+	"github.com/spawnery/spawnery-operator/internal/players/staff"
 )
 
 // mixedNetwork has an exposed world, which Pia has joined through a proxy, and Dora directly. Its game
@@ -47,10 +48,10 @@ func TestAGameReachesItsPlayersBesideTheProxies(t *testing.T) {
 	if want := "Ada false, Ben false, Dora true, Pia false"; strings.Join(got, ", ") != want {
 		t.Errorf("players = %q, want %s", got, want)
 	}
-	if result := n.announce(t.Context(), admin.Request{Verb: admin.Announce, Text: "hello"}, nil); result.Reached != 4 || result.check() != nil {
-		t.Errorf("reached %d players, %v; want 4", result.Reached, result.check())
+	if result := n.announce(t.Context(), admin.Request{Verb: staff.Announce.Verb, Text: "hello"}, nil); result.Reached != 4 || unreachedError(result) != nil {
+		t.Errorf("reached %d players, %v; want 4", result.Reached, unreachedError(result))
 	}
-	if kicked, err := n.kick(t.Context(), admin.Request{Verb: admin.KickPlayer, Player: "Pia"}); err != nil || kicked.Server != "world-0" {
+	if kicked, err := n.kick(t.Context(), "Pia"); err != nil || kicked.Server != "world-0" {
 		t.Errorf("kicked %v, %v; want Pia on world-0", kicked, err)
 	}
 }
@@ -58,9 +59,10 @@ func TestAGameReachesItsPlayersBesideTheProxies(t *testing.T) {
 func TestASilentGameIsNamed(t *testing.T) {
 	n := mixedNetwork(errors.New("RCON is off"))
 	listed := n.list(t.Context(), admin.Request{})
-	_, pia := n.kick(t.Context(), admin.Request{Player: "Pia"})
-	_, dora := n.kick(t.Context(), admin.Request{Player: "Dora"})
-	for _, err := range []error{listed.check(""), pia, dora, n.announce(t.Context(), admin.Request{Verb: admin.Announce, Text: "hello"}, nil).check()} {
+	_, pia := n.kick(t.Context(), "Pia")
+	_, dora := n.kick(t.Context(), "Dora")
+	announced := n.announce(t.Context(), admin.Request{Verb: staff.Announce.Verb, Text: "hello"}, nil)
+	for _, err := range []error{listed.check(""), pia, dora, unreachedError(announced)} {
 		if !strings.Contains(fmt.Sprint(err), "server world-0: RCON is off") {
 			t.Errorf("error = %v, want the server and the cause", err)
 		}

@@ -87,19 +87,9 @@ func findProxies(ctx context.Context, c *cluster.Client, scope client.Object) (p
 	return found, nil
 }
 
-// list asks every proxy for its players.
-func (p proxies) list(ctx context.Context, request admin.Request) list {
-	request.Verb = admin.ListPlayers
-	return p.askAll(ctx, request)
-}
-
 // find returns the sessions of one player. During a transfer, two proxies know the player. The session
 // without a server sorts first.
-func (p proxies) find(ctx context.Context, name string) ([]player, error) {
-	return findIn(ctx, p.list, name)
-}
-
-func findIn(ctx context.Context, ask func(context.Context, admin.Request) list, name string) ([]player, error) {
+func find(ctx context.Context, ask func(context.Context, admin.Request) list, name string) ([]player, error) {
 	if name == "" {
 		return nil, errors.New("PLAYER is empty; use a name or a UUID")
 	}
@@ -107,18 +97,15 @@ func findIn(ctx context.Context, ask func(context.Context, admin.Request) list, 
 	return found.Players, found.check(name)
 }
 
-// askAll sends a request to every proxy, and sorts the players in their responses by server and name.
-func (p proxies) askAll(ctx context.Context, request admin.Request) list {
+// list asks every proxy for its players, and sorts them by server and name.
+func (p proxies) list(ctx context.Context, request admin.Request) list {
+	request.Verb = admin.ListPlayers
 	answers, errs := make([][]admin.Player, len(p.names)), make([]error, len(p.names))
 	// After an interrupt, each remaining request fails, so that its proxy counts as unreachable.
 	workqueue.ParallelizeUntil(context.WithoutCancel(ctx), concurrency, len(p.names), func(i int) {
 		answers[i], errs[i] = p.run.AskProxy(ctx, p.names[i], request)
 	})
-	count := 0
-	for _, answer := range answers {
-		count += len(answer)
-	}
-	result := list{Players: make([]player, 0, count)}
+	result := list{Players: []player{}}
 	for i, name := range p.names {
 		if errs[i] != nil {
 			result.Unreachable = append(result.Unreachable, failure{Proxy: name, Error: terminal.Clean(errs[i].Error())})
@@ -181,7 +168,7 @@ func (l *list) table() string {
 	}
 	rows := [][]string{{"NAME", "SERVER", "GROUP", "PROXY", "STATE", "ADDRESS"}}
 	for _, p := range l.Players {
-		rows = append(rows, []string{p.Name, p.Server, p.Group, p.Proxy, p.state(), p.Address})
+		rows = append(rows, []string{p.Name, p.Server, p.Group, p.Proxy, p.State(), p.Address})
 	}
 	if !slices.ContainsFunc(l.Players, func(p player) bool { return p.Address != "" }) {
 		for i, row := range rows {
@@ -196,7 +183,8 @@ func (p player) Uses(server string) bool {
 	return p.Server == server || p.ConnectingTo == server || p.WaitingFor == server
 }
 
-func (p player) state() string {
+// State says what the player does, such as "waiting for hub".
+func (p player) State() string {
 	switch {
 	case p.ConnectingTo != "":
 		return "connecting to " + p.ConnectingTo

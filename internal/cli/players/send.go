@@ -140,7 +140,7 @@ func hasPrivateWorlds(ctx context.Context, c *cluster.Client, name string) bool 
 
 // send finds a player's proxy and lets it move the player. It returns where the player is then.
 func (p proxies) send(ctx context.Context, name, to string) (player, error) {
-	found, err := p.find(ctx, name)
+	found, err := find(ctx, p.list, name)
 	if err != nil {
 		return player{}, err
 	}
@@ -160,7 +160,7 @@ func (p player) outcome(to string) string {
 	sentence := fmt.Sprintf("%s is on %s.", p.Name, p.Server)
 	switch {
 	case p.Server == "":
-		sentence = fmt.Sprintf("%s is %s.", p.Name, p.state())
+		sentence = fmt.Sprintf("%s is %s.", p.Name, p.State())
 	case p.WaitingFor == to:
 		sentence = fmt.Sprintf("%s stays on %s until a server of %s is ready.", p.Name, p.Server, to)
 	case strings.HasPrefix(to, p.WaitingFor+"-"), strings.HasPrefix(to, p.WaitingFor+"/"):

@@ -15,6 +15,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
+	"github.com/spawnery/spawnery-operator/internal/players/staff"
 )
 
 const (
@@ -86,7 +87,8 @@ func validateCloudRequest(request *agentv1alpha1.CommandRequest) *agentv1alpha1.
 			return cloudResponse(request, agentv1alpha1.Result_RESULT_MALFORMED, fmt.Sprintf("the group or server name is too long (%d bytes)", len(name)))
 		}
 	}
-	for _, player := range []*agentv1alpha1.Player{request.GetBy(), move.GetPlayer(), request.GetKickPlayer().GetPlayer(), request.GetFindPlayer().GetPlayer()} {
+	_, subject, _ := staff.FromChannel(request)
+	for _, player := range []*agentv1alpha1.Player{request.GetBy(), move.GetPlayer(), subject, request.GetFindPlayer().GetPlayer()} {
 		if len(player.GetName()) > maxPlayerNameLength {
 			return cloudResponse(request, agentv1alpha1.Result_RESULT_MALFORMED, fmt.Sprintf("the player name is too long (%d bytes)", len(player.GetName())))
 		}

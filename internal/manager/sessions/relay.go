@@ -189,18 +189,15 @@ func (q *relayQueue) toPlayer(request *agentv1alpha1.RelayRequest, player *agent
 func (q *relayQueue) addPending(request *agentv1alpha1.RelayRequest, origin relayOrigin) *agentv1alpha1.RelayResponse {
 	maps.DeleteFunc(q.pending, func(_ string, other relayOrigin) bool { return origin.at.Sub(other.at) >= relayTimeout })
 	if !q.accepts() || len(q.pending) >= maxQueuedRelays {
-		return relayFailure(agentv1alpha1.Result_RESULT_REFUSED, fmt.Sprintf(
-			"proxy %s (version %s) does not support relayed requests or has too many pending requests", q.proxy.pod.Pod.Name, q.proxy.version))
+		return relayFailure(agentv1alpha1.Result_RESULT_REFUSED, "proxy "+q.proxy.pod.Pod.Name+" has too many pending requests")
 	}
 	q.pending[request.GetId()] = origin
 	q.add(request)
 	return nil
 }
 
-// accepts reports whether the proxy supports relayed requests and has room for another one.
-func (q *relayQueue) accepts() bool {
-	return q.proxy.supports(agentv1alpha1.CapabilityErrands) && len(q.requests) < maxQueuedRelays
-}
+// accepts reports whether the proxy has room for another request.
+func (q *relayQueue) accepts() bool { return len(q.requests) < maxQueuedRelays }
 
 func (q *relayQueue) add(request *agentv1alpha1.RelayRequest) {
 	q.requests = append(q.requests, request)

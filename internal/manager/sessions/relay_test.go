@@ -18,9 +18,9 @@ var supportsRelay = &agentv1alpha1.Hello{Version: "2", Capabilities: []string{ag
 // relayProxies opens two proxy sessions. The first reports the players Ada on lobby-a and Ben on
 // duels-a. The second reports Cleo on lobby-a, and is the sender of the requests that the manager
 // relays.
-func (f *fixture) relayProxies(hello *agentv1alpha1.Hello) (*ProxySession, *ProxySession) {
+func (f *fixture) relayProxies() (*ProxySession, *ProxySession) {
 	f.Helper()
-	holder, requester := f.populate(hello), f.OpenProxy(proxyPod("q"), supportsRelay)
+	holder, requester := f.populate(supportsRelay), f.OpenProxy(proxyPod("q"), supportsRelay)
 	f.proxyReport(requester, &agentv1alpha1.ProxyReport{Roster: []*agentv1alpha1.RosterEntry{
 		{Player: &agentv1alpha1.Player{Name: "Cleo"}, Server: "lobby-a"},
 	}})
@@ -70,7 +70,7 @@ func payloadFor(servers ...string) *agentv1alpha1.RelayRequest {
 
 func TestRelayReachesPlayersProxyAndReturnsResult(t *testing.T) {
 	f := newFixture(t)
-	holder, requester := f.relayProxies(supportsRelay)
+	holder, requester := f.relayProxies()
 	f.relay(requester, find("7", "ADA"))
 	relayed := f.relayedRequest(holder)
 	if relayed.GetFindPlayer().GetPlayer().GetName() != "ADA" || !strings.HasSuffix(relayed.GetId(), "/7") {
@@ -96,25 +96,21 @@ func TestRelayRouting(t *testing.T) {
 	const done, missing, refused = agentv1alpha1.Result_RESULT_DONE, agentv1alpha1.Result_RESULT_NOT_FOUND, agentv1alpha1.Result_RESULT_REFUSED
 	for name, tt := range map[string]struct {
 		request    *agentv1alpha1.RelayRequest
-		hello      *agentv1alpha1.Hello
 		want       agentv1alpha1.Result
 		wantDetail string
 	}{
-		"unknown player":                   {find("1", "Eve"), supportsRelay, missing, `player "Eve" was not found on any proxy`},
-		"player on an outdated proxy":      {find("1", "Ada"), supportsConnect, refused, "(version 2) does not support relayed requests"},
-		"broadcast":                        {broadcast("1"), supportsRelay, done, ""},
-		"broadcast to an outdated proxy":   {broadcast("1"), supportsConnect, missing, "no other proxy"},
-		"a server with players":            {payloadFor("duels-a"), supportsRelay, done, ""},
-		"a server without players":         {payloadFor("skywars-a"), supportsRelay, missing, "no other proxy has players on skywars-a"},
-		"servers behind an outdated proxy": {payloadFor("duels-a", "lobby-a"), supportsConnect, missing, "no other proxy has players on duels-a, lobby-a"},
-		"unknown request":                  {&agentv1alpha1.RelayRequest{Id: "1"}, supportsRelay, agentv1alpha1.Result_RESULT_MALFORMED, "upgrade the operator"},
+		"unknown player":           {find("1", "Eve"), missing, `player "Eve" was not found on any proxy`},
+		"broadcast":                {broadcast("1"), done, ""},
+		"a server with players":    {payloadFor("duels-a"), done, ""},
+		"a server without players": {payloadFor("skywars-a"), missing, "no other proxy has players on skywars-a"},
+		"unknown request":          {&agentv1alpha1.RelayRequest{Id: "1"}, agentv1alpha1.Result_RESULT_MALFORMED, "upgrade the operator"},
 		"request too large": {&agentv1alpha1.RelayRequest{Id: "1", Request: &agentv1alpha1.RelayRequest_TellPlayers{
 			TellPlayers: &agentv1alpha1.TellPlayers{Text: strings.Repeat("x", maxRelaySize)},
-		}}, supportsRelay, refused, "at most 524288 can be relayed"},
+		}}, refused, "at most 524288 can be relayed"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(t)
-			_, requester := f.relayProxies(tt.hello)
+			_, requester := f.relayProxies()
 			f.relay(requester, tt.request)
 			if got := f.relayResult(requester); got.GetResult() != tt.want || !strings.Contains(got.GetDetail(), tt.wantDetail) {
 				t.Errorf("result = %v, want %v and %q", got, tt.want, tt.wantDetail)
@@ -125,7 +121,7 @@ func TestRelayRouting(t *testing.T) {
 
 func TestRelayListsPlayersOfFreshProxies(t *testing.T) {
 	f := newFixture(t)
-	_, requester := f.relayProxies(supportsRelay)
+	_, requester := f.relayProxies()
 	list := func(id string) []string {
 		f.relay(requester, &agentv1alpha1.RelayRequest{Id: id, Request: &agentv1alpha1.RelayRequest_ListPlayers{ListPlayers: &agentv1alpha1.ListPlayers{}}})
 		var names []string
@@ -145,7 +141,7 @@ func TestRelayListsPlayersOfFreshProxies(t *testing.T) {
 
 func TestPayloadIsRelayedOncePerServer(t *testing.T) {
 	f := newFixture(t)
-	holder, requester := f.relayProxies(supportsRelay)
+	holder, requester := f.relayProxies()
 	third := f.OpenProxy(proxyPod("r"), supportsRelay)
 	f.proxyReport(third, &agentv1alpha1.ProxyReport{Roster: []*agentv1alpha1.RosterEntry{
 		{Player: &agentv1alpha1.Player{Name: "Dora"}, Server: "duels-a"},
@@ -168,7 +164,7 @@ func TestPayloadIsRelayedOncePerServer(t *testing.T) {
 
 func TestRelayIsLimitedAndDroppedOnDisconnect(t *testing.T) {
 	f := newFixture(t)
-	holder, requester := f.relayProxies(supportsRelay)
+	holder, requester := f.relayProxies()
 	for i := range relayBurst + 50 {
 		f.relay(requester, broadcast(strconv.Itoa(i)))
 	}

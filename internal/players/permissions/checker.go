@@ -27,11 +27,8 @@ const (
 	CloudRetire = "spawnery.cloud.retire"
 	CloudSend   = "spawnery.cloud.send"
 	CloudEvents = "spawnery.cloud.events"
-	// CloudFind allows a player to see where another player is. CloudKick allows a player to disconnect
-	// players. CloudAnnounce allows a player to show a message to all players.
-	CloudFind     = "spawnery.cloud.find"
-	CloudKick     = "spawnery.cloud.kick"
-	CloudAnnounce = "spawnery.cloud.announce"
+	// CloudFind allows a player to see where another player is.
+	CloudFind = "spawnery.cloud.find"
 	// CloudAssign allows a player to assign private worlds.
 	CloudAssign = "spawnery.cloud.assign"
 	// CloudBan, CloudBanIP, CloudAllowlist, CloudMaintenance and CloudQueue allow a player to change

@@ -23,7 +23,7 @@ type subcommand struct {
 
 // subcommands is the table of /cloud, in the order of /cloud help.
 func subcommands(view *overview, scale *scaleCommands, players *playerCommands, rules *ruleCommands, events *Subscribers) []subcommand {
-	return []subcommand{
+	return slices.Concat([]subcommand{
 		{"list", permissions.CloudRead, messages.CommandHelpList, view.list, firstArgument(view.groupNames)},
 		{"info", permissions.CloudRead, messages.CommandHelpInfo, view.info, firstArgument(view.groupsAndServers)},
 		{"status", permissions.CloudRead, messages.CommandHelpStatus, view.status, firstWord()},
@@ -34,8 +34,7 @@ func subcommands(view *overview, scale *scaleCommands, players *playerCommands, 
 		{"unretire", permissions.CloudRetire, messages.CommandHelpUnretire, scale.unretire, firstArgument(view.serverNames)},
 		{"send", permissions.CloudSend, messages.CommandHelpSend, players.cloudSend, players.suggestCloudSend},
 		{"find", permissions.CloudFind, messages.CommandHelpFind, players.find, firstArgument(players.manager.Names)},
-		{"kick", permissions.CloudKick, messages.CommandHelpKick, players.kick, firstArgument(players.manager.Names)},
-		{"announce", permissions.CloudAnnounce, messages.CommandHelpAnnounce, players.announce, firstWord()},
+	}, players.staffSubcommands(), []subcommand{
 		{"assign", permissions.CloudAssign, messages.CommandHelpAssign, players.assign, players.suggestAssign},
 		{"ban", permissions.CloudBan, messages.CommandHelpBan, rules.ban, rules.suggestBan},
 		{"unban", permissions.CloudBan, messages.CommandHelpUnban, rules.unban, firstArgument(rules.bannedPlayers)},
@@ -47,7 +46,7 @@ func subcommands(view *overview, scale *scaleCommands, players *playerCommands, 
 		{"maintenance", permissions.CloudMaintenance, messages.CommandHelpMaintenance, rules.maintenance, rules.suggestMaintenance},
 		{"queue", permissions.CloudQueue, messages.CommandHelpQueue, rules.queue, rules.suggestSwitch},
 		{"events", permissions.CloudEvents, messages.CommandHelpEvents, events.toggle, firstWord(onWord, offWord)},
-	}
+	})
 }
 
 // firstArgument returns a suggest function that completes only the first argument.

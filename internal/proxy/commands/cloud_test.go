@@ -223,7 +223,6 @@ func TestNoPermissionImpliesAnother(t *testing.T) {
 func TestRequestErrorsAreExplained(t *testing.T) {
 	for err, want := range map[error]string{
 		ErrNoManager:          "Could not reach the network's manager. Nothing was changed.",
-		ErrOldManager:         "The network's manager is too old for this command. Nothing was changed.",
 		errors.New("timeout"): "The manager did not respond in time. The command may still have been applied.",
 	} {
 		c := newTestConsole(t, "spawnery.cloud.scale")

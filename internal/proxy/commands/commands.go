@@ -50,7 +50,7 @@ type ReturningCaller interface {
 // Manager sends requests to the operator's manager, for commands that the proxy cannot handle
 // alone.
 type Manager interface {
-	// Ask sends a request and waits for the response. ErrNoManager and ErrOldManager mean that the
+	// Ask sends a request and waits for the response. ErrNoManager means that the
 	// request was not sent. After any other error, the request may still have been applied.
 	Ask(ctx context.Context, player permissions.Player, request *agentv1alpha1.CommandRequest) (*agentv1alpha1.CommandResponse, error)
 	// Names returns player names for tab completion.
@@ -65,8 +65,6 @@ var (
 	ErrNoManager = errors.New("no manager is connected")
 	// ErrNotOnline means that no proxy has a player.
 	ErrNotOnline = errors.New("the player is not online")
-	// ErrOldManager means that the manager's version does not support these requests.
-	ErrOldManager = errors.New("the manager does not support this request")
 )
 
 // Target is the destination of a player.

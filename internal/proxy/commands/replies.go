@@ -49,8 +49,6 @@ func callManager(manager Manager, caller Caller, request *agentv1alpha1.CommandR
 		switch {
 		case errors.Is(err, ErrNoManager):
 			return refuse(messages.CommandNoManager).Lines
-		case errors.Is(err, ErrOldManager):
-			return refuse(messages.CommandOldManager).Lines
 		case err != nil:
 			return refuse(messages.CommandManagerTimeout).Lines
 		case response.GetResult() != agentv1alpha1.Result_RESULT_DONE:

@@ -57,56 +57,57 @@ var (
 	errNoCarrier      = errors.New("the plugin message must be sent over a player's connection, but no such connection is available")
 )
 
-// handleRelayed executes a request from another proxy and sends the result.
+// handleRelayed executes a request from another proxy or from the manager, and sends the response.
 func (o *Orders) handleRelayed(ctx context.Context, request *agentv1alpha1.RelayRequest, send func(*agentv1alpha1.ProxyMessage)) {
-	result := &agentv1alpha1.RelayResponse{Id: request.GetId(), Result: agentv1alpha1.Result_RESULT_DONE}
-	response := &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_RelayResponse{RelayResponse: result}}
-	task := func(ctx context.Context) {
-		if err := o.executeRelayed(ctx, request, result); err != nil {
-			result.Result, result.Detail = verdictOf(err), err.Error()
-		}
-		send(response)
+	respond := func(response *agentv1alpha1.RelayResponse) {
+		response.Id = request.GetId()
+		send(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_RelayResponse{RelayResponse: response}})
 	}
+	task := func(ctx context.Context) { respond(o.Roster.Execute(ctx, request)) }
 	switch {
 	case request.GetSendPlayer() == nil && request.GetDisconnectPlayer() == nil:
 		// All requests other than SendPlayer and DisconnectPlayer finish without blocking. They run
 		// inline, because plugins rely on their order.
 		task(ctx)
 	case !o.Tasks.Add(task):
-		result.Result, result.Detail = agentv1alpha1.Result_RESULT_TOO_OFTEN, "the task queue of this proxy is full"
-		send(response)
+		respond(&agentv1alpha1.RelayResponse{Result: agentv1alpha1.Result_RESULT_TOO_OFTEN, Detail: "the task queue of this proxy is full"})
 	}
 }
 
-func verdictOf(err error) agentv1alpha1.Result {
-	switch {
+// Execute carries out a request for this proxy's players. It comes from the channel or from the admin socket.
+func (r *Roster) Execute(ctx context.Context, request *agentv1alpha1.RelayRequest) *agentv1alpha1.RelayResponse {
+	response := &agentv1alpha1.RelayResponse{Result: agentv1alpha1.Result_RESULT_DONE}
+	switch err := r.executeRelayed(ctx, request, response); {
+	case err == nil:
 	case errors.Is(err, errPlayerNotFound), errors.Is(err, errNoCarrier):
-		return agentv1alpha1.Result_RESULT_NOT_FOUND
+		response.Result, response.Detail = agentv1alpha1.Result_RESULT_NOT_FOUND, err.Error()
 	case errors.Is(err, protocol.ErrMalformed):
-		return agentv1alpha1.Result_RESULT_MALFORMED
+		response.Result, response.Detail = agentv1alpha1.Result_RESULT_MALFORMED, err.Error()
+	default:
+		response.Result, response.Detail = agentv1alpha1.Result_RESULT_REFUSED, err.Error()
 	}
-	return agentv1alpha1.Result_RESULT_REFUSED
+	return response
 }
 
 // executeRelayed executes a relayed request. For FindPlayer and for an announcement, it completes result.
-func (o *Orders) executeRelayed(ctx context.Context, request *agentv1alpha1.RelayRequest, result *agentv1alpha1.RelayResponse) error {
+func (r *Roster) executeRelayed(ctx context.Context, request *agentv1alpha1.RelayRequest, result *agentv1alpha1.RelayResponse) error {
 	switch body := request.GetRequest().(type) {
 	case *agentv1alpha1.RelayRequest_FindPlayer:
-		return o.withPlayer(body.FindPlayer.GetPlayer(), func(p *player.Player) error {
+		return r.withPlayer(body.FindPlayer.GetPlayer(), func(p *player.Player) error {
 			result.Address = p.RemoteAddr().String()
 			return nil
 		})
 	case *agentv1alpha1.RelayRequest_SendPlayer:
-		return o.withPlayer(body.SendPlayer.GetPlayer(), func(p *player.Player) error { return SendPlayer(ctx, p, body.SendPlayer.GetTo()) })
+		return r.withPlayer(body.SendPlayer.GetPlayer(), func(p *player.Player) error { return SendPlayer(ctx, p, body.SendPlayer.GetTo()) })
 	case *agentv1alpha1.RelayRequest_TellPlayers:
-		return o.tell(body.TellPlayers, result)
+		return r.tell(body.TellPlayers, result)
 	case *agentv1alpha1.RelayRequest_PluginPayload:
-		if !o.Roster.Deliver(body.PluginPayload) {
+		if !r.Deliver(body.PluginPayload) {
 			return errNoCarrier
 		}
 		return nil
 	case *agentv1alpha1.RelayRequest_DisconnectPlayer:
-		return o.withPlayer(body.DisconnectPlayer.GetPlayer(), func(p *player.Player) error {
+		return r.withPlayer(body.DisconnectPlayer.GetPlayer(), func(p *player.Player) error {
 			reason, err := protocol.ParseTextJSON(body.DisconnectPlayer.GetReason())
 			if err != nil {
 				return err
@@ -117,20 +118,20 @@ func (o *Orders) executeRelayed(ctx context.Context, request *agentv1alpha1.Rela
 	return fmt.Errorf("%w: this proxy does not support the request", protocol.ErrMalformed)
 }
 
-func (o *Orders) withPlayer(ref *agentv1alpha1.Player, do func(*player.Player) error) error {
-	if p := o.Roster.Find(ref); p != nil {
+func (r *Roster) withPlayer(ref *agentv1alpha1.Player, do func(*player.Player) error) error {
+	if p := r.Find(ref); p != nil {
 		return do(p)
 	}
 	return errPlayerNotFound
 }
 
-func (o *Orders) tell(body *agentv1alpha1.TellPlayers, result *agentv1alpha1.RelayResponse) error {
+func (r *Roster) tell(body *agentv1alpha1.TellPlayers, result *agentv1alpha1.RelayResponse) error {
 	line, err := protocol.ParseTextJSON(body.GetText())
 	if err != nil {
 		return err
 	}
 	if body.GetAnnouncement() {
-		players := o.Roster.All()
+		players := r.All()
 		for _, p := range players {
 			if !p.Announce(line) {
 				result.Missed = append(result.Missed, p.Profile().Name)
@@ -140,10 +141,10 @@ func (o *Orders) tell(body *agentv1alpha1.TellPlayers, result *agentv1alpha1.Rel
 		return nil
 	}
 	if body.GetPlayer() == nil {
-		o.Roster.Broadcast(line)
+		r.Broadcast(line)
 		return nil
 	}
-	return o.withPlayer(body.GetPlayer(), func(p *player.Player) error { p.QueueChat(line); return nil })
+	return r.withPlayer(body.GetPlayer(), func(p *player.Player) error { p.QueueChat(line); return nil })
 }
 
 // SendPlayer moves a player of this proxy to a server or group, for a plugin. If the switch is

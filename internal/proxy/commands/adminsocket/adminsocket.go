@@ -15,15 +15,16 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/go-logr/logr"
-	"github.com/google/uuid"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/admin"
 	"github.com/spawnery/spawnery-operator/internal/players/directory"
+	"github.com/spawnery/spawnery-operator/internal/players/staff"
 	"github.com/spawnery/spawnery-operator/internal/proxy/fleet"
 	"github.com/spawnery/spawnery-operator/internal/proxy/passthrough"
 	"github.com/spawnery/spawnery-operator/internal/proxy/player"
@@ -100,6 +101,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	var request admin.Request
 	var response admin.Response
 	err := json.NewDecoder(io.LimitReader(r.Body, maxRequest)).Decode(&request)
+	command := slices.IndexFunc(staff.Commands, func(c *staff.Command) bool { return c.Verb == request.Verb })
 	switch {
 	case err != nil:
 		err = fmt.Errorf("reading the request: %w", err)
@@ -111,10 +113,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 	case request.Verb == admin.SendParty:
 		response.Players, err = s.sendParty(r.Context(), request)
-	case request.Verb == admin.KickPlayer:
-		response.Players, err = s.kick(request)
-	case request.Verb == admin.Announce:
-		response.Players, err = s.announce(request)
+	case command >= 0:
+		response.Players, err = s.runStaffCommand(r.Context(), staff.Commands[command], request)
 	default:
 		err = fmt.Errorf("this proxy does not support the command %q; restart the ProxyGroup to update the proxy", request.Verb)
 	}
@@ -125,13 +125,43 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_ = json.NewEncoder(w).Encode(response)
 }
 
+// runStaffCommand returns the command's players. A command for all gives a Problem to those whom it has missed.
+func (s *Server) runStaffCommand(ctx context.Context, command *staff.Command, request admin.Request) ([]admin.Player, error) {
+	relayed, err := command.ToProxy(staff.PlayerRef(request.Player), request.Text)
+	if err != nil {
+		return nil, err
+	}
+	log := s.Log.WithValues("by", staff.Clean(request.By), "text", staff.Clean(request.Text))
+	switch p := s.findPlayer(request.Player); {
+	case !command.OnePlayer:
+		request = admin.Request{}
+	case p == nil:
+		return nil, errLeft
+	default:
+		log = log.WithValues("player", p.Profile().Name)
+	}
+	log.Info(command.Logged)
+	players := s.listPlayers(request)
+	response := s.Roster.Execute(ctx, relayed)
+	if response.GetResult() != agentv1alpha1.Result_RESULT_DONE {
+		return players, errors.New(response.GetDetail())
+	}
+	for i, p := range players {
+		switch {
+		case p.Passed:
+			players[i].Problem = staff.GameAuthenticates(p.Server)
+		case slices.Contains(response.GetMissed(), p.Name):
+			players[i] = admin.Player{Name: p.Name, UUID: p.UUID, Problem: staff.NotReading}
+		case !command.OnePlayer:
+			players[i] = admin.Player{Name: p.Name, UUID: p.UUID}
+		}
+	}
+	return players, nil
+}
+
 // findPlayer returns the confirmed player with a name or a UUID, or nil.
 func (s *Server) findPlayer(nameOrID string) *player.Player {
-	profile := &agentv1alpha1.Player{Name: nameOrID}
-	if id, err := uuid.Parse(nameOrID); err == nil {
-		profile.Uuid = id[:]
-	}
-	return s.Roster.FindConfirmed(profile)
+	return s.Roster.FindConfirmed(staff.PlayerRef(nameOrID))
 }
 
 func (s *Server) listPlayers(request admin.Request) []admin.Player {

@@ -11,9 +11,10 @@ import (
 	"github.com/google/uuid"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/channel"
 	"github.com/spawnery/spawnery-operator/internal/channel/admin"
-	"github.com/spawnery/spawnery-operator/internal/proxy/fleet"
+	"github.com/spawnery/spawnery-operator/internal/players/permissions"
+	"github.com/spawnery/spawnery-operator/internal/proxy/commands"
+	"github.com/spawnery/spawnery-operator/internal/proxy/commands/bridge"
 )
 
 // partyTimeout limits the wait for the manager, and leaves time to respond.
@@ -31,10 +32,20 @@ func (s *Server) sendParty(ctx context.Context, request admin.Request) ([]admin.
 		party.Players = append(party.Players, &agentv1alpha1.Player{Uuid: id[:]})
 	}
 	s.Log.Info("an administrator sends a party", "players", request.Party, "to", request.To)
-	result, err := s.askManager(ctx, &agentv1alpha1.MovePlayers{Who: &agentv1alpha1.MovePlayers_Party{Party: party}, To: request.To})
-	if err != nil {
-		return nil, err
+	move := &agentv1alpha1.MovePlayers{Who: &agentv1alpha1.MovePlayers_Party{Party: party}, To: request.To}
+	ctx, cancel := context.WithTimeout(ctx, partyTimeout)
+	defer cancel()
+	manager := &bridge.Manager{Channel: s.Manager}
+	response, err := manager.Ask(ctx, permissions.Player{}, &agentv1alpha1.CommandRequest{Request: &agentv1alpha1.CommandRequest_MovePlayers{MovePlayers: move}})
+	switch {
+	case errors.Is(err, commands.ErrNoManager):
+		return nil, errors.New("moving a party requires the manager, but no manager is connected; run kubectl spawnery doctor")
+	case err != nil:
+		return nil, fmt.Errorf("the manager did not respond, and the party may still be moved: %w", err)
+	case response.GetResult() != agentv1alpha1.Result_RESULT_DONE:
+		return nil, fmt.Errorf("nobody was moved: %s", response.GetDetail())
 	}
+	result := response.GetParty()
 	var players []admin.Player
 	for _, member := range result.GetMembers() {
 		id, _ := uuid.FromBytes(member.GetPlayer().GetUuid()) // The manager has found the player by this UUID.
@@ -47,24 +58,4 @@ func (s *Server) sendParty(ctx context.Context, request admin.Request) ([]admin.
 		players = append(players, p)
 	}
 	return players, nil
-}
-
-func (s *Server) askManager(ctx context.Context, move *agentv1alpha1.MovePlayers) (*agentv1alpha1.PartyResult, error) {
-	ask := &agentv1alpha1.CommandRequest{Id: uuid.NewString(), Request: &agentv1alpha1.CommandRequest_MovePlayers{MovePlayers: move}}
-	response, err := s.Manager.Do(ctx, fleet.Request{
-		ID: ask.GetId(), Capability: agentv1alpha1.CapabilityParties, Timeout: partyTimeout,
-		Message: &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_CommandRequest{CommandRequest: ask}},
-	})
-	answer := response.GetCommandResponse()
-	switch _, tooOld := errors.AsType[*channel.UnsupportedError](err); {
-	case tooOld:
-		return nil, errors.New("the manager is too old for parties; upgrade the operator")
-	case errors.Is(err, channel.ErrUnavailable):
-		return nil, errors.New("moving a party requires the manager, but no manager is connected; run kubectl spawnery doctor")
-	case err != nil:
-		return nil, fmt.Errorf("the manager did not respond, and the party may still be moved: %w", err)
-	case answer.GetResult() != agentv1alpha1.Result_RESULT_DONE:
-		return nil, fmt.Errorf("nobody was moved: %s", answer.GetDetail())
-	}
-	return answer.GetParty(), nil
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/channel"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/players/permissions"
+	"github.com/spawnery/spawnery-operator/internal/players/staff"
 	"github.com/spawnery/spawnery-operator/internal/proxy/commands"
 	"github.com/spawnery/spawnery-operator/internal/proxy/fleet"
 )
@@ -38,12 +39,9 @@ func (m *Manager) Ask(ctx context.Context, by permissions.Player, request *agent
 		ID: request.GetId(), Capability: agentv1alpha1.CapabilityCloud,
 		Message: &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_CommandRequest{CommandRequest: request}},
 	})
-	switch _, unsupported := errors.AsType[*channel.UnsupportedError](err); {
-	case unsupported:
-		return nil, commands.ErrOldManager
-	case errors.Is(err, channel.ErrUnavailable):
+	if errors.Is(err, channel.ErrUnavailable) {
 		return nil, commands.ErrNoManager
-	case err != nil:
+	} else if err != nil {
 		return nil, fmt.Errorf("waiting for the manager: %w", err)
 	}
 	return response.GetCommandResponse(), nil
@@ -60,7 +58,7 @@ func (m *Manager) Names() []string {
 
 // AddressOf implements commands.Manager.
 func (m *Manager) AddressOf(ctx context.Context, nameOrID string) (netip.Addr, error) {
-	wanted := commands.PlayerRef(nameOrID)
+	wanted := staff.PlayerRef(nameOrID)
 	if wanted.GetUuid() == nil && !protocol.ValidName(nameOrID) {
 		return netip.Addr{}, commands.ErrNotOnline
 	}

@@ -27,10 +27,6 @@ func TestCloudRequestFailsWhenManagerIsUnavailable(t *testing.T) {
 	}
 	sent := 0
 	send := func(*agentv1alpha1.ProxyMessage) { sent++ }
-	m.Channel.Connect(&agentv1alpha1.Welcome{Capabilities: []string{agentv1alpha1.CapabilityConnect}}, send)
-	if got := request(m); !errors.Is(got, commands.ErrOldManager) || sent != 0 {
-		t.Errorf("request to an old manager = %v with %d messages sent, want ErrOldManager and 0", got, sent)
-	}
 	m.Channel.Connect(&agentv1alpha1.Welcome{Capabilities: []string{agentv1alpha1.CapabilityCloud}}, send)
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Millisecond)
 	defer cancel()

@@ -12,7 +12,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/players/directory"
-	"github.com/spawnery/spawnery-operator/internal/players/notices"
+	"github.com/spawnery/spawnery-operator/internal/players/staff"
 	"github.com/spawnery/spawnery-operator/internal/proxy/commands/bungee"
 	"github.com/spawnery/spawnery-operator/internal/proxy/fleet"
 	"github.com/spawnery/spawnery-operator/internal/proxy/player"
@@ -161,7 +161,7 @@ func (h *Handler) message(via player.ServerConn, r bungee.Request) result {
 	if err != nil {
 		return malformed
 	}
-	chat := &agentv1alpha1.TellPlayers{Text: line.JSON(notices.TextProtocol)}
+	chat := &agentv1alpha1.TellPlayers{Text: line.JSON(staff.TextProtocol)}
 	if r.Player == bungee.All {
 		if !h.Broadcasts.AllowN(h.Clock.Now(), 1) {
 			return refused
@@ -189,7 +189,7 @@ func (h *Handler) kick(via player.ServerConn, r bungee.Request) result {
 		})
 	}
 	return h.relay(via, r, notFound, &agentv1alpha1.RelayRequest{Request: &agentv1alpha1.RelayRequest_DisconnectPlayer{
-		DisconnectPlayer: &agentv1alpha1.DisconnectPlayer{Player: byName(r.Player), Reason: reason.JSON(notices.TextProtocol)},
+		DisconnectPlayer: &agentv1alpha1.DisconnectPlayer{Player: byName(r.Player), Reason: reason.JSON(staff.TextProtocol)},
 	}})
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package notices
+package staff
 
 import (
 	"fmt"
@@ -13,6 +13,29 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 )
 
+// shown returns the text that a command's request to the proxies has for the players.
+func shown(t *testing.T, command *Command, text string) (protocol.Text, error) {
+	t.Helper()
+	request, err := command.ToProxy(nil, text)
+	if err != nil {
+		return protocol.Text{}, err
+	}
+	parsed, err := protocol.ParseTextJSON(request.GetTellPlayers().GetText() + request.GetDisconnectPlayer().GetReason())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return parsed, nil
+}
+
+func TestEveryCommandSurvivesTheChannel(t *testing.T) {
+	for _, want := range Commands {
+		command, player, text := FromChannel(want.ToManager(PlayerRef("Ada"), "text"))
+		if command != want || (player.GetName() == "Ada") != want.OnePlayer || text != "text" {
+			t.Errorf("%s comes back as %v, %v, %q: add its case to FromChannel", want.Verb, command, player, text)
+		}
+	}
+}
+
 func TestTextStaysText(t *testing.T) {
 	for text, want := range map[string]string{
 		`<red>&c 100% %s {"text":"x"}`:   `<red>&c 100% %s {"text":"x"}`,
@@ -23,11 +46,11 @@ func TestTextStaysText(t *testing.T) {
 		"\x1b[2Jclear\a \u202ebackwards": "clear backwards",
 		"Grüße 👩\u200d🚀 \xff":            "Grüße 👩\u200d🚀 \ufffd",
 	} {
-		line, err := Announcement(text)
+		line, err := shown(t, Announce, text)
 		if diff := cmp.Diff([]protocol.Text{protocol.Plain(want)}, line.With); diff != "" || err != nil {
 			t.Errorf("Announcement(%q): error %v, arguments (-want +got):\n%s", text, err, diff)
 		}
-		if screen, err := Kick(text); screen.String() != "You were kicked from the network.\nReason: "+want || err != nil {
+		if screen, err := shown(t, Kick, text); screen.String() != "You were kicked from the network.\nReason: "+want || err != nil {
 			t.Errorf("Kick(%q) = %q, %v, want the reason %q", text, screen, err, want)
 		}
 	}
@@ -40,8 +63,8 @@ func TestLengthIsLimited(t *testing.T) {
 		longest + "x": {"the reason has 257 characters; shorten it to 256", "the message has 257 characters; shorten it to 256"},
 		" §c\n":       {"<nil>", "the message is empty; write the text that players should see"},
 	} {
-		_, kick := Kick(text)
-		_, announcement := Announcement(text)
+		_, kick := shown(t, Kick, text)
+		_, announcement := shown(t, Announce, text)
 		if got := [2]string{fmt.Sprint(kick), fmt.Sprint(announcement)}; got != want {
 			t.Errorf("errors for %q = %q, want %q", text, got, want)
 		}

@@ -1,19 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package notices holds the rules for kicks and announcements by staff: which text is allowed, what
-// players see, and how a result names the players who were not reached.
-package notices
+package staff
 
 import (
-	"errors"
 	"fmt"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/gamelog"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
-	"github.com/spawnery/spawnery-operator/internal/players/messages"
 )
 
 const (
@@ -47,29 +42,12 @@ func Clean(text string) string {
 	}, gamelog.StripFormatting(text)))
 }
 
-func checkLength(what, text string) error {
+// CheckLength returns an error if a reason or a message is too long.
+func CheckLength(what, text string) error {
 	if length := utf8.RuneCountInString(text); length > MaxLength {
 		return fmt.Errorf("the %s has %d characters; shorten it to %d", what, length, MaxLength)
 	}
 	return nil
-}
-
-// Kick returns what a kicked player sees. The reason may be empty.
-func Kick(reason string) (protocol.Text, error) {
-	screen := messages.Text(messages.Kicked)
-	if shown := Clean(reason); shown != "" {
-		screen.Extra = []protocol.Text{protocol.Plain("\n"), messages.Text(messages.RuleReason, protocol.Plain(shown))}
-	}
-	return screen, checkLength("reason", reason)
-}
-
-// Announcement returns the line that all players see.
-func Announcement(text string) (protocol.Text, error) {
-	shown := Clean(text)
-	if shown == "" {
-		return protocol.Text{}, errors.New("the message is empty; write the text that players should see")
-	}
-	return messages.Text(messages.Announcement, protocol.Plain(shown)), checkLength("message", text)
 }
 
 // Missed is like Who for players who were not reached, where 0 means that their number is unknown.

@@ -13,7 +13,7 @@ import (
 	"google.golang.org/protobuf/testing/protocmp"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/players/notices"
+	"github.com/spawnery/spawnery-operator/internal/players/staff"
 )
 
 func kickRequest(name string) Request {
@@ -41,7 +41,7 @@ func (f *fixture) wantNotified(request Request, from replies, want ...string) {
 	f.Helper()
 	ctx, timeOut := context.WithCancel(f.Context())
 	responses := make(chan *agentv1alpha1.CommandResponse)
-	go func() { responses <- f.Notify(ctx, request) }()
+	go func() { responses <- f.RunStaffCommand(ctx, request) }()
 	for session, reply := range from {
 		result := proto.CloneOf(reply)
 		result.Id = f.relayedRequest(session).GetId()
@@ -56,7 +56,7 @@ func (f *fixture) wantNotified(request Request, from replies, want ...string) {
 		got[0] = response.GetDetail()
 	}
 	for _, missed := range response.GetUnreached() {
-		got = append(got, notices.Who(missed.GetNames(), int(missed.GetPlayers()))+": "+missed.GetDetail())
+		got = append(got, staff.Missed(missed.GetNames(), int(missed.GetPlayers()))+": "+missed.GetDetail())
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		f.Errorf("result (-want +got):\n%s", diff)
@@ -65,30 +65,25 @@ func (f *fixture) wantNotified(request Request, from replies, want ...string) {
 
 func TestAnnouncementCountsAndNamesPlayers(t *testing.T) {
 	for name, tt := range map[string]struct {
-		hello        *agentv1alpha1.Hello
 		reply        *agentv1alpha1.RelayResponse
 		disconnected bool
 		want         []string
 	}{
-		"an older proxy does not count": {hello: supportsRelay, reply: carriedOut, want: []string{"reached 3"}},
+		"an older proxy does not count": {reply: carriedOut, want: []string{"reached 3"}},
 		"a proxy has more players than its last report": {
-			hello: supportsRelay, reply: &agentv1alpha1.RelayResponse{Result: agentv1alpha1.Result_RESULT_DONE, Reached: new(int32(5)), Missed: []string{"Ben"}},
-			want: []string{"reached 6", "Ben: " + notices.NotReading},
-		},
-		"a proxy is too old": {
-			hello: supportsConnect,
-			want:  []string{"reached 1", "Ada, Ben: proxy front-proxy-p (version 2) does not support relayed requests or has too many pending requests"},
+			reply: &agentv1alpha1.RelayResponse{Result: agentv1alpha1.Result_RESULT_DONE, Reached: new(int32(5)), Missed: []string{"Ben"}},
+			want:  []string{"reached 6", "Ben: " + staff.NotReading},
 		},
 		"a proxy is silent": {
-			hello: supportsRelay, want: []string{"reached 1", "Ada, Ben: proxy front-proxy-p did not respond in time, but may still carry out the command"},
+			want: []string{"reached 1", "Ada, Ben: proxy front-proxy-p did not respond in time, but may still carry out the command"},
 		},
 		"a proxy is disconnected": {
-			hello: supportsRelay, disconnected: true, want: []string{"reached 1", "Ada, Ben: proxy front-proxy-p is not connected to the manager"},
+			disconnected: true, want: []string{"reached 1", "Ada, Ben: proxy front-proxy-p is not connected to the manager"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(t)
-			holder, requester := f.relayProxies(tt.hello)
+			holder, requester := f.relayProxies()
 			from := replies{requester: carriedOut}
 			if tt.reply != nil {
 				from[holder] = tt.reply
@@ -101,9 +96,19 @@ func TestAnnouncementCountsAndNamesPlayers(t *testing.T) {
 	}
 }
 
+// The manager may not know the players of a proxy yet.
+func TestSilentProxyWithoutPlayersIsNamed(t *testing.T) {
+	f := newFixture(t)
+	holder, requester := f.relayProxies()
+	f.OpenProxy(proxyPod("silent"), supportsRelay)
+	f.OpenProxy(proxyPod("gone"), supportsRelay).Close()
+	f.wantNotified(announceRequest("hello"), replies{holder: carriedOut, requester: carriedOut},
+		"reached 3", "an unknown number of players: proxy front-proxy-silent did not respond in time, but may still carry out the command")
+}
+
 func TestInvalidAnnouncementIsNotSent(t *testing.T) {
 	f := newFixture(t)
-	f.relayProxies(supportsRelay)
+	f.relayProxies()
 	f.wantNotified(announceRequest(strings.Repeat("x", 300)), nil, "the message has 300 characters; shorten it to 256")
 	if queued := f.proxies["p"].relay.requests; len(queued) > 0 {
 		t.Errorf("requests = %v, want none", queued)
@@ -112,7 +117,7 @@ func TestInvalidAnnouncementIsNotSent(t *testing.T) {
 
 func TestKickEndsBothSessionsOfATransfer(t *testing.T) {
 	f := newFixture(t)
-	holder, requester := f.relayProxies(supportsRelay)
+	holder, requester := f.relayProxies()
 	gone := &agentv1alpha1.RelayResponse{Result: agentv1alpha1.Result_RESULT_NOT_FOUND}
 	f.wantNotified(kickRequest("Eve"), nil, `player "Eve" was not found on any proxy`)
 	f.wantNotified(kickRequest("ben"), replies{holder: gone}, "reached 0", "Ben: the player has just left proxy front-proxy-p")
@@ -127,7 +132,7 @@ func TestPlayersOfAGameThatAuthenticatesAreNamed(t *testing.T) {
 	f.proxyReport(session, &agentv1alpha1.ProxyReport{Passed: []*agentv1alpha1.PassedConnections{{Server: "lobby-a", Connections: 1, Names: []string{"Ada"}}}})
 	listed := []*agentv1alpha1.Player{{Name: "Ada"}, {Name: "direct"}, {Name: "§6Vote now"}}
 	f.report(f.openServer(serverPod("1")), &agentv1alpha1.ServerReport{Online: 3, Players: listed}, 0, 0)
-	cause := notices.GameAuthenticates("lobby-a")
+	cause := staff.GameAuthenticates("lobby-a")
 	f.wantNotified(announceRequest("hello"), replies{session: carriedOut}, "reached 0", "Ada, direct and 1 more: "+cause)
 	f.wantNotified(kickRequest("ADA"), nil, "reached 0", "Ada: "+cause)
 	want := &agentv1alpha1.PlayerLocation{Player: &agentv1alpha1.Player{Name: "direct"}, Server: "lobby-a", Group: "lobby"}
@@ -138,7 +143,7 @@ func TestPlayersOfAGameThatAuthenticatesAreNamed(t *testing.T) {
 
 func TestLimitedProxyLearnsNoNamesFromNotices(t *testing.T) {
 	f := newFixture(t)
-	holder, requester := f.relayProxies(supportsRelay)
+	holder, requester := f.relayProxies()
 	f.SetAllowedGroups("q", []string{"lobby"})
 	limited := func(request Request) Request {
 		request.Proxy = requester.proxy.pod
@@ -149,12 +154,12 @@ func TestLimitedProxyLearnsNoNamesFromNotices(t *testing.T) {
 	}
 	f.wantNotified(limited(kickRequest("Ben")), nil, `player "Ben" was not found on any proxy`)
 	missedBoth := &agentv1alpha1.RelayResponse{Result: agentv1alpha1.Result_RESULT_DONE, Reached: new(int32(0)), Missed: []string{"Ben", "Ada"}}
-	f.wantNotified(limited(announceRequest("hello")), replies{holder: missedBoth, requester: carriedOut}, "reached 1", "Ada and 1 more: "+notices.NotReading)
+	f.wantNotified(limited(announceRequest("hello")), replies{holder: missedBoth, requester: carriedOut}, "reached 1", "Ada and 1 more: "+staff.NotReading)
 }
 
 func TestFindShowsThePlaceInAQueue(t *testing.T) {
 	f := newFixture(t)
-	_, requester := f.relayProxies(supportsRelay)
+	_, requester := f.relayProxies()
 	f.proxyReport(requester, &agentv1alpha1.ProxyReport{Roster: []*agentv1alpha1.RosterEntry{
 		{Player: &agentv1alpha1.Player{Name: "Cleo"}, Server: "lobby-a", Queue: &agentv1alpha1.QueueEntry{Id: 1, Group: "duels"}},
 	}})

@@ -13,16 +13,20 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
-	"github.com/spawnery/spawnery-operator/internal/players/notices"
+	"github.com/spawnery/spawnery-operator/internal/players/staff"
 )
 
-var (
-	kickedEvent    = status.Event{Reason: v1alpha1.EventPlayerKicked, Action: v1alpha1.EventActionKick}
-	announcedEvent = status.Event{Reason: v1alpha1.EventAnnounced, Action: v1alpha1.EventActionAnnounce}
-)
+// staffEvents holds the event of each staff command. Its note follows the staff member's name.
+var staffEvents = map[*staff.Command]struct {
+	status.Event
+	note func(text string, response *agentv1alpha1.CommandResponse) string
+}{
+	staff.Kick:     {status.Event{Reason: v1alpha1.EventPlayerKicked, Action: v1alpha1.EventActionKick}, kickNote},
+	staff.Announce: {status.Event{Reason: v1alpha1.EventAnnounced, Action: v1alpha1.EventActionAnnounce}, announcementNote},
+}
 
-// notify carries out a kick or an announcement, and records an event that names the staff member.
-func (h *Handler) notify(ctx context.Context, sender staffRequest) *agentv1alpha1.CommandResponse {
+// runStaffCommand carries out a command, and records an event that names the staff member.
+func (h *Handler) runStaffCommand(ctx context.Context, sender staffRequest, command *staff.Command, text string) *agentv1alpha1.CommandResponse {
 	requestCtx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	// The Network is read first, so that nothing happens without a record.
@@ -30,15 +34,15 @@ func (h *Handler) notify(ctx context.Context, sender staffRequest) *agentv1alpha
 	if err != nil {
 		return newCloudResponse(agentv1alpha1.Result_RESULT_FAILED, fmt.Sprintf("nothing was done: %v", err))
 	}
-	response := h.Players.Notify(requestCtx, sender.Request)
+	response := h.Players.RunStaffCommand(requestCtx, sender.Request)
 	if response.GetResult() != agentv1alpha1.Result_RESULT_DONE {
 		return h.explainNotFound(ctx, sender, response)
 	}
-	event, note := kickedEvent, kickNote(sender, response)
-	if sender.Cloud.GetKickPlayer() == nil {
-		event, note = announcedEvent, announcementNote(sender, response)
+	if !command.OnePlayer {
 		response.Unreached = append(response.Unreached, h.unknownProxies(ctx, sender)...)
 	}
+	event := staffEvents[command]
+	note := sender.displayName() + " " + event.note(staff.Clean(text), response)
 	// With the ID, the recorder does not merge events that have different texts.
 	event.RecordForPart(ctx, h.Events, network, sender.eventRef(fmt.Sprintf("notices{%s}", sender.Cloud.GetId())), note)
 	return response
@@ -65,29 +69,28 @@ func (h *Handler) unknownProxies(ctx context.Context, sender staffRequest) []*ag
 	for i := range pods.Items {
 		pod := &pods.Items[i]
 		if state := h.Players.Proxy(pod.UID); pod.Status.Phase == corev1.PodRunning && !state.Connected && state.Players == 0 {
-			unknown = append(unknown, &agentv1alpha1.UnreachedPlayers{Detail: notices.NotConnected(pod.Name)})
+			unknown = append(unknown, &agentv1alpha1.UnreachedPlayers{Detail: staff.NotConnected(pod.Name)})
 		}
 	}
 	return unknown
 }
 
-func kickNote(sender staffRequest, response *agentv1alpha1.CommandResponse) string {
+func kickNote(reason string, response *agentv1alpha1.CommandResponse) string {
 	verb := "kicked"
 	if response.GetReached() == 0 {
 		verb = "tried to kick"
 	}
-	note := fmt.Sprintf("%s %s %s in the game", sender.displayName(), verb, response.GetLocation().GetPlayer().GetName())
-	if reason := notices.Clean(sender.Cloud.GetKickPlayer().GetReason()); reason != "" {
+	note := fmt.Sprintf("%s %s in the game", verb, response.GetLocation().GetPlayer().GetName())
+	if reason != "" {
 		note += fmt.Sprintf(", with the reason %q", reason)
 	}
 	return note
 }
 
-func announcementNote(sender staffRequest, response *agentv1alpha1.CommandResponse) string {
+func announcementNote(text string, response *agentv1alpha1.CommandResponse) string {
 	players := response.GetReached()
 	for _, missed := range response.GetUnreached() {
 		players += missed.GetPlayers()
 	}
-	return fmt.Sprintf("%s announced in the game, to %d of %s: %q",
-		sender.displayName(), response.GetReached(), notices.Who(nil, int(players)), notices.Clean(sender.Cloud.GetAnnounce().GetText()))
+	return fmt.Sprintf("announced in the game, to %d of %s: %q", response.GetReached(), staff.Who(nil, int(players)), text)
 }

@@ -17,14 +17,18 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/admin"
 	"github.com/spawnery/spawnery-operator/internal/cli/podexec"
-	"github.com/spawnery/spawnery-operator/internal/players/notices"
+	"github.com/spawnery/spawnery-operator/internal/players/staff"
 )
 
 // mixedProxies has a current proxy, one that only lists its players, and one that is unreachable. Ada is
 // changing from the old proxy to the new one.
 func mixedProxies() proxies {
 	online := map[string][]admin.Player{
-		"new": {{Name: "Ada", UUID: "1"}, {Name: "Ben", UUID: "2", Server: "hub-a"}, {Name: "Pia", Server: "world-0", Passed: true, Problem: notices.GameAuthenticates("world-0")}},
+		"new": {
+			{Name: "Ada", UUID: "1"},
+			{Name: "Ben", UUID: "2", Server: "hub-a"},
+			{Name: "Pia", Server: "world-0", Passed: true, Problem: staff.GameAuthenticates("world-0")},
+		},
 		"old": {{Name: "Ada", UUID: "1", Server: "hub-a"}, {Name: "Olga", UUID: "3", Server: "hub-a"}, {Name: "$(id)", Server: "world-0", Passed: true}},
 	}
 	return proxies{names: []string{"dead", "new", "old"}, run: func(_ context.Context, process podexec.Process) error {
@@ -42,16 +46,20 @@ func mixedProxies() proxies {
 	}}
 }
 
+func (n network) kick(ctx context.Context, name string) (player, error) {
+	return n.runForOne(ctx, staff.Kick, admin.Request{Verb: staff.Kick.Verb, Player: name}, n.kickInGame)
+}
+
 func TestKickReportsOutcome(t *testing.T) {
 	for name, want := range map[string]string{
 		"Ben":   "Ben on new",
 		"Ada":   "Ada on new",
 		"Olga":  "could not reach Olga: proxy old: too old",
-		"$(id)": "could not reach $(id): " + notices.GameAuthenticates("world-0") + "; run: kubectl spawnery exec world-0 -- kick '$(id)'",
+		"$(id)": "could not reach $(id): " + staff.GameAuthenticates("world-0") + "; run: kubectl spawnery exec world-0 -- kick '$(id)'",
 		"Zed":   "player \"Zed\" was not found, but may be on a proxy that did not answer\nproxy dead: no route to host",
 		"":      "PLAYER is empty; use a name or a UUID",
 	} {
-		kicked, err := network{proxies: mixedProxies()}.kick(t.Context(), admin.Request{Verb: admin.KickPlayer, Player: name})
+		kicked, err := network{proxies: mixedProxies()}.kick(t.Context(), name)
 		got := kicked.Name + " on " + kicked.Proxy
 		if err != nil {
 			got = err.Error()
@@ -66,18 +74,18 @@ func TestAnnouncementNamesWhoWasNotReached(t *testing.T) {
 	server := func(name string, players int32, mode v1alpha1.Authentication) v1alpha1.Server {
 		return v1alpha1.Server{ObjectMeta: metav1.ObjectMeta{Name: name}, Status: v1alpha1.ServerStatus{Players: &players, Authentication: mode}}
 	}
-	result := network{proxies: mixedProxies()}.announce(t.Context(), admin.Request{Verb: admin.Announce, Text: "hello"}, []v1alpha1.Server{
+	result := network{proxies: mixedProxies()}.announce(t.Context(), admin.Request{Verb: staff.Announce.Verb, Text: "hello"}, []v1alpha1.Server{
 		server("hub-a", 3, v1alpha1.AuthenticationProxy), server("world-0", 3, v1alpha1.AuthenticationGame),
 		server("direct-0", 1, v1alpha1.AuthenticationGame), server("empty-0", 0, v1alpha1.AuthenticationGame),
 	})
 	want := []string{
-		"The announcement reached 2 players.",
-		"could not reach 1 player: " + notices.GameAuthenticates("direct-0"),
+		"reached 2",
+		"could not reach 1 player: " + staff.GameAuthenticates("direct-0"),
 		"could not reach an unknown number of players: proxy dead: no route to host",
-		"could not reach Ada, Olga: proxy old: too old",
-		"could not reach Pia, $(id) and 1 more: " + notices.GameAuthenticates("world-0"),
+		"could not reach an unknown number of players: proxy old: too old",
+		"could not reach Pia and 2 more: " + staff.GameAuthenticates("world-0"),
 	}
-	if diff := cmp.Diff(want, strings.Split(fmt.Sprint(result.text(), result.check()), "\n")); diff != "" {
+	if diff := cmp.Diff(want, strings.Split(fmt.Sprintf("reached %d\n%v", result.Reached, unreachedError(result)), "\n")); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
