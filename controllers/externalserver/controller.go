@@ -20,6 +20,7 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/evictions"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/memory"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/pdb"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/syncmap"
@@ -54,19 +55,25 @@ type Reconciler struct {
 	Clock     clock.PassiveClock
 	// Image is the operator's image, which contains the agent.
 	Image string
-	// CountInterval replaces throttle.CountInterval, unless it is zero. SetupWithManager reads it.
+	// CountInterval replaces throttle.CountInterval, unless it is zero.
 	CountInterval time.Duration
 	// CountPace is shared with the other controllers. It may be nil.
 	CountPace *throttle.CountPace
 	// DrainTaints are additional taint keys that mark a node as about to be removed.
 	DrainTaints []string
 
-	pacer     throttle.Pacer
-	budgets   pdb.Reconciler
-	failing   status.FailingWrites
+	memories memory.Store[externalMemory]
+	// pacers limits the writes of each pod's count.
+	pacers    memory.Store[throttle.Pacer]
 	evictions evictions.Backoff
 	// pods holds the last pod of each ExternalServer, so that its reports can be removed when it is gone.
 	pods syncmap.Map[types.NamespacedName, types.UID]
+}
+
+// externalMemory is what the controller remembers about one ExternalServer.
+type externalMemory struct {
+	budget  pdb.Reconciler
+	failing status.FailingWrites
 }
 
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=externalservers,verbs=get;list;watch

@@ -5,7 +5,6 @@ package externalserver
 import (
 	"context"
 
-	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -34,8 +33,7 @@ func (r *Reconciler) protect(ctx context.Context, observed observation) result.O
 	if adoption.Stops() {
 		return adoption
 	}
-	due, err := r.budgets.Reconcile(ctx, r.clients(), pdb.Group{
-		UID:  external.UID,
+	due, err := r.memories.Of(external).budget.Reconcile(ctx, r.clients(), pdb.Group{
 		Pods: pods,
 		Budget: func(occupied int32) *policyv1.PodDisruptionBudget {
 			return podspec.BuildExternalBudget(external, occupied)
@@ -73,16 +71,6 @@ func (o observation) occupancy() naming.Occupancy {
 		return naming.Occupied
 	}
 	return naming.Vacant
-}
-
-// forget takes the pod of a deleted ExternalServer, or nil.
-func (r *Reconciler) forget(pod *corev1.Pod) {
-	if pod != nil {
-		for _, owner := range pod.OwnerReferences {
-			r.budgets.Forget(owner.UID)
-			r.failing.Forget(owner.UID)
-		}
-	}
 }
 
 func (r *Reconciler) clients() owned.Clients {

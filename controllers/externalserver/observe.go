@@ -41,9 +41,12 @@ func (r *Reconciler) observe(ctx context.Context, key types.NamespacedName) (obs
 		return observed, err
 	}
 	external, err := observe.Get[v1alpha1.ExternalServer](ctx, r.Client, "external server", key)
-	if external == nil || external.DeletionTimestamp != nil {
-		r.forget(observed.pod)
+	if err != nil {
 		return observed, err
+	}
+	if external == nil || external.DeletionTimestamp != nil {
+		r.memories.Forget(key)
+		return observed, nil
 	}
 	observed.external, observed.proxies = external, r.Sessions.ProxiesOf(key)
 	if observed.node, err = r.observeNode(ctx, observed.pod); err != nil {
@@ -76,7 +79,7 @@ func (r *Reconciler) observeChildren(ctx context.Context, key types.NamespacedNa
 	if last, known := r.pods.Get(key); known && (pod == nil || pod.UID != last) {
 		r.Sessions.Forget(last)
 		r.pods.Delete(key)
-		r.pacer.Forget(last)
+		r.pacers.Forget(child)
 	}
 	if pod != nil && naming.ExternalOf(pod) != "" {
 		r.pods.Set(key, pod.UID)

@@ -32,7 +32,7 @@ func (r *Reconciler) report(ctx context.Context, observed observation, decided p
 	external := observed.external
 	conditions := status.NewConditions(external.Status.Conditions, external.Generation, observed.now)
 	reportAccepted(conditions, observed, outcome)
-	r.failing.Report(conditions, external.UID, outcome.Err)
+	r.memories.Of(external).failing.Report(conditions, outcome.Err)
 	recheck := result.Until(reportServer(conditions, observed, decided), observed.now)
 	reportNode(conditions, observed, decided)
 	reportHealth(conditions)
@@ -40,10 +40,10 @@ func (r *Reconciler) report(ctx context.Context, observed observation, decided p
 	if pod := observed.pod; pod != nil && observed.owns(pod) {
 		next.PodUID = string(pod.UID)
 		if onlyCountChanged(external.Status, next) {
-			if wait := r.pacer.WaitForPlayers(pod.UID, r.CountPace, observed.now); wait > 0 {
+			if wait := r.pacers.Of(pod).WaitForPlayers(r.CountPace, r.CountInterval, observed.now); wait > 0 {
 				return result.Soonest(wait, recheck), nil
 			}
-			r.pacer.RecordWrite(pod.UID, observed.now)
+			r.pacers.Of(pod).RecordWrite(observed.now)
 		}
 	}
 	switch err := kube.ApplyStatus(ctx, r.Client, fieldOwner, external, &external.Status, &next); {

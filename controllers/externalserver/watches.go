@@ -24,7 +24,6 @@ import (
 // SetupWithManager registers the controller. The wakes source enqueues the ExternalServers whose agents
 // have reported a change.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) error {
-	r.pacer.Interval = r.CountInterval
 	ofChild := kube.EnqueueNamed(func(child client.Object) string { return naming.ExternalOf(child) })
 	// Any of these objects may take or free a name.
 	neighbours := handler.EnqueueRequestsFromMapFunc(r.externalsInNamespace)

@@ -19,6 +19,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/memory"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/syncmap"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
@@ -84,7 +85,7 @@ type Reconciler struct {
 	prepared syncmap.Map[string, preparation]
 	// saves holds the last save of each Network's JoinRules.
 	saves     syncmap.Map[types.NamespacedName, lastSave]
-	pacer     throttle.Pacer
+	pacers    memory.Store[throttle.Pacer]
 	forecasts forecasts
 	// spacer is set by SetupWithManager.
 	spacer *throttle.Spacer
@@ -138,6 +139,7 @@ func (r *Reconciler) ByName(reader client.Client) reconcile.Reconciler {
 			r.forecasts.histories.Delete(request.NamespacedName)
 			r.prepared.Delete(request.Namespace)
 			r.saves.Delete(request.NamespacedName)
+			r.pacers.Forget(request.NamespacedName)
 			return reconcile.Result{}, nil
 		}
 		return reconciler.Reconcile(ctx, request)

@@ -42,7 +42,7 @@ func (r *Reconciler) report(
 	}
 	changed := !equality.Semantic.DeepEqual(network.Status, status)
 	if changed && onlyPlayersChanged(network.Status, status) {
-		if wait := r.pacer.WaitForPlayers(network.UID, r.CountPace, observed.now); wait > 0 {
+		if wait := r.pacers.Of(network).WaitForPlayers(r.CountPace, 0, observed.now); wait > 0 {
 			return wait, acted.retryableErr()
 		}
 	}
@@ -57,7 +57,7 @@ func (r *Reconciler) report(
 		return 0, errors.Join(acted.retryableErr(), err)
 	}
 	if changed {
-		r.pacer.RecordWrite(network.UID, observed.now)
+		r.pacers.Of(network).RecordWrite(observed.now)
 	}
 	conditions.RecordEvents(r.Events, network)
 	return untilHeartbeat, acted.retryableErr()

@@ -136,14 +136,14 @@ func (r *Reconciler) create(ctx context.Context, group *v1alpha1.ProxyGroup, obs
 			OperatorImage: r.Image,
 			SessionServer: r.SessionServer,
 		})
-		r.writes.ExpectCreate(group.UID, pod.Name, observed.now)
+		observed.memory.writes.ExpectCreate(pod.Name, observed.now)
 		err := r.Client.Create(ctx, pod, fieldOwner)
 		if err == nil {
 			createdEvent.Record(ctx, r.Events, group, pod, createNote)
 			return nil
 		}
 		if kube.IsRejected(err) {
-			r.writes.CancelCreate(group.UID, pod.Name)
+			observed.memory.writes.CancelCreate(pod.Name)
 		}
 		if rejection.Reason(err) == v1alpha1.ReasonPodRefused && group.Spec.Expose.Type == v1alpha1.ExposeHostPort {
 			err = fmt.Errorf("%w; expose.type HostPort needs a namespace that allows host ports: label namespace %s with "+
@@ -199,10 +199,10 @@ func (r *Reconciler) remove(ctx context.Context, group *v1alpha1.ProxyGroup, obs
 	var errs []error
 	for _, target := range actions {
 		pod := observed.pod(target.name)
-		r.writes.ExpectDelete(group.UID, pod.UID, observed.now)
+		observed.memory.writes.ExpectDelete(pod.UID, observed.now)
 		err := kube.DeleteChild(ctx, r.Client, pod, client.GracePeriodSeconds(podspec.ProxyGraceSeconds(group)))
 		if err != nil && kube.IsRejected(err) {
-			r.writes.CancelDelete(group.UID, pod.UID)
+			observed.memory.writes.CancelDelete(pod.UID)
 		}
 		if err == nil {
 			deletedEvent.Record(ctx, r.Events, group, pod, target.note)

@@ -88,7 +88,8 @@ func predictAddresses(conditions *status.Conditions, group *v1alpha1.ProxyGroup)
 		return
 	}
 	if len(group.Spec.Config.ProxyProtocol.TrustedCIDRs) > 0 {
-		conditions.False(v1alpha1.ConditionClientAddressHidden, v1alpha1.ReasonPlayerAddresses, "load balancers pass on the players' addresses with the PROXY protocol (config.proxyProtocol)")
+		conditions.False(v1alpha1.ConditionClientAddressHidden, v1alpha1.ReasonPlayerAddresses,
+			"load balancers pass on the players' addresses with the PROXY protocol (config.proxyProtocol)")
 		return
 	}
 	expose := group.Spec.Expose

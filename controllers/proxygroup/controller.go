@@ -11,6 +11,7 @@ import (
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
@@ -18,9 +19,9 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/evictions"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/expectations"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/memory"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/pdb"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
-	"github.com/spawnery/spawnery-operator/internal/manager/kube/syncmap"
 	"github.com/spawnery/spawnery-operator/internal/manager/metrics"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/lockout"
@@ -73,36 +74,34 @@ type Reconciler struct {
 	// Metrics may be nil.
 	Metrics *metrics.Recorder
 
-	writes    expectations.Tracker
-	pacer     throttle.Pacer
-	knownPods podTracker
+	memories  memory.Store[proxyMemory]
 	lock      rolloutLock
 	evictions evictions.Backoff
-	failing   status.FailingWrites
-	sizes     syncmap.Map[types.UID, sizeMemory]
-	// budgets maintains the PodDisruptionBudget of each group.
-	budgets pdb.Reconciler
 	// spacer is set by SetupWithManager.
 	spacer *throttle.Spacer
 }
 
-// podTracker remembers the pods of each group, so that the reports of a deleted pod can be removed from
-// the session store.
-type podTracker struct {
-	pods syncmap.Map[types.NamespacedName, map[types.UID]bool]
+// proxyMemory is what the controller remembers about one group. A new leader starts without it.
+type proxyMemory struct {
+	writes  expectations.Tracker
+	budget  pdb.Reconciler
+	failing status.FailingWrites
+	pacer   throttle.Pacer
+	// size is from the last decision. The status in the cache can be older.
+	size sizeMemory
+	// pods are those of the last reconcile, so that the reports of a deleted pod can be removed from the session store.
+	pods map[types.UID]bool
 }
 
-// update stores the current pods of a group and returns the pods that have disappeared since the
-// last call.
-func (h *podTracker) update(group types.NamespacedName, current map[types.UID]bool) []types.UID {
-	previous, _ := h.pods.Get(group)
+// updatePods stores the current pods, and returns those that have disappeared since the last call.
+func (m *proxyMemory) updatePods(current map[types.UID]bool) []types.UID {
 	var gone []types.UID
-	for uid := range previous {
+	for uid := range m.pods {
 		if !current[uid] {
 			gone = append(gone, uid)
 		}
 	}
-	h.pods.Set(group, current)
+	m.pods = current
 	return gone
 }
 
@@ -132,10 +131,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ProxyGroup) 
 	group = podspec.WithDrainFor(group, observed.serverGroups)
 	var decided plan
 	if observed.Network != nil {
-		decided = r.decideSized(group, observed.groupState(group))
-	} else {
-		r.sizes.Delete(group.UID)
+		decided = decideSized(group, observed.groupState(group), observed.memory.size)
 	}
+	observed.memory.size = decided.size.sizeMemory
 	outcome := result.Join(r.act(ctx, group, observed, decided), r.protect(ctx, group, observed, decided), adoption)
 	due, err := r.report(ctx, group, observed, decided, outcome)
 	if err != nil {
@@ -146,11 +144,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ProxyGroup) 
 	return outcome.Result(result.Soonest(due, result.Until(recheck, observed.now))), nil
 }
 
-// forget drops what the controller remembers about a deleted group.
-func (r *Reconciler) forget(group *v1alpha1.ProxyGroup) {
-	r.writes.Forget(group.UID)
-	r.budgets.Forget(group.UID)
-	r.failing.Forget(group.UID)
-	r.pacer.Forget(group.UID)
-	r.sizes.Delete(group.UID)
+// ByName returns the reconciler that reads each group from a cache, and forgets the deleted ones.
+func (r *Reconciler) ByName(cache client.Reader) reconcile.Reconciler {
+	return memory.Reconciler(&r.memories, cache, r.Reconcile)
 }

@@ -21,8 +21,7 @@ import (
 // cordoned proxy is not protected, so it never blocks a node drain. A spared proxy is protected until
 // its node is leaving. protect also runs when the Network is missing, because the proxies keep their players.
 func (r *Reconciler) protect(ctx context.Context, group *v1alpha1.ProxyGroup, observed observation, decided plan) result.Outcome {
-	due, err := r.budgets.Reconcile(ctx, r.clients(), pdb.Group{
-		UID:    group.UID,
+	due, err := observed.memory.budget.Reconcile(ctx, r.clients(), pdb.Group{
 		Pods:   observed.occupancies(decided),
 		Budget: func(occupied int32) *policyv1.PodDisruptionBudget { return podspec.BuildProxyBudget(group, occupied) },
 	}, observed.now)

@@ -35,6 +35,7 @@ const unknownPlayers = -1
 
 // observation is the state that one reconcile of a ProxyGroup reads.
 type observation struct {
+	memory *proxyMemory
 	// minReady is update.minReadySeconds.
 	minReady time.Duration
 	now      time.Time
@@ -81,7 +82,7 @@ const (
 )
 
 func (r *Reconciler) observe(ctx context.Context, group *v1alpha1.ProxyGroup) (observation, error) {
-	observed := observation{now: r.Clock.Now()}
+	observed := observation{now: r.Clock.Now(), memory: r.memories.Of(group)}
 	var err error
 	observed.GroupNetwork, err = observe.NetworkOf(ctx, r.Client, group, client.ObjectKey{Namespace: group.Namespace, Name: group.Spec.NetworkRef.Name})
 	if err != nil {
@@ -113,8 +114,8 @@ func (r *Reconciler) observe(ctx context.Context, group *v1alpha1.ProxyGroup) (o
 	observed.minReady = time.Duration(ptr.Deref(group.Spec.Update.MinReadySeconds, 0)) * time.Second
 	observed.logins = r.Sessions.Logins(client.ObjectKey{Namespace: group.Namespace, Name: group.Spec.NetworkRef.Name})
 	observed.outdated = observe.OutdatedPeers(r.Version, peers)
-	observed.gone = r.knownPods.update(client.ObjectKeyFromObject(group), present)
-	observed.pending = r.writes.Observe(group.UID, cached, observed.now)
+	observed.gone = observed.memory.updatePods(present)
+	observed.pending = observed.memory.writes.Observe(cached, observed.now)
 	err = errors.Join(r.observeReplacements(ctx, group, &observed), r.observeGroups(ctx, group, &observed), r.observeService(ctx, group, &observed))
 	return observed, err
 }

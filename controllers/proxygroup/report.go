@@ -51,7 +51,7 @@ func (r *Reconciler) report(
 	reportLogins(conditions, group, observed)
 	reportHeaders(conditions, observed)
 	scaling := reportScaling(conditions, group, decided.size)
-	r.failing.Report(conditions, group.UID, outcome.Err)
+	observed.memory.failing.Report(conditions, outcome.Err)
 	address, err := r.address(ctx, group, observed.service, ready)
 	status := v1alpha1.ProxyGroupStatus{
 		ObservedGeneration: new(group.Generation),
@@ -71,7 +71,7 @@ func (r *Reconciler) report(
 	failed := errors.Join(outcome.Err, err)
 	changed := !equality.Semantic.DeepEqual(before, status)
 	if changed && onlyPlayersChanged(before, status) {
-		if wait := r.pacer.WaitForPlayers(group.UID, r.CountPace, observed.now); wait > 0 {
+		if wait := observed.memory.pacer.WaitForPlayers(r.CountPace, 0, observed.now); wait > 0 {
 			return wait, failed
 		}
 	}
@@ -83,7 +83,7 @@ func (r *Reconciler) report(
 		return 0, errors.Join(failed, err)
 	}
 	if changed {
-		r.pacer.RecordWrite(group.UID, observed.now)
+		observed.memory.pacer.RecordWrite(observed.now)
 	}
 	conditions.RecordEvents(r.Events, group)
 	return due, failed

@@ -3,6 +3,7 @@
 package proxygroup
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -15,20 +16,13 @@ import (
 // maxListedProxies is the number of proxies that status.scaling.message names.
 const maxListedProxies = 5
 
-// decideSized is decide for a group that may scale. The size is kept in memory, because the status in the
-// cache can be older than the last decision.
-func (r *Reconciler) decideSized(group *v1alpha1.ProxyGroup, g groupState) plan {
+// decideSized is decide for a group that may scale.
+func decideSized(group *v1alpha1.ProxyGroup, g groupState, before sizeMemory) plan {
 	if !group.Scales() {
-		r.sizes.Delete(group.UID)
 		return decide(g)
 	}
-	before, known := r.sizes.Get(group.UID)
-	if !known {
-		before.replicas = int(group.Status.Scaling.DesiredReplicas)
-	}
-	sized := decideSize(g, before)
-	r.sizes.Set(group.UID, sized.sizeMemory)
-	return decideFor(g, sized)
+	before.replicas = cmp.Or(before.replicas, int(group.Status.Scaling.DesiredReplicas))
+	return decideFor(g, decideSize(g, before))
 }
 
 // decideFor is decide with a size from decideSize, whose message it completes.

@@ -34,7 +34,6 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 	err := ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.ProxyGroup{}, builder.WithPredicates(kube.SpecChanged())).
 		Watches(&v1alpha1.ProxyGroup{}, kube.RecheckStatus()).
-		Watches(&v1alpha1.ProxyGroup{}, kube.OnDelete(r.forget)).
 		Owns(&corev1.Pod{}).
 		Owns(&corev1.Service{}).
 		Owns(&policyv1.PodDisruptionBudget{}, builder.WithPredicates(kube.ChildChanged())).
@@ -48,7 +47,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes source.Source) err
 		WatchesRawSource(r.spacer.Source(wakes, throttle.Routine)).
 		WithOptions(kube.ControllerOptions()).
 		Named("proxygroup").
-		Complete(r.spacer.Reconciler(reconcile.AsReconciler(mgr.GetClient(), r)))
+		Complete(r.spacer.Reconciler(r.ByName(mgr.GetClient())))
 	return kube.Wrap(err, "set up the proxygroup controller")
 }
 

@@ -220,7 +220,8 @@ func waitForName(observed observation) result.Outcome {
 	}
 	return result.Wait(nameConflictPollInterval, v1alpha1.ReasonPodNameTerminating, fmt.Sprintf(
 		"pod %s is still terminating on node %q. If that node is permanently gone, run: kubectl delete pod "+
-			"%s -n %s --force --grace-period=0. If the node is only unreachable, the game server may still be running and using the volume", holder.Name, holder.Spec.NodeName, holder.Name, holder.Namespace))
+			"%s -n %s --force --grace-period=0. If the node is only unreachable, the game server may still be running and using the volume",
+		holder.Name, holder.Spec.NodeName, holder.Name, holder.Namespace))
 }
 
 // syncPodHash updates spec.podHash and spec.claimName if the group was edited between the creation of

@@ -9,11 +9,11 @@ import (
 	"sync"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
@@ -21,18 +21,14 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/evictions"
-	"github.com/spawnery/spawnery-operator/internal/manager/kube/expectations"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/memory"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
-	"github.com/spawnery/spawnery-operator/internal/manager/kube/syncmap"
 	"github.com/spawnery/spawnery-operator/internal/manager/metrics"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
-	"github.com/spawnery/spawnery-operator/internal/manager/status"
-	"github.com/spawnery/spawnery-operator/internal/manager/stopcheck"
 	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
-	"github.com/spawnery/spawnery-operator/internal/objects/crashes"
 )
 
 // fieldOwner is the field manager of this controller's writes.
@@ -102,24 +98,12 @@ type Reconciler struct {
 	// Metrics may be nil.
 	Metrics *metrics.Recorder
 
-	digests   observe.Digests
-	proxies   proxyPods
-	versions  expectations.Versions
-	writes    writeLimits
-	evictions evictions.Backoff
-	// countTurns has the time of the next count write, if the last reconcile has left it waiting for that turn.
-	countTurns syncmap.Map[types.NamespacedName, time.Time]
-	// failing reports the writes that keep failing.
-	failing status.FailingWrites
-	// resizeRetries limits how often a rejected claim resize is retried.
-	resizeRetries throttle.Pacer
-	// recordedCrashes holds the record that was last written for each Server.
-	recordedCrashes syncmap.Map[types.UID, crashes.Record]
-	crashWrites     sync.Mutex
-	// trials has the latest dry run of each Server's next pod.
-	trials syncmap.Map[types.UID, stopcheck.Trial]
-	// finalPods has an entry for each pod of a world or a hung game that is being deleted.
-	finalPods syncmap.Map[types.UID, *corev1.Pod]
+	memories    memory.Store[serverMemory]
+	digests     observe.Digests
+	proxies     proxyPods
+	writes      writeLimits
+	evictions   evictions.Backoff
+	crashWrites sync.Mutex
 }
 
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=servers,verbs=get;list;watch;patch;delete
@@ -133,8 +117,9 @@ type Reconciler struct {
 // Reconcile reads the state of one Server, computes and applies the changes, and writes the status.
 // The status is written even if an action fails.
 func (r *Reconciler) Reconcile(ctx context.Context, server *v1alpha1.Server) (ctrl.Result, error) {
-	r.countTurns.Delete(client.ObjectKeyFromObject(server))
-	if r.versions.Outdated(server) {
+	remembered := r.memories.Of(server)
+	remembered.countTurn.Store(nil)
+	if remembered.version.Outdated(server) {
 		return ctrl.Result{RequeueAfter: result.StaleCacheDelay}, nil
 	}
 	observed, err := r.observe(ctx, server)
@@ -147,10 +132,10 @@ func (r *Reconciler) Reconcile(ctx context.Context, server *v1alpha1.Server) (ct
 	}
 	lifecycle := r.buildLifecycle(observed)
 	decision := phase.Decide(lifecycle.Input(server))
-	rs := &reconcileState{server: server, observed: observed, lifecycle: lifecycle, decision: decision}
+	rs := &reconcileState{server: server, memory: remembered, observed: observed, lifecycle: lifecycle, decision: decision}
 	outcome := result.Join(result.Run(ctx, rs, r.steps()), adoption)
 	if rs.released {
-		r.finalPods.Delete(rs.podUID)
+		remembered.final.Store(nil)
 		return outcome.Result(0), outcome.Err
 	}
 	due, err := r.report(ctx, rs, outcome)
@@ -168,6 +153,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, server *v1alpha1.Server) (ct
 // reconcileState is the state of one reconcile of a Server. The steps record their results in it.
 type reconcileState struct {
 	server    *v1alpha1.Server
+	memory    *serverMemory
 	observed  observation
 	lifecycle *observe.Lifecycle
 	decision  phase.Decision
@@ -193,13 +179,7 @@ func (rs *reconcileState) recheckIn(wait time.Duration) {
 	rs.recheck = result.Soonest(rs.recheck, wait)
 }
 
-// forget drops what the controller remembers about a deleted Server.
-func (r *Reconciler) forget(server *v1alpha1.Server) {
-	r.writes.forget(server.UID)
-	r.failing.Forget(server.UID)
-	r.versions.Forget(server.UID)
-	r.recordedCrashes.Delete(server.UID)
-	r.trials.Delete(server.UID)
-	r.finalPods.Delete(types.UID(server.Status.PodUID))
-	r.countTurns.Delete(client.ObjectKeyFromObject(server))
+// ByName returns the reconciler that reads each Server from a cache, and forgets the deleted ones.
+func (r *Reconciler) ByName(cache client.Reader) reconcile.Reconciler {
+	return memory.Reconciler(&r.memories, cache, r.Reconcile)
 }

@@ -58,19 +58,19 @@ func (r *Reconciler) recordCrash(ctx context.Context, rs *reconcileState) result
 
 func (r *Reconciler) recordRun(ctx context.Context, rs *reconcileState, run v1alpha1.GameRun) error {
 	group, evidence := rs.observed.group, rs.observed.crashEvidence()
-	evidence.FinalOutput = r.finalOutput(rs, run)
+	evidence.FinalOutput = finalOutput(rs, run)
 	record, crashed := evidence.Record(group, rs.server.Name, run)
 	if !crashed || record.MayBeSlow && rs.decision.Next != v1alpha1.ServerTerminating {
 		return nil
 	}
-	earlier, _ := r.recordedCrashes.Get(rs.server.UID)
+	earlier := rs.memory.crash
 	if !record.Improves(earlier) || crashes.Index(crashes.Add(group.Status.RecentCrashes, record.Crash), record.Crash) < 0 {
 		return nil
 	}
 	if err := r.writeCrash(ctx, group, record, earlier); err != nil {
 		return err
 	}
-	r.recordedCrashes.Set(rs.server.UID, record)
+	rs.memory.crash = record
 	return nil
 }
 

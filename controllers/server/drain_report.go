@@ -27,7 +27,8 @@ func (r *Reconciler) reportDrain(ctx context.Context, conditions *status.Conditi
 	switch {
 	case authenticationOf(rs) == v1alpha1.AuthenticationGame:
 		conditions.True(v1alpha1.ConditionDrainProgressing, v1alpha1.ReasonPlayersWarned,
-			"the server authenticates players itself, so they cannot be moved; they are "+authentication.DrainEffect(v1alpha1.AuthenticationGame)+" within drain.timeoutSeconds")
+			"the server authenticates players itself, so they cannot be moved; they are "+
+				authentication.DrainEffect(v1alpha1.AuthenticationGame)+" within drain.timeoutSeconds")
 	case reported && move.WithoutSeat > 0:
 		conditions.False(v1alpha1.ConditionDrainProgressing, v1alpha1.ReasonNoFallbackSeat, fmt.Sprintf(
 			"%d of %d players are waiting for a free seat in the fallback groups: %s",

@@ -39,12 +39,13 @@ func TestFinalOutputOutlivesThePod(t *testing.T) {
 				server: &v1alpha1.Server{Status: v1alpha1.ServerStatus{ReadySince: tc.readySince}},
 				podUID: stopped.UID, decision: phase.Decision{Next: v1alpha1.ServerTerminating},
 			}
-			r.finalOutput(rs, tc.run)
+			rs.memory = r.memories.Of(rs.server)
+			finalOutput(rs, tc.run)
 			r.noteFinalOutput(t.Context(), stopped)
-			if got := r.finalOutput(rs, tc.run); got != tc.want {
+			if got := finalOutput(rs, tc.run); got != tc.want {
 				t.Errorf("finalOutput = %q, want %q", got, tc.want)
 			}
-			if _, stored := r.finalPods.Get(stopped.UID); stored != (tc.want != "") {
+			if stored := rs.memory.final.Load() != nil; stored != (tc.want != "") {
 				t.Errorf("stored = %t, but the wanted output is %q", stored, tc.want)
 			}
 		})

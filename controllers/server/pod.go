@@ -86,7 +86,8 @@ func stateAfterGame(exit podstatus.Exit, round roundInfo) (phase.Pod, string) {
 	case exit.ExitCode != 0, round.crashReported, restartsInPlace(exit.Pod):
 		return phase.PodGameExited, causes.OfExit(exit).Message()
 	}
-	return phase.PodGameExited, fmt.Sprintf("exit code 0 within %s of the server becoming ready, and no plugin reported the end of a round", model.MinRoundDuration)
+	return phase.PodGameExited, fmt.Sprintf(
+		"exit code 0 within %s of the server becoming ready, and no plugin reported the end of a round", model.MinRoundDuration)
 }
 
 // waitingMessage returns the first message that explains why a pod is not running yet.

@@ -19,13 +19,14 @@ func (r *Reconciler) observeProspect(ctx context.Context, server *v1alpha1.Serve
 	_, exited := podstatus.FinalExit(observed.pod, podstatus.Container(observed.pod.Status.ContainerStatuses, naming.ContainerServer))
 	if (exited || observed.gameHangs()) && observed.pod.DeletionTimestamp == nil {
 		observer.Try = func(ctx context.Context, next stopcheck.Replacement) (stopcheck.Problem, error) {
-			if last, _ := r.trials.Get(server.UID); last.Holds(observed.podHash, observed.now) {
+			last := &r.memories.Of(server).trial
+			if last.Holds(observed.podHash, observed.now) {
 				return last.Refusal, nil
 			}
 			next.OperatorImage = r.Image
 			refusal, err := next.Try(ctx, r.Client, r.Live)
 			if err == nil {
-				r.trials.Set(server.UID, stopcheck.Trial{Server: server.Name, PodHash: observed.podHash, At: observed.now, Refusal: refusal})
+				*last = stopcheck.Trial{Server: server.Name, PodHash: observed.podHash, At: observed.now, Refusal: refusal}
 			}
 			return refusal, err
 		}

@@ -36,7 +36,7 @@ func (r *Reconciler) report(ctx context.Context, rs *reconcileState, outcome res
 	previous := rs.server.Status
 	conditions := status.NewConditions(previous.Conditions, rs.server.Generation, rs.observed.now)
 	reportAccepted(conditions, rs, outcome)
-	r.failing.Report(conditions, rs.server.UID, outcome.Err)
+	rs.memory.failing.Report(conditions, outcome.Err)
 	reportReady(conditions, rs)
 	if !reportSecretMismatch(conditions, rs) {
 		r.reportForwarding(conditions, rs)
@@ -57,8 +57,8 @@ func (r *Reconciler) report(ctx context.Context, rs *reconcileState, outcome res
 	if equality.Semantic.DeepEqual(&previous, &status) {
 		return 0, outcome.Err
 	}
-	if wait, postponed := r.writes.postpone(rs.server.UID, previous, status, rs.observed.now); postponed {
-		r.recordCountTurn(rs.server, rs.observed.now)
+	if wait, postponed := r.writes.postpone(&rs.memory.history, previous, status, rs.observed.now); postponed {
+		rs.memory.recordCountTurn(rs.server, rs.observed.now)
 		return wait, outcome.Err
 	}
 	version, input := rs.server.ResourceVersion, rs.lifecycle.Input(rs.server)
@@ -69,8 +69,8 @@ func (r *Reconciler) report(ctx context.Context, rs *reconcileState, outcome res
 	case err != nil:
 		return 0, errors.Join(outcome.Err, err)
 	}
-	r.versions.RecordWrite(rs.server, version)
-	r.writes.record(rs.server.UID, previous, status, rs.observed.now)
+	rs.memory.version.RecordWrite(rs.server, version)
+	rs.memory.history.record(previous, status, rs.observed.now)
 	r.Metrics.RecordPhase(rs.server, input, rs.decision)
 	conditions.RecordEvents(r.Events, rs.server, r.writes.omittedEvents(previous, status, rs.observed.now)...)
 	return 0, outcome.Err
@@ -198,7 +198,8 @@ func (r *Reconciler) reportForwarding(conditions *status.Conditions, rs *reconci
 	}
 	switch state {
 	case agentv1alpha1.ForwardingState_FORWARDING_STATE_ACTIVE:
-		conditions.True(v1alpha1.ConditionForwardingActive, v1alpha1.ReasonForwarding, "the game server only accepts players from proxies that have the Network's forwarding secret")
+		conditions.True(v1alpha1.ConditionForwardingActive, v1alpha1.ReasonForwarding,
+			"the game server only accepts players from proxies that have the Network's forwarding secret")
 	case agentv1alpha1.ForwardingState_FORWARDING_STATE_NOT_ACTIVE:
 		conditions.False(v1alpha1.ConditionForwardingActive, v1alpha1.ReasonNotForwarding, cmp.Or(rs.observed.agent.Report.GetDetail(),
 			"the game server accepts players without forwarding; set proxies.velocity in config/paper-global.yml, or set spec.server.flavor"))

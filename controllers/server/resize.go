@@ -27,6 +27,8 @@ const (
 	// restarted. The wait is needed because a resize that needs no restart is also pending for some
 	// seconds, and the kubelet retries a failed resize within two minutes.
 	onlineResizeTimeout = 3 * time.Minute
+	// resizeRetrySpacing is the shortest time between a rejected resize and the next attempt.
+	resizeRetrySpacing = 15 * time.Second
 )
 
 // growClaim raises the claim's requested size, and changes no other field. The manager's only other
@@ -47,7 +49,7 @@ func (r *Reconciler) growClaim(ctx context.Context, rs *reconcileState, claim *c
 		// Only a bound claim can be resized. Binding it triggers a reconcile.
 		return result.Continue()
 	}
-	if r.resizeRetries.Wait(claim.UID, rs.observed.now) > 0 {
+	if rs.memory.refusedClaim == claim.UID && rs.observed.now.Sub(rs.memory.refusedAt) < resizeRetrySpacing {
 		rs.resizeError = rs.server.Status.StorageResizeError
 		rs.recheckIn(kube.RejectedRetryDelay)
 		return result.Continue()
@@ -61,7 +63,7 @@ func (r *Reconciler) growClaim(ctx context.Context, rs *reconcileState, claim *c
 	}, fieldOwner)
 	switch {
 	case apierrors.IsForbidden(err), apierrors.IsInvalid(err):
-		r.resizeRetries.RecordWrite(claim.UID, rs.observed.now)
+		rs.memory.refusedClaim, rs.memory.refusedAt = claim.UID, rs.observed.now
 		rs.resizeError = resizeRejectedMessage(err, claim)
 		rs.recheckIn(kube.RejectedRetryDelay)
 		return result.Continue()
@@ -70,7 +72,6 @@ func (r *Reconciler) growClaim(ctx context.Context, rs *reconcileState, claim *c
 	case err != nil:
 		return result.Retry(fmt.Errorf("grow claim %s: %w", claim.Name, err))
 	}
-	r.resizeRetries.Forget(claim.UID)
 	return result.Continue()
 }
 

@@ -56,7 +56,9 @@ func (rs *reconcileState) safeguard() serverspec.Safeguard {
 }
 
 // checkNewerWorld keeps a recreated group from opening an older world. claim is nil if it does not exist.
-func (r *Reconciler) checkNewerWorld(ctx context.Context, server *v1alpha1.Server, observed *observation, claim *corev1.PersistentVolumeClaim) (claims.Problem, error) {
+func (r *Reconciler) checkNewerWorld(
+	ctx context.Context, server *v1alpha1.Server, observed *observation, claim *corev1.PersistentVolumeClaim,
+) (claims.Problem, error) {
 	group, ordinal := observed.group, *server.Spec.Ordinal
 	if losses.RecordOf(group, ordinal).Claim != "" {
 		return claims.Problem{}, nil

@@ -35,7 +35,7 @@ const workers = 8
 // SetupWithManager registers the controller. The wakes source enqueues the Servers that are
 // affected by reports from agents and proxies, and the counts source those of which only the player count has changed.
 func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager, wakes, counts source.Source) error {
-	r.writes.pacer.Interval, r.writes.pace = r.CountInterval, r.CountPace
+	r.writes.interval, r.writes.pace = r.CountInterval, r.CountPace
 	wakeDelay := func(request reconcile.Request) time.Duration { return r.wakeDelay(ctx, request.NamespacedName) }
 	countDelay := func(request reconcile.Request) time.Duration { return r.countDelay(ctx, request.NamespacedName) }
 	options := kube.ControllerOptions()
@@ -45,13 +45,13 @@ func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager, wak
 	}
 	err := ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.Server{}).
-		Watches(&v1alpha1.Server{}, kube.OnDelete(r.forget)).
 		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(r.noteFinalOutput)).
 		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(serverForFilesPod)).
 		Watches(&corev1.Pod{}, r.proxies.watch()).
 		Watches(&corev1.PersistentVolumeClaim{}, handler.EnqueueRequestsFromMapFunc(serverForClaim)).
 		Watches(&corev1.PersistentVolumeClaim{}, handler.EnqueueRequestsFromMapFunc(r.serversForExistingClaim)).
-		Watches(&v1alpha1.ServerGroup{}, handler.EnqueueRequestsFromMapFunc(r.serversForGroup), builder.WithPredicates(predicate.Or(kube.SpecChanged(), restartAnnounced(), preferenceChanged()))).
+		Watches(&v1alpha1.ServerGroup{}, handler.EnqueueRequestsFromMapFunc(r.serversForGroup),
+			builder.WithPredicates(predicate.Or(kube.SpecChanged(), restartAnnounced(), preferenceChanged()))).
 		Watches(&v1alpha1.Network{}, handler.EnqueueRequestsFromMapFunc(r.serversForNetwork), builder.WithPredicates(kube.NetworkChanged())).
 		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.startingWorlds), builder.WithPredicates(outageChanged())).
 		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.serversWithCrashedSidecars), builder.WithPredicates(outageChanged())).
@@ -60,7 +60,7 @@ func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager, wak
 		WatchesRawSource(throttle.MergeWakes(counts, r.Clock, countDelay)).
 		WithOptions(options).
 		Named("server").
-		Complete(reconcile.AsReconciler(mgr.GetClient(), r))
+		Complete(r.ByName(mgr.GetClient()))
 	return kube.Wrap(err, "set up the server controller")
 }
 

@@ -46,16 +46,18 @@ func (r *Reconciler) wakeDelay(ctx context.Context, key types.NamespacedName) ti
 // For a Ready server, that changes nothing but status.players. If that write already waits for its
 // turn, an earlier reconcile could only postpone it again. Any other change has its own trigger.
 func (r *Reconciler) countDelay(ctx context.Context, key types.NamespacedName) time.Duration {
-	if turn, waits := r.countTurns.Get(key); waits {
-		return max(throttle.WakeDelay, turn.Sub(r.Clock.Now()))
+	if remembered := r.memories.Find(key); remembered != nil {
+		if turn := remembered.countTurn.Load(); turn != nil {
+			return max(throttle.WakeDelay, turn.Sub(r.Clock.Now()))
+		}
 	}
 	return r.wakeDelay(ctx, key)
 }
 
 // recordCountTurn must follow a reconcile that has postponed its status write.
-func (r *Reconciler) recordCountTurn(server *v1alpha1.Server, now time.Time) {
-	if wait := r.writes.counts.Wait(server.UID, now); wait > 0 && server.Status.Phase == v1alpha1.ServerReady {
-		r.countTurns.Set(client.ObjectKeyFromObject(server), now.Add(wait))
+func (m *serverMemory) recordCountTurn(server *v1alpha1.Server, now time.Time) {
+	if wait := m.history.turn.Wait(now); wait > 0 && server.Status.Phase == v1alpha1.ServerReady {
+		m.countTurn.Store(new(now.Add(wait)))
 	}
 }
 

@@ -148,20 +148,22 @@ func TestANewCountWaitsOnlyForAWriteThatIsPostponedAnyway(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			server, pod := readyServer("hub")
-			server.UID = uidOf(queued - 1)
+			last := server.DeepCopy()
 			tt.change(server, pod)
 			r, _ := reconcilerWith(t, server, pod)
 			r.Clock = clocktesting.NewFakeClock(start)
-			for i := range queued {
-				tryWrite(&r.writes, uidOf(i), withPlayers(5), withPlayers(6), start)
+			for range queued - 1 {
+				tryWrite(&r.writes, &writeHistory{}, withPlayers(5), withPlayers(6), start)
 			}
-			r.recordCountTurn(server, start)
+			tryWrite(&r.writes, &r.memories.Of(last).history, withPlayers(5), withPlayers(6), start)
+			remembered := r.memories.Of(server)
+			remembered.recordCountTurn(server, start)
 			got := r.countDelay(t.Context(), client.ObjectKeyFromObject(server))
 			if got != tt.want {
 				t.Errorf("delay = %s, want %s", got, tt.want)
 			}
 			for _, players := range []int32{1, 7, 20} {
-				if wait, _ := r.writes.postpone(server.UID, withPlayers(5), withPlayers(players), start); got > max(wait, throttle.WakeDelay) {
+				if wait, _ := r.writes.postpone(&remembered.history, withPlayers(5), withPlayers(players), start); got > max(wait, throttle.WakeDelay) {
 					t.Errorf("delay = %s, but a reconcile would write %d players after %s", got, players, wait)
 				}
 			}

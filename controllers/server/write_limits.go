@@ -10,7 +10,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -21,13 +20,11 @@ import (
 // writeLimits limits the writes that can wait, so that they occupy neither the API server nor the
 // controller's workers. Decisions use the agents' reports, not the counts and labels in the status.
 type writeLimits struct {
-	// pacer limits the count writes of each Server.
-	pacer throttle.Pacer
-	pace  *throttle.CountPace
+	// interval replaces throttle.CountInterval, unless it is zero.
+	interval time.Duration
+	pace     *throttle.CountPace
 	// counts limits the count writes of all Servers together.
 	counts throttle.SharedBudget
-	// plugins limits the writes that plugins cause. A plugin may change a field ten times a second.
-	plugins throttle.Pacer
 	// agreements limits the writes that only add CountsAgree=True. All Servers have one when the first
 	// proxies connect.
 	agreements throttle.Allowance
@@ -35,9 +32,18 @@ type writeLimits struct {
 	readyEvents throttle.Allowance
 }
 
+// writeHistory is what writeLimits needs to know about one Server.
+type writeHistory struct {
+	// pacer limits the count writes.
+	pacer throttle.Pacer
+	// plugins limits the writes that plugins cause. A plugin may change a field ten times a second.
+	plugins throttle.Pacer
+	turn    throttle.Turn
+}
+
 // postpone reports whether the write of a changed status must wait, and for how long. A wait of 0
 // means that the change is written together with the next one.
-func (l *writeLimits) postpone(server types.UID, previous, current v1alpha1.ServerStatus, now time.Time) (time.Duration, bool) {
+func (l *writeLimits) postpone(server *writeHistory, previous, current v1alpha1.ServerStatus, now time.Time) (time.Duration, bool) {
 	withoutPlugins := previous
 	withoutPlugins.JoinsOpen, withoutPlugins.PlayableSlots = current.JoinsOpen, current.PlayableSlots
 	withoutPlugins.RoundEndedAt = current.RoundEndedAt
@@ -47,7 +53,7 @@ func (l *writeLimits) postpone(server types.UID, previous, current v1alpha1.Serv
 	case !onlyCountsChanged(withoutPlugins, current):
 	case pluginChanged(previous, current):
 		if sameOccupancy {
-			wait = l.plugins.WaitAfterBurst(server, now)
+			wait = server.plugins.WaitAfterBurst(l.interval, now)
 		}
 	case sameFigures(previous, current) && len(previous.Conditions) < len(current.Conditions):
 		return 0, !l.agreements.Take(now)
@@ -56,33 +62,27 @@ func (l *writeLimits) postpone(server types.UID, previous, current v1alpha1.Serv
 			wait = l.figuresWait(server, previous, current, now)
 		}
 		if wait <= 0 {
-			wait = l.counts.Reserve(server, now)
+			wait = l.counts.Reserve(&server.turn, now)
 		}
 	}
 	return wait, wait > 0
 }
 
 // figuresWait does not hasten labels and tick rates, which can change with every report.
-func (l *writeLimits) figuresWait(server types.UID, previous, current v1alpha1.ServerStatus, now time.Time) time.Duration {
+func (l *writeLimits) figuresWait(server *writeHistory, previous, current v1alpha1.ServerStatus, now time.Time) time.Duration {
 	if ptr.Equal(previous.Players, current.Players) {
-		return l.pacer.Wait(server, now)
+		return server.pacer.Wait(l.interval, now)
 	}
-	return l.pacer.WaitForPlayers(server, l.pace, now)
+	return server.pacer.WaitForPlayers(l.pace, l.interval, now)
 }
 
 // record records a status write.
-func (l *writeLimits) record(server types.UID, previous, current v1alpha1.ServerStatus, now time.Time) {
-	l.pacer.RecordWrite(server, now)
-	l.counts.RecordWrite(server, now)
+func (h *writeHistory) record(previous, current v1alpha1.ServerStatus, now time.Time) {
+	h.pacer.RecordWrite(now)
+	h.turn.RecordWrite(now)
 	if pluginChanged(previous, current) {
-		l.plugins.RecordWrite(server, now)
+		h.plugins.RecordWrite(now)
 	}
-}
-
-func (l *writeLimits) forget(server types.UID) {
-	l.pacer.Forget(server)
-	l.counts.Forget(server)
-	l.plugins.Forget(server)
 }
 
 // omittedEvents returns the conditions whose change gets no event. When many servers start together,

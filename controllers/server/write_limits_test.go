@@ -4,12 +4,10 @@ package server
 
 import (
 	"slices"
-	"strconv"
 	"testing"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
@@ -18,10 +16,10 @@ import (
 var start = time.Date(2030, 1, 1, 12, 0, 0, 0, time.UTC)
 
 // tryWrite reports whether a changed status is written now.
-func tryWrite(limits *writeLimits, server types.UID, previous, current v1alpha1.ServerStatus, now time.Time) bool {
+func tryWrite(limits *writeLimits, server *writeHistory, previous, current v1alpha1.ServerStatus, now time.Time) bool {
 	_, postponed := limits.postpone(server, previous, current, now)
 	if !postponed {
-		limits.record(server, previous, current, now)
+		server.record(previous, current, now)
 	}
 	return !postponed
 }
@@ -29,8 +27,6 @@ func tryWrite(limits *writeLimits, server types.UID, previous, current v1alpha1.
 func withPlayers(players int32, conditions ...metav1.Condition) v1alpha1.ServerStatus {
 	return v1alpha1.ServerStatus{Phase: v1alpha1.ServerReady, Players: &players, Slots: new(int32(20)), Conditions: conditions}
 }
-
-func uidOf(i int) types.UID { return types.UID(strconv.Itoa(i)) }
 
 // Every server has a new count every second.
 func TestCountWritesShareOneBudget(t *testing.T) {
@@ -50,6 +46,7 @@ func TestCountWritesShareOneBudget(t *testing.T) {
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			limits := writeLimits{pace: &throttle.CountPace{}}
+			servers := make([]writeHistory, tt.servers)
 			writes, written := 0, slices.Repeat([]time.Time{start}, tt.servers)
 			for second := range seconds {
 				now := start.Add(time.Duration(second) * time.Second)
@@ -57,7 +54,7 @@ func TestCountWritesShareOneBudget(t *testing.T) {
 					if age := now.Sub(written[i]); age > tt.wantAge {
 						t.Fatalf("the count of server %d is %s old, want at most %s", i, age, tt.wantAge)
 					}
-					if tryWrite(&limits, uidOf(i), withPlayers(5), withPlayers(tt.players), now) {
+					if tryWrite(&limits, &servers[i], withPlayers(5), withPlayers(tt.players), now) {
 						writes, written[i] = writes+1, now
 					}
 				}
@@ -77,8 +74,9 @@ func TestLabelsAndTickRatesKeepTheLongInterval(t *testing.T) {
 		var limits writeLimits
 		current := withPlayers(5)
 		change(&current)
-		limits.record("s", withPlayers(4), withPlayers(5), start)
-		if wait, _ := limits.postpone("s", withPlayers(5), current, start); wait != throttle.CountInterval {
+		var server writeHistory
+		server.record(withPlayers(4), withPlayers(5), start)
+		if wait, _ := limits.postpone(&server, withPlayers(5), current, start); wait != throttle.CountInterval {
 			t.Errorf("%s wait %s, want %s", name, wait, throttle.CountInterval)
 		}
 	}
@@ -86,8 +84,8 @@ func TestLabelsAndTickRatesKeepTheLongInterval(t *testing.T) {
 
 func TestOtherChangesDoNotWaitForTheBudget(t *testing.T) {
 	var limits writeLimits
-	for i := range 2 * throttle.SharedBurst {
-		tryWrite(&limits, uidOf(i), withPlayers(5), withPlayers(6), start)
+	for range 2 * throttle.SharedBurst {
+		tryWrite(&limits, &writeHistory{}, withPlayers(5), withPlayers(6), start)
 	}
 	for name, change := range map[string]func(*v1alpha1.ServerStatus){
 		"phase":       func(s *v1alpha1.ServerStatus) { s.Phase = v1alpha1.ServerDraining },
@@ -99,12 +97,13 @@ func TestOtherChangesDoNotWaitForTheBudget(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
+			var server writeHistory
 			current := withPlayers(6)
-			if tryWrite(&limits, types.UID(name), withPlayers(5), current, start) {
+			if tryWrite(&limits, &server, withPlayers(5), current, start) {
 				t.Fatal("a count was written, want the budget to be used up")
 			}
 			change(&current)
-			if !tryWrite(&limits, types.UID(name), withPlayers(5), current, start) {
+			if !tryWrite(&limits, &server, withPlayers(5), current, start) {
 				t.Error("the write was postponed")
 			}
 		})
@@ -114,9 +113,9 @@ func TestOtherChangesDoNotWaitForTheBudget(t *testing.T) {
 func TestConnectingProxiesCauseFewWrites(t *testing.T) {
 	var limits writeLimits
 	agree := metav1.Condition{Type: v1alpha1.ConditionCountsAgree, Status: metav1.ConditionTrue}
-	writes := 0
-	for i := range 1000 {
-		wait, postponed := limits.postpone(uidOf(i), withPlayers(5), withPlayers(5, agree), start)
+	writes, servers := 0, make([]writeHistory, 1000)
+	for i := range servers {
+		wait, postponed := limits.postpone(&servers[i], withPlayers(5), withPlayers(5, agree), start)
 		if wait != 0 {
 			t.Fatalf("server %d is requeued after %s, want no requeue", i, wait)
 		}
@@ -127,7 +126,7 @@ func TestConnectingProxiesCauseFewWrites(t *testing.T) {
 	if writes != throttle.SharedBurst {
 		t.Errorf("writes = %d, want %d", writes, throttle.SharedBurst)
 	}
-	if !tryWrite(&limits, uidOf(999), withPlayers(5), withPlayers(6, agree), start) {
+	if !tryWrite(&limits, &servers[999], withPlayers(5), withPlayers(6, agree), start) {
 		t.Error("the condition was not written with the next count")
 	}
 }
@@ -167,6 +166,7 @@ func TestPluginChangesAreRateLimited(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			var limits writeLimits
+			var server writeHistory
 			initial := v1alpha1.ServerStatus{JoinsOpen: new(false), Players: new(int32(5)), Slots: new(int32(20))}
 			previous, written := initial, 0
 			for step := range 100 { // Ten changes a second, for ten seconds.
@@ -175,7 +175,7 @@ func TestPluginChangesAreRateLimited(t *testing.T) {
 				if step%2 == 0 {
 					toggle(&desired, now)
 				}
-				if !pluginChanged(previous, desired) || !tryWrite(&limits, "s", previous, desired, now) {
+				if !pluginChanged(previous, desired) || !tryWrite(&limits, &server, previous, desired, now) {
 					continue
 				}
 				previous = desired

@@ -11,6 +11,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/controllers/servergroup/exposure"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/rejection"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
@@ -23,6 +24,22 @@ import (
 
 // nameAttempts is the number of random names that are tried for a new Server.
 const nameAttempts = 5
+
+// act carries out the plan, and maintains the group's budget and its exposure.
+func (r *Reconciler) act(ctx context.Context, group *v1alpha1.ServerGroup, observed *observation, decided *plan.Plan) result.Outcome {
+	observed.memory.recordHeadroom(observed.seats, decided.Summary)
+	// The NetworkPolicy is written before any Server is created. Its outcome is merged after that of
+	// the Servers, so that a problem with them takes precedence in the status.
+	exposer := exposure.Reconciler{Clients: r.clients(), Manager: r.Manager}
+	policyOutcome := exposer.Policy(ctx, group, observed.Network, observed.pods)
+	return result.Join(
+		observed.mode.act(ctx, decided),
+		policyOutcome,
+		r.protect(ctx, group, *observed),
+		exposer.Service(ctx, group, observed.Network),
+		exposer.Direct(ctx, exposure.Members{Now: observed.now, Group: observed.exposed(), Network: observed.Network, Pods: observed.pods}),
+	)
+}
 
 // actOnServers unretires, retires and deletes servers before it calls create, so
 // those actions happen even if the API server rejects a new Server.
@@ -100,11 +117,11 @@ func (r *Reconciler) create(
 	for range nameAttempts {
 		server := buildServer(group, observed, creation, r.Random)
 		name := server.Name
-		r.writes.ExpectCreate(group.UID, name, observed.now)
+		observed.memory.writes.ExpectCreate(name, observed.now)
 		createResult, err := kube.CreateChild(ctx, r.Client, r.Live, server)
 		switch {
 		case err != nil && kube.IsRejected(err):
-			r.writes.CancelCreate(group.UID, name)
+			observed.memory.writes.CancelCreate(name)
 			if creation.Ordinal == nil {
 				err = kube.WithNamePattern(err, name, naming.EphemeralServerPattern(group.Name))
 			}
@@ -117,7 +134,7 @@ func (r *Reconciler) create(
 			// The Server already exists, and the cache will show it soon.
 			return nil, nil
 		}
-		r.writes.CancelCreate(group.UID, name)
+		observed.memory.writes.CancelCreate(name)
 		if creation.Ordinal != nil {
 			return nil, fmt.Errorf("server %s exists and does not belong to this group; delete the Server: %w", name, kube.ErrNameTaken)
 		}
@@ -165,10 +182,10 @@ func (r *Reconciler) remove(ctx context.Context, group *v1alpha1.ServerGroup, ob
 		if server == nil {
 			continue
 		}
-		r.writes.ExpectDelete(group.UID, server.UID, observed.now)
+		observed.memory.writes.ExpectDelete(server.UID, observed.now)
 		err := kube.DeleteChild(ctx, r.Client, server)
 		if err != nil && kube.IsRejected(err) {
-			r.writes.CancelDelete(group.UID, server.UID)
+			observed.memory.writes.CancelDelete(server.UID)
 		}
 		if err == nil {
 			deletedEvent.Record(ctx, r.Events, group, server, removal.Note)

@@ -8,7 +8,6 @@
 package servergroup
 
 import (
-	"cmp"
 	"context"
 	"time"
 
@@ -20,22 +19,15 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/controllers/servergroup/boosting"
-	"github.com/spawnery/spawnery-operator/controllers/servergroup/exposure"
-	"github.com/spawnery/spawnery-operator/internal/base/waiting"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
-	"github.com/spawnery/spawnery-operator/internal/manager/kube/expectations"
-	"github.com/spawnery/spawnery-operator/internal/manager/kube/pdb"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/memory"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
-	"github.com/spawnery/spawnery-operator/internal/manager/kube/syncmap"
 	"github.com/spawnery/spawnery-operator/internal/manager/metrics"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan"
-	"github.com/spawnery/spawnery-operator/internal/manager/plan/scaling"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
-	"github.com/spawnery/spawnery-operator/internal/manager/status"
-	"github.com/spawnery/spawnery-operator/internal/manager/stopcheck"
 	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
@@ -88,7 +80,7 @@ type Reconciler struct {
 	// Random generates the suffixes of Server names.
 	Random naming.IntN
 	// ResyncInterval and CountInterval replace the default intervals, unless they are zero.
-	// SetupWithManager reads them.
+	// SetupWithManager reads CountInterval.
 	ResyncInterval, CountInterval time.Duration
 	// CountPace is shared with the other controllers. It may be nil. SetupWithManager reads it.
 	CountPace *throttle.CountPace
@@ -99,26 +91,12 @@ type Reconciler struct {
 	// Metrics may be nil.
 	Metrics *metrics.Recorder
 
-	writes   expectations.Tracker
-	budgets  pdb.Reconciler
-	failing  status.FailingWrites
+	memories memory.Store[groupMemory]
 	digests  observe.Digests
-	versions expectations.Versions
 	limits   writeLimits
-	resyncs  resyncTracker
 	turns    rolloutTurns
 	// spacer merges the events of Backups and Restores. It is set by SetupWithManager.
 	spacer *throttle.Spacer
-	// headrooms has no entry while a group is being observed, because the old one may be too high.
-	headrooms syncmap.Map[types.NamespacedName, headroom]
-	// boostRefusals delays the next attempt to write a scheduled boost.
-	boostRefusals syncmap.Map[types.UID, boosting.Refusals]
-	// trials has the reported refusal of each Persistent group, or else its latest dry run.
-	trials syncmap.Map[types.UID, stopcheck.Trial]
-	// consolidation stores, for each group, the timers that delay a consolidation (retiring a
-	// server with few players). They exist only in memory. A new leader restarts them, so a leader
-	// change can delay a consolidation but never make it happen earlier.
-	consolidation syncmap.Map[types.UID, scaling.ConsolidationTimers]
 }
 
 // +kubebuilder:rbac:groups=spawnery.cloud,resources=servergroups,verbs=get;list;watch
@@ -135,75 +113,55 @@ type Reconciler struct {
 // status. The status is written even if an action fails.
 func (r *Reconciler) Reconcile(ctx context.Context, group *v1alpha1.ServerGroup) (ctrl.Result, error) {
 	if group.DeletionTimestamp != nil {
-		r.forget(group)
+		r.memories.Forget(client.ObjectKeyFromObject(group))
 		return ctrl.Result{}, nil
 	}
-	key := client.ObjectKeyFromObject(group)
-	r.headrooms.Delete(key)
-	servers, err := r.Members.GroupServers(ctx, r.Client, group.Namespace, group.Name)
-	if err != nil {
-		return ctrl.Result{}, err
-	}
-	adoption := r.adopt(ctx, group, servers)
+	prepared, adoption := r.prepare(ctx, group)
 	if adoption.Stops() {
 		return adoption.Result(0), adoption.Err
 	}
-	observed, err := r.observe(ctx, group, servers)
+	observed, err := r.observe(ctx, group, prepared)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
 	group = observed.holds.group.ServerGroup
-	if observed.boosts, err = r.reconcileBoosts(ctx, group, observed.now); err != nil {
-		return ctrl.Result{}, err
-	}
-	observed.mode = modeOf(scope{r, group, &observed})
-	in, err := observed.mode.observe(ctx)
+	decided := decideChecked(ctx, observed)
+	outcome := result.Join(r.act(ctx, group, observed, &decided), adoption)
+	due, err := r.report(ctx, group, *observed, decided, outcome)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	decided := observed.mode.decide(in)
-	if in.NextPodProblem, in.NextPodPassed = observed.mode.tryNextPod(ctx, decided); in.NextPodProblem != "" {
-		decided = observed.mode.decide(in)
+	return outcome.Result(result.Soonest(due, recheck(*observed, decided))), nil
+}
+
+// preparation is the result of the writes that must precede the observation.
+type preparation struct {
+	now    time.Time
+	memory *groupMemory
+	// members are the Servers that name the group.
+	members []*v1alpha1.Server
+	boosts  boosting.State
+}
+
+// prepare adopts the group's former children, and writes its scheduled boosts.
+func (r *Reconciler) prepare(ctx context.Context, group *v1alpha1.ServerGroup) (preparation, result.Outcome) {
+	p := preparation{memory: r.memories.Of(group)}
+	p.memory.headroom.Store(nil)
+	var err error
+	if p.members, err = r.Members.GroupServers(ctx, r.Client, group.Namespace, group.Name); err != nil {
+		return p, result.Retry(err)
 	}
-	r.recordHeadroom(key, observed.seats, decided.Summary)
-	r.Metrics.RecordPlan(key, metrics.Plan{Floor: decided.Floor, Limit: decided.Limit, Waiting: observed.seats.Waiting})
-	r.Metrics.RecordWorlds(group, decided.Worlds.Status, observed.now)
-	// The NetworkPolicy is written before any Server is created. Its outcome is merged after the
-	// outcome of act, so that a problem with the Servers takes precedence in the status.
-	exposer := exposure.Reconciler{Clients: r.clients(), Manager: r.Manager}
-	policyOutcome := exposer.Policy(ctx, group, observed.Network, observed.pods)
-	outcome := result.Join(observed.mode.act(ctx, &decided), policyOutcome, r.protect(ctx, group, observed), exposer.Service(ctx, group, observed.Network),
-		exposer.Direct(ctx, exposure.Members{Now: observed.now, Group: observed.exposed(), Network: observed.Network, Pods: observed.pods}), adoption)
-	due, err := r.report(ctx, group, observed, decided, outcome)
+	adoption := r.adopt(ctx, group, p.members)
+	if adoption.Stops() {
+		return p, adoption
+	}
+	p.now = r.Clock.Now()
+	p.boosts, err = boosting.Reconciler{Client: r.Client, Live: r.Live, Events: r.Events}.Reconcile(ctx, group, p.memory.boosts, p.now)
 	if err != nil {
-		return ctrl.Result{}, err
+		return p, result.Retry(err)
 	}
-	return outcome.Result(result.Soonest(due, recheck(observed, decided))), nil
-}
-
-// forget drops what the controller remembers about a deleted group.
-func (r *Reconciler) forget(group client.Object) {
-	r.writes.Forget(group.GetUID())
-	r.budgets.Forget(group.GetUID())
-	r.failing.Forget(group.GetUID())
-	r.boostRefusals.Delete(group.GetUID())
-	r.trials.Delete(group.GetUID())
-	r.versions.Forget(group.GetUID())
-	r.limits.forget(group.GetUID())
-	r.turns.forget(group.GetUID())
-	r.resyncs.last.Delete(client.ObjectKeyFromObject(group))
-	r.headrooms.Delete(client.ObjectKeyFromObject(group))
-	r.consolidation.Delete(group.GetUID())
-}
-
-// reconcileBoosts remembers the refused writes of boosts from one reconcile to the next.
-func (r *Reconciler) reconcileBoosts(ctx context.Context, group *v1alpha1.ServerGroup, now time.Time) (boosting.State, error) {
-	earlier, _ := r.boostRefusals.Get(group.UID)
-	state, err := boosting.Reconciler{Client: r.Client, Live: r.Live, Events: r.Events}.Reconcile(ctx, group, earlier, now)
-	if err == nil && len(state.Refusals)+len(earlier) > 0 {
-		r.boostRefusals.Set(group.UID, state.Refusals)
-	}
-	return state, err
+	p.memory.boosts = p.boosts.Refusals
+	return p, adoption
 }
 
 // recheck returns the delay until the next timed reconcile.
@@ -214,28 +172,4 @@ func recheck(observed observation, decided plan.Plan) time.Duration {
 		next = model.Earliest(next, observed.now.Add(sessions.MaxSampleAge))
 	}
 	return result.Soonest(result.Until(next, observed.now), observed.poll)
-}
-
-// resyncTracker records each group's last resync. A reconcile between two resyncs may scale up immediately,
-// but does not scale down for lack of demand.
-type resyncTracker struct {
-	// interval replaces resyncInterval, unless it is zero.
-	interval time.Duration
-	last     syncmap.Map[types.NamespacedName, time.Time]
-}
-
-// startIfDue reports whether a resync is due. If so, it records that the resync has started.
-func (t *resyncTracker) startIfDue(group types.NamespacedName, now time.Time) bool {
-	interval := cmp.Or(t.interval, resyncInterval)
-	if last, ok := t.last.Get(group); ok && now.Sub(last) < interval {
-		return false
-	}
-	t.last.Set(group, waiting.Align(now, interval))
-	return true
-}
-
-// untilNext returns the time until the next resync.
-func (t *resyncTracker) untilNext(group types.NamespacedName, now time.Time) time.Duration {
-	last, _ := t.last.Get(group)
-	return max(time.Millisecond, cmp.Or(t.interval, resyncInterval)-now.Sub(last))
 }

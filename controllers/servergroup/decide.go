@@ -3,6 +3,7 @@
 package servergroup
 
 import (
+	"context"
 	"slices"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -20,10 +21,21 @@ func (r *Reconciler) inputOf(group *v1alpha1.ServerGroup, observed observation) 
 	}
 }
 
-// decidePossible computes the plan. It drops the actions that are impossible because the Network is
-// missing or the spec is invalid, so that the status describes only actions that are carried out.
-func decidePossible(in plan.Input, observed observation) plan.Plan {
+// decideChecked returns a plan that stops no world whose next pod the API server refuses.
+func decideChecked(ctx context.Context, observed *observation) plan.Plan {
+	in := observed.input
+	decided := decide(in, observed)
+	if in.NextPodProblem, in.NextPodPassed = observed.mode.tryNextPod(ctx, decided); in.NextPodProblem == "" {
+		return decided
+	}
+	return decide(in, observed)
+}
+
+// decide computes the plan, and changes nothing. It drops the actions that are impossible because the
+// Network is missing or the spec is invalid, so that the status describes only actions that are carried out.
+func decide(in plan.Input, observed *observation) plan.Plan {
 	decided := plan.Decide(in)
+	recordProtocols(decided.Worlds.Status, in.Group, observed)
 	switch {
 	case observed.Network == nil:
 		decided.Create, decided.Remove, decided.Retire, decided.Unretire, decided.Closed = nil, nil, nil, nil, nil

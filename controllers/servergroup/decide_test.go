@@ -99,7 +99,7 @@ func (f *fixture) reportProxy(playersByServer map[string][]string) {
 
 // plannedCreates returns how many servers a reconcile would create now, and the plan's note.
 func (f *fixture) plannedCreates() (int, string) {
-	observed := observation{now: f.clock.Now(), GroupNetwork: observe.GroupNetwork{Network: &v1alpha1.Network{}}, objects: f.objects}
+	observed := observation{now: f.clock.Now(), memory: &groupMemory{}, GroupNetwork: observe.GroupNetwork{Network: &v1alpha1.Network{}}, objects: f.objects}
 	for i := range f.objects {
 		presence := observe.PresenceOf(f.objects[i], f.store, nil)
 		observed.servers = append(observed.servers, observe.ServerOf(f.objects[i], observe.Group{MaxPlayers: 4}, model.PodObserved, presence))
@@ -111,7 +111,7 @@ func (f *fixture) plannedCreates() (int, string) {
 	if err != nil {
 		f.Fatal(err)
 	}
-	plan := mode.decide(in)
+	plan := decide(in, &observed)
 	return len(plan.Create), plan.Note
 }
 

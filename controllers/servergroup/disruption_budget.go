@@ -28,8 +28,7 @@ import (
 // unknown player count is occupied. protect also runs when the Network is missing, because the
 // servers keep their players.
 func (r *Reconciler) protect(ctx context.Context, group *v1alpha1.ServerGroup, observed observation) result.Outcome {
-	due, err := r.budgets.Reconcile(ctx, r.clients(), pdb.Group{
-		UID:    group.UID,
+	due, err := observed.memory.budget.Reconcile(ctx, r.clients(), pdb.Group{
 		Pods:   observed.podOccupancies(),
 		Budget: func(occupied int32) *policyv1.PodDisruptionBudget { return podspec.BuildServerBudget(group, occupied) },
 	}, observed.now)
@@ -95,7 +94,8 @@ func occupancyChanged() predicate.Predicate {
 func (r *Reconciler) persistentGroupOfPod(ctx context.Context, pod client.Object) []reconcile.Request {
 	var group v1alpha1.ServerGroup
 	key := client.ObjectKey{Namespace: pod.GetNamespace(), Name: pod.GetLabels()[naming.LabelGroup]}
-	if pod.GetLabels()[naming.LabelRole] != string(naming.RoleServer) || r.Client.Get(ctx, key, &group, client.UnsafeDisableDeepCopy) != nil || group.IsEphemeral() {
+	if pod.GetLabels()[naming.LabelRole] != string(naming.RoleServer) ||
+		r.Client.Get(ctx, key, &group, client.UnsafeDisableDeepCopy) != nil || group.IsEphemeral() {
 		return nil
 	}
 	return []reconcile.Request{{NamespacedName: key}}

@@ -6,8 +6,6 @@ import (
 	"context"
 	"slices"
 
-	"sigs.k8s.io/controller-runtime/pkg/client"
-
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
@@ -20,12 +18,12 @@ import (
 type ephemeral struct{ scope }
 
 func (e *ephemeral) observe(ctx context.Context) (plan.Input, error) {
-	e.observed.poll = e.r.resyncs.untilNext(client.ObjectKeyFromObject(e.group), e.observed.now)
+	e.observed.poll = e.observed.memory.resync.untilNext(e.r.ResyncInterval, e.observed.now)
 	r, group, observed := e.r, e.group, *e.observed
 	in := r.inputOf(group, observed)
 	in.Trigger, in.Boosts, in.Waiting, in.Parties = scaling.OnEvent, observed.boosts.Effect, observed.seats.Waiting, observed.seats.Parties
 	in.Stranded, in.Standby = observed.stranded, observed.standbyServers()
-	in.ConsolidationTimers, _ = r.consolidation.Get(group.UID)
+	in.ConsolidationTimers = observed.memory.consolidation
 	if observed.isResync {
 		in.Trigger = scaling.OnResync
 	}
@@ -34,17 +32,11 @@ func (e *ephemeral) observe(ctx context.Context) (plan.Input, error) {
 	return in, err
 }
 
-func (e *ephemeral) decide(in plan.Input) plan.Plan { return decidePossible(in, *e.observed) }
-
 // tryNextPod has nothing to ask, because a rollout starts the new server first.
 func (*ephemeral) tryNextPod(context.Context, plan.Plan) (string, []string) { return "", nil }
 
 func (e *ephemeral) act(ctx context.Context, decided *plan.Plan) result.Outcome {
-	if len(decided.ConsolidationTimers) == 0 {
-		e.r.consolidation.Delete(e.group.UID)
-	} else {
-		e.r.consolidation.Set(e.group.UID, decided.ConsolidationTimers)
-	}
+	e.observed.memory.consolidation = decided.ConsolidationTimers
 	e.closeServers(decided.Closed)
 	return e.actOnServers(ctx, *decided, e.create)
 }

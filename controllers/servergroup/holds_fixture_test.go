@@ -194,25 +194,25 @@ func buildMembers(t *testing.T, pods [2]worldPod) members {
 	return built
 }
 
-func reconcileOnce(t *testing.T, c cluster, m members) reconciled {
+func observeOnce(t *testing.T, group *v1alpha1.ServerGroup, c cluster, m members) *observation {
 	t.Helper()
 	clock, cache := clocktesting.NewFakeClock(now), &smallCache{offline: c.offline, pods: m.pods}
 	r := &Reconciler{
 		Client: cache, Live: cache, Clock: clock, Sessions: sessions.New(sessions.Config{Clock: clock}),
 		LeaderSince: func() time.Time { return now.Add(-time.Hour) },
 	}
-	observed, err := r.observe(t.Context(), c.object(), m.servers)
+	observed, err := r.observe(t.Context(), group, preparation{now: now, memory: &groupMemory{}, members: m.servers})
 	if err != nil {
 		t.Fatal(err)
 	}
-	group := observed.holds.group.ServerGroup
-	observed.mode = modeOf(scope{r, group, &observed})
-	in, err := observed.mode.observe(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	decided := observed.mode.decide(in)
-	status, _ := new(Reconciler).nextStatus(group, observed, decided, result.Continue())
+	return observed
+}
+
+func reconcileOnce(t *testing.T, c cluster, m members) reconciled {
+	t.Helper()
+	observed := observeOnce(t, c.object(), c, m)
+	decided := decide(observed.input, observed)
+	status, _ := nextStatus(observed.holds.group.ServerGroup, *observed, decided, result.Continue())
 	c.identity, c.lastStart, c.allowed = status.IdentitySource, status.LastStart, status.AllowedVersion
 	c.answered, c.registered = status.Game.Version, status.FirstRegisteredAt != nil
 	done := reconciled{

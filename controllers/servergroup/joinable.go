@@ -64,8 +64,8 @@ func (h holds) changed(group *v1alpha1.ServerGroup) bool {
 // recordProtocols sets the protocol of each world whose next game is sure to accept no other. With LATEST or
 // with ViaVersion, the next start can download a game or a plugin that accepts more. A game that logs its
 // players in may accept clients about which the agent does not ask.
-func recordProtocols(worlds []v1alpha1.WorldStatus, group *v1alpha1.ServerGroup, observed observation) {
-	if !joinable.IsLiteral(podspec.VersionOf(group)) || observed.holds.group.GameAuthenticates() {
+func recordProtocols(worlds []v1alpha1.WorldStatus, group *v1alpha1.ServerGroup, observed *observation) {
+	if len(worlds) == 0 || !joinable.IsLiteral(podspec.VersionOf(group)) || observed.holds.group.GameAuthenticates() {
 		return
 	}
 	if !observed.holds.changed(group) {

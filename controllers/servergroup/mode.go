@@ -15,8 +15,6 @@ import (
 type mode interface {
 	// observe reads what only this mode needs, and returns the input of the plan.
 	observe(ctx context.Context) (plan.Input, error)
-	// decide computes the plan. It reads nothing, and changes nothing.
-	decide(in plan.Input) plan.Plan
 	// tryNextPod returns why the plan must not stop a server for its next pod, or "", and the servers
 	// that may stop nevertheless. It changes no object.
 	tryNextPod(ctx context.Context, decided plan.Plan) (problem string, passed []string)

@@ -23,6 +23,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/expectations"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status/causes"
 	"github.com/spawnery/spawnery-operator/internal/manager/stopcheck"
@@ -33,6 +34,8 @@ import (
 // the cache and must not be modified.
 type observation struct {
 	now time.Time
+	// memory is the only field that the stages change. decide does not use it.
+	memory *groupMemory
 	observe.GroupNetwork
 	podHash string
 	// proxies may send players to the group.
@@ -57,8 +60,9 @@ type observation struct {
 	leavingServers []leavingServer
 	// stranded names the servers on leaving nodes whose replacement pod would stay Pending.
 	stranded []string
-	// mode sets the next three fields when it observes.
-	mode mode
+	// mode sets the next four fields when it observes.
+	mode  mode
+	input plan.Input
 	// awaited names the servers that players wait for.
 	awaited []string
 	// blocked is why a server that does not exist yet could not start.
@@ -68,27 +72,31 @@ type observation struct {
 	// outdated is a message that names the agents that are too old for the manager, or is empty.
 	outdated string
 	pending  expectations.Pending
-	// boosts is set by reconcileBoosts.
-	boosts boosting.State
-	seats  seatCount
-	queued int
+	boosts   boosting.State
+	seats    seatCount
+	queued   int
 	// isResync is true if this reconcile is a periodic resync.
 	isResync bool
 }
 
-// observe takes over servers, the list of Servers that name the group.
-func (r *Reconciler) observe(ctx context.Context, wanted *v1alpha1.ServerGroup, servers []*v1alpha1.Server) (observation, error) {
-	key := client.ObjectKeyFromObject(wanted)
-	observed := observation{now: r.Clock.Now(), objects: ownedServers(wanted, servers), proxies: r.Sessions.ProxiesOf(key)}
-	observed.isResync = r.resyncs.startIfDue(key, observed.now)
-	if err := r.observeNetwork(ctx, wanted, &observed); err != nil {
-		return observed, err
+// observe takes over the prepared list of members.
+func (r *Reconciler) observe(ctx context.Context, wanted *v1alpha1.ServerGroup, prepared preparation) (*observation, error) {
+	observed := &observation{
+		now: prepared.now, memory: prepared.memory, boosts: prepared.boosts, isResync: prepared.memory.resync.startIfDue(r.ResyncInterval, prepared.now),
+		objects: ownedServers(wanted, prepared.members), proxies: r.Sessions.ProxiesOf(client.ObjectKeyFromObject(wanted)),
 	}
-	if err := r.observePods(ctx, wanted, &observed); err != nil {
-		return observed, err
+	if err := r.observeNetwork(ctx, wanted, observed); err != nil {
+		return nil, err
 	}
-	observed.holds = decideHolds(wanted, observed)
-	err := r.observeInEffect(ctx, observed.holds.group, &observed)
+	if err := r.observePods(ctx, wanted, observed); err != nil {
+		return nil, err
+	}
+	observed.holds = decideHolds(wanted, *observed)
+	err := r.observeInEffect(ctx, observed.holds.group, observed)
+	if err == nil {
+		observed.mode = modeOf(scope{r, observed.holds.group.ServerGroup, observed})
+		observed.input, err = observed.mode.observe(ctx)
+	}
 	return observed, err
 }
 
@@ -155,7 +163,7 @@ func (r *Reconciler) observeServers(ctx context.Context, group *v1alpha1.ServerG
 			Retire: servers[i].Spec.RetireReason,
 		})
 	}
-	observed.pending = r.writes.Observe(group.UID, cached, observed.now)
+	observed.pending = observed.memory.writes.Observe(cached, observed.now)
 	proxies := sync.OnceValues(func() ([]types.UID, error) {
 		pods, err := kube.ListProxyPods(ctx, r.Client, group.Namespace, group.Spec.NetworkRef.Name)
 		return observe.UIDsOf(pods), err

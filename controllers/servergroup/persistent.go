@@ -47,21 +47,13 @@ func (p *persistent) observe(ctx context.Context) (plan.Input, error) {
 	if p.backups, err = worldbackups.Observe(ctx, r.Client, p.worlds); err != nil {
 		return plan.Input{}, err
 	}
-	p.worlds.FollowLosses(p.backups.LastMeasured())
 	r.spacer.SetInterval(client.ObjectKeyFromObject(p.group), runInterval(p.backups.Runs()))
 	in := r.inputOf(p.group, *observed)
 	p.worlds.Fill(&in)
-	in.Claims.Downgrades = downgrades
+	in.Claims.Downgrades, in.Losses = downgrades, p.worlds.DescribeLosses(p.backups.LastMeasured())
 	p.backups.Fill(&in.Schedules)
 	observed.awaited, observed.blocked, observed.poll = in.Sleep.Awaited, p.worlds.Blocked(), p.worlds.Poll()
 	return in, nil
-}
-
-func (p *persistent) decide(in plan.Input) plan.Plan {
-	decided := decidePossible(in, *p.observed)
-	recordProtocols(decided.Worlds.Status, p.group, *p.observed)
-	p.worlds.RecordClaims(decided.Worlds.Status)
-	return decided
 }
 
 func (p *persistent) act(ctx context.Context, decided *plan.Plan) result.Outcome {
@@ -77,7 +69,7 @@ func (p *persistent) recordAndCreate(ctx context.Context, decided plan.Plan) res
 	if len(decided.Create) == 0 || len(group.Status.Worlds)+len(decided.Worlds.Status) == 0 {
 		return p.create(ctx, decided)
 	}
-	if r.versions.Outdated(group) {
+	if p.observed.memory.version.Outdated(group) {
 		return result.Wait(wakeRetryDelay, "", "")
 	}
 	status, version := group.Status, group.ResourceVersion
@@ -88,7 +80,7 @@ func (p *persistent) recordAndCreate(ctx context.Context, decided plan.Plan) res
 	case err != nil:
 		return result.Retry(err)
 	}
-	r.versions.RecordWrite(group, version)
+	p.observed.memory.version.RecordWrite(group, version)
 	worlds.RecordEvents(ctx, r.Events, group, status.Worlds)
 	r.Metrics.RecordWorlds(group, status.Worlds, p.observed.now)
 	group.Status = status

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/controllers/servergroup/worldbackups"
@@ -20,6 +21,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/base/shorten"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
+	"github.com/spawnery/spawnery-operator/internal/manager/metrics"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backoff"
@@ -30,23 +32,25 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
-// report writes the group's status and records events for changed conditions. It returns the
-// delay until it must run again, such as for a postponed write, or 0.
+// report records the group's metrics, writes its status, and records events for changed conditions. It
+// returns the delay until it must run again, such as for a postponed write, or 0.
 func (r *Reconciler) report(
 	ctx context.Context, group *v1alpha1.ServerGroup, observed observation, decided plan.Plan, outcome result.Outcome,
 ) (time.Duration, error) {
-	if r.versions.Outdated(group) {
+	r.Metrics.RecordPlan(client.ObjectKeyFromObject(group), metrics.Plan{Floor: decided.Floor, Limit: decided.Limit, Waiting: observed.seats.Waiting})
+	r.Metrics.RecordWorlds(group, decided.Worlds.Status, observed.now)
+	if observed.memory.version.Outdated(group) {
 		return result.StaleCacheDelay, outcome.Err
 	}
 	previous := group.Status
-	status, conditions := r.nextStatus(group, observed, decided, outcome)
+	status, conditions := nextStatus(group, observed, decided, outcome)
 	due := outageRecheck(group, status, &observed)
 	// The decision neither causes nor hastens a write. It is written together with other changes.
 	previous.Decision = status.Decision
 	if equality.Semantic.DeepEqual(&previous, &status) {
 		return due, outcome.Err
 	}
-	if wait := r.limits.delay(group.UID, previous, status, observed.now); wait > 0 {
+	if wait := r.limits.delay(&observed.memory.history, previous, status, observed.now); wait > 0 {
 		return wait, outcome.Err
 	}
 	version := group.ResourceVersion
@@ -57,19 +61,19 @@ func (r *Reconciler) report(
 	case err != nil:
 		return 0, errors.Join(outcome.Err, err)
 	}
-	r.versions.RecordWrite(group, version)
-	r.limits.record(group.UID, observed.now)
+	observed.memory.version.RecordWrite(group, version)
+	observed.memory.history.record(observed.now)
 	conditions.RecordEvents(r.Events, group)
 	worlds.RecordEvents(ctx, r.Events, group, status.Worlds)
 	return due, outcome.Err
 }
 
-func (r *Reconciler) nextStatus(
+func nextStatus(
 	group *v1alpha1.ServerGroup, observed observation, decided plan.Plan, outcome result.Outcome,
 ) (v1alpha1.ServerGroupStatus, *status.Conditions) {
 	conditions := status.NewConditions(group.Status.Conditions, group.Generation, observed.now)
 	reportAccepted(conditions, group, observed, outcome)
-	r.failing.Report(conditions, group.UID, outcome.Err)
+	observed.memory.failing.Report(conditions, outcome.Err)
 	reportIgnoredFields(conditions, group)
 	reportSize(conditions, observed, decided)
 	reportBlocked(conditions, group, observed, decided)

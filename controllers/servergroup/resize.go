@@ -40,7 +40,8 @@ func reportResize(conditions *status.Conditions, group *v1alpha1.ServerGroup, ob
 		}
 	}
 	if len(pending) > 0 {
-		messages = append(messages, shorten.Join(pending, maxListedServers)+": the volume was resized, and the file system is resized when the server restarts; servers restart one at a time")
+		messages = append(messages, shorten.Join(pending, maxListedServers)+
+			": the volume was resized, and the file system is resized when the server restarts; servers restart one at a time")
 	}
 	conditions.True(v1alpha1.ConditionStorageResize, v1alpha1.ReasonStorageResized, strings.Join(messages, ". "))
 }

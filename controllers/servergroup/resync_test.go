@@ -161,8 +161,10 @@ func settledHub(t testing.TB) (*Reconciler, reconcile.Request) {
 }
 
 func resync(t testing.TB, r *Reconciler, request reconcile.Request) {
-	r.resyncs.last.Delete(request.NamespacedName)
-	if _, err := r.reconcileCached(t.Context(), request); err != nil {
+	if remembered := r.memories.Find(request.NamespacedName); remembered != nil {
+		remembered.resync = resyncTimer{}
+	}
+	if _, err := r.ByName(r.Client).Reconcile(t.Context(), request); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -59,10 +59,10 @@ func (r *Reconciler) setRetireReason(
 		"metadata": map[string]any{"uid": server.UID, "resourceVersion": server.ResourceVersion},
 		"spec":     map[string]any{"retireReason": value},
 	}
-	r.writes.ExpectRetire(group.UID, server.UID, reason, observed.now)
+	observed.memory.writes.ExpectRetire(server.UID, reason, observed.now)
 	err := r.Client.Patch(ctx, server.DeepCopy(), patch, fieldOwner)
 	if err != nil && kube.IsRejected(err) {
-		r.writes.CancelRetire(group.UID, server.UID)
+		observed.memory.writes.CancelRetire(server.UID)
 	}
 	switch {
 	case apierrors.IsConflict(err):

@@ -29,7 +29,7 @@ func (p *persistent) tryNextPod(ctx context.Context, decided plan.Plan) (string,
 	if observed.Network == nil || observed.invalidSpec.Found() {
 		return "", nil
 	}
-	last, _ := p.r.trials.Get(p.group.UID)
+	last := observed.memory.trial
 	if last.Refusal.Found() && last.Holds(observed.podHash, observed.now) && p.runningWorld(last.Server) != nil {
 		return p.waitAfter(last), nil
 	}
@@ -39,7 +39,7 @@ func (p *persistent) tryNextPod(ctx context.Context, decided plan.Plan) (string,
 		return "the API server has not answered a dry run of the next pod", nil
 	}
 	if reported.Server != "" {
-		p.r.trials.Set(p.group.UID, reported)
+		observed.memory.trial = reported
 	}
 	if !reported.Refusal.Found() {
 		return "", nil

@@ -102,12 +102,6 @@ func (t *rolloutTurns) renew(group types.UID, now time.Time) turnRequest {
 	return request
 }
 
-func (t *rolloutTurns) forget(group types.UID) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	delete(t.requests, group)
-}
-
 // observeTurns returns the Network's groups that hold a turn, and those that wait for one, in order. The
 // caller holds the lock.
 func (r *Reconciler) observeTurns(ctx context.Context, observed observation) ([]string, []string, error) {

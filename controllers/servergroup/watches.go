@@ -23,7 +23,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube/memory"
 	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
@@ -42,7 +42,7 @@ func runInterval(runs int) time.Duration {
 // SetupWithManager registers the controller. The wakes source enqueues the groups that are affected
 // by reports from agents and proxies, and the seats source those in which only players have moved.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes, seats source.Source) error {
-	r.resyncs.interval, r.limits.pacer.Interval, r.limits.pace = r.ResyncInterval, r.CountInterval, r.CountPace
+	r.limits.interval, r.limits.pace = r.CountInterval, r.CountPace
 	r.spacer = throttle.NewSpacer(r.Clock)
 	options := kube.ControllerOptions()
 	options.MaxConcurrentReconciles = workers
@@ -51,7 +51,6 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes, seats source.Sour
 	ofRestore := kube.EnqueueNamed(func(restore *v1alpha1.Restore) string { return restore.Spec.GroupRef.Name })
 	err := ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.ServerGroup{}, builder.WithPredicates(kube.SpecChanged())).
-		Watches(&v1alpha1.ServerGroup{}, kube.OnDelete(r.forget)).
 		Watches(&v1alpha1.ServerGroup{}, kube.RecheckStatus(), builder.WithPredicates(withoutResync())).
 		Owns(&v1alpha1.Server{}, builder.WithPredicates(moreThanPlayersChanged())).
 		Owns(&policyv1.PodDisruptionBudget{}, builder.WithPredicates(kube.ChildChanged())).
@@ -78,21 +77,20 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes, seats source.Sour
 		WatchesRawSource(throttle.MergeWakes(seats, r.Clock, r.seatsDelay)).
 		WithOptions(options).
 		Named("servergroup").
-		Complete(r.spacer.Reconciler(reconcile.Func(r.reconcileCached)))
+		Complete(r.spacer.Reconciler(r.ByName(mgr.GetClient())))
 	return kube.Wrap(err, "set up the servergroup controller")
 }
 
-// reconcileCached is like reconcile.AsReconciler, but makes no deep copy for the frequent reconciles of an
-// Ephemeral group. They set its resource version, and change nothing that it shares with the cache.
-func (r *Reconciler) reconcileCached(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
-	group, err := observe.Get[v1alpha1.ServerGroup](ctx, r.Client, "group", request.NamespacedName, client.UnsafeDisableDeepCopy)
-	if group == nil {
-		return reconcile.Result{}, err
-	}
-	if !group.IsEphemeral() {
-		group = group.DeepCopy()
-	}
-	return r.Reconcile(ctx, group)
+// ByName returns the reconciler that reads each group from a cache, and forgets the deleted ones. It makes
+// no deep copy for the frequent reconciles of an Ephemeral group. They set its resource version, and change
+// nothing that it shares with the cache.
+func (r *Reconciler) ByName(cache client.Reader) reconcile.Reconciler {
+	return memory.Reconciler(&r.memories, cache, func(ctx context.Context, group *v1alpha1.ServerGroup) (reconcile.Result, error) {
+		if !group.IsEphemeral() {
+			group = group.DeepCopy()
+		}
+		return r.Reconcile(ctx, group)
+	}, client.UnsafeDisableDeepCopy)
 }
 
 // groupOfFilesPod names the group whose world an owner may be changing, so that it plans a new backup.

@@ -6,11 +6,9 @@ import (
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 )
 
 func TestOnlyAServersPlayerCountDoesNotWakeItsGroup(t *testing.T) {
@@ -34,19 +32,5 @@ func TestOnlyAServersPlayerCountDoesNotWakeItsGroup(t *testing.T) {
 				t.Errorf("wakes the group = %t, want %t", got, test.want)
 			}
 		})
-	}
-}
-
-func TestADeletedGroupIsForgotten(t *testing.T) {
-	var r Reconciler
-	group := &v1alpha1.ServerGroup{ObjectMeta: metav1.ObjectMeta{Name: "hub", UID: "hub", ResourceVersion: "2"}}
-	r.versions.RecordWrite(group, "1")
-	r.resyncs.startIfDue(client.ObjectKeyFromObject(group), now)
-
-	kube.OnDelete(r.forget).Delete(t.Context(), event.DeleteEvent{Object: group}, nil)
-
-	group.ResourceVersion = "1"
-	if _, resynced := r.resyncs.last.Get(client.ObjectKeyFromObject(group)); resynced || r.versions.Outdated(group) {
-		t.Error("the controller still remembers the group's last write or its last resync")
 	}
 }

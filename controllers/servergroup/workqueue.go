@@ -30,10 +30,18 @@ type headroom struct {
 
 // recordHeadroom records nothing for a group that already lacks seats. A reconcile has done what it
 // can for that group, and each further player must not cause another.
-func (r *Reconciler) recordHeadroom(group types.NamespacedName, count seatCount, decided scaling.Summary) {
+func (m *groupMemory) recordHeadroom(count seatCount, decided scaling.Summary) {
 	if decided.Headroom() >= 0 && len(count.Parties) == 0 {
-		r.headrooms.Set(group, headroom{seats: decided.Headroom(), at: count})
+		m.headroom.Store(&headroom{seats: decided.Headroom(), at: count})
 	}
+}
+
+// headroomOf returns nil if the group's headroom is unknown.
+func (r *Reconciler) headroomOf(group types.NamespacedName) *headroom {
+	if remembered := r.memories.Find(group); remembered != nil {
+		return remembered.headroom.Load()
+	}
+	return nil
 }
 
 // exceededBy ignores the seats that have become free, because they may be on servers that accept no players.
@@ -47,7 +55,7 @@ func (h headroom) exceededBy(now sessions.PlayerCounts) bool {
 
 // needsServer reports whether a group may have run out of seats, or players wait for one of its worlds.
 func (r *Reconciler) needsServer(group types.NamespacedName) bool {
-	if h, known := r.headrooms.Get(group); known && h.exceededBy(r.Sessions.CountPlayers(group, h.at.pods)) {
+	if h := r.headroomOf(group); h != nil && h.exceededBy(r.Sessions.CountPlayers(group, h.at.pods)) {
 		return true
 	}
 	return len(r.Sessions.AwaitedWorlds(group)) > 0
@@ -75,7 +83,7 @@ func (r *Reconciler) wakeDelay(group reconcile.Request) time.Duration {
 // While the group has enough seats, such a report changes nothing but the counts in its status.
 func (r *Reconciler) seatsDelay(group reconcile.Request) time.Duration {
 	delay := r.wakeDelay(group)
-	if _, known := r.headrooms.Get(group.NamespacedName); known && delay > 0 {
+	if delay > 0 && r.headroomOf(group.NamespacedName) != nil {
 		return resyncInterval
 	}
 	return delay

@@ -6,10 +6,12 @@ import (
 	"testing"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/scaling"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
@@ -37,6 +39,10 @@ func groupRequest(name string) reconcile.Request {
 	return reconcile.Request{NamespacedName: types.NamespacedName{Name: name}}
 }
 
+func memoryOf(r *Reconciler, name string) *groupMemory {
+	return r.memories.Of(&v1alpha1.ServerGroup{ObjectMeta: metav1.ObjectMeta{Name: name}})
+}
+
 func TestOnlyAGroupThatRunsOutOfSeatsIsReconciledAtOnce(t *testing.T) {
 	fiveLeft, short := scaling.Summary{Provisional: 15, Spare: 10}, scaling.Summary{Provisional: 9, Spare: 10}
 	for name, test := range map[string]struct {
@@ -56,7 +62,7 @@ func TestOnlyAGroupThatRunsOutOfSeatsIsReconciledAtOnce(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			r, group, before := &Reconciler{Sessions: test.now}, groupRequest("lobby"), seatCount{PlayerCounts: seated(10, 10)}
 			before.Parties = test.parties
-			r.recordHeadroom(group.NamespacedName, before, test.decided)
+			memoryOf(r, "lobby").recordHeadroom(before, test.decided)
 			if seats, wake := r.seatsDelay(group), r.wakeDelay(group); seats != test.wantSeats || wake != test.wantWake {
 				t.Errorf("delays = %s for seats and %s for other reports, want %s and %s", seats, wake, test.wantSeats, test.wantWake)
 			}
@@ -71,7 +77,7 @@ func TestGroupThatRunsOutOfSeatsOvertakesTheOthers(t *testing.T) {
 	for _, name := range []string{"calm", "quiet", "full"} {
 		queue.Add(groupRequest(name))
 	}
-	r.recordHeadroom(groupRequest("full").NamespacedName, seatCount{PlayerCounts: seated(10, 10)}, scaling.Summary{Provisional: 5})
+	memoryOf(r, "full").recordHeadroom(seatCount{PlayerCounts: seated(10, 10)}, scaling.Summary{Provisional: 5})
 	queue.Add(groupRequest("full"))
 	if first, _ := queue.Get(); first.Name != "full" {
 		t.Errorf("the first group is %s, want full", first.Name)

@@ -8,7 +8,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -28,51 +27,52 @@ const (
 
 // writeLimits limits the status writes that no decision depends on.
 type writeLimits struct {
-	// pacer limits the writes of each group.
-	pacer throttle.Pacer
-	pace  *throttle.CountPace
+	// interval replaces throttle.CountInterval, unless it is zero.
+	interval time.Duration
+	pace     *throttle.CountPace
 	// counts limits the count writes of all groups together.
 	counts throttle.SharedBudget
 	// progress permits writes before progressInterval has passed.
 	progress throttle.Allowance
 }
 
+// writeHistory is what writeLimits needs to know about one group.
+type writeHistory struct {
+	pacer throttle.Pacer
+	turn  throttle.Turn
+}
+
 // delay returns how long the write of a changed status must wait.
-func (l *writeLimits) delay(group types.UID, previous, current v1alpha1.ServerGroupStatus, now time.Time) time.Duration {
+func (l *writeLimits) delay(group *writeHistory, previous, current v1alpha1.ServerGroupStatus, now time.Time) time.Duration {
 	switch {
 	case onlyCountsChanged(previous, current):
 		if wait := l.countsWait(group, previous, current, now); wait > 0 && !crossesZero(previous, current) {
 			return wait
 		}
-		return l.counts.Reserve(group, now)
+		return l.counts.Reserve(&group.turn, now)
 	case onlyProgressChanged(previous, current):
-		if wait := l.pacer.WaitFor(group, progressInterval, now); wait > 0 && !l.progress.Take(now) {
+		if wait := group.pacer.Wait(progressInterval, now); wait > 0 && !l.progress.Take(now) {
 			return wait
 		}
 	case len(current.Backup.Worlds) >= manyRecords && onlyRunsAdvanced(previous, current):
-		return l.pacer.WaitFor(group, time.Duration(len(current.Backup.Worlds))*recordSpacing, now)
+		return group.pacer.Wait(time.Duration(len(current.Backup.Worlds))*recordSpacing, now)
 	}
 	return 0
 }
 
 // countsWait does not hasten a write that changes only the last decision.
-func (l *writeLimits) countsWait(group types.UID, previous, current v1alpha1.ServerGroupStatus, now time.Time) time.Duration {
+func (l *writeLimits) countsWait(group *writeHistory, previous, current v1alpha1.ServerGroupStatus, now time.Time) time.Duration {
 	if ptr.Equal(previous.OnlinePlayers, current.OnlinePlayers) && ptr.Equal(previous.FreeSlots, current.FreeSlots) &&
 		previous.QueuedPlayers == current.QueuedPlayers {
-		return l.pacer.Wait(group, now)
+		return group.pacer.Wait(l.interval, now)
 	}
-	return l.pacer.WaitForPlayers(group, l.pace, now)
+	return group.pacer.WaitForPlayers(l.pace, l.interval, now)
 }
 
 // record records a status write.
-func (l *writeLimits) record(group types.UID, now time.Time) {
-	l.pacer.RecordWrite(group, now)
-	l.counts.RecordWrite(group, now)
-}
-
-func (l *writeLimits) forget(group types.UID) {
-	l.pacer.Forget(group)
-	l.counts.Forget(group)
+func (h *writeHistory) record(now time.Time) {
+	h.pacer.RecordWrite(now)
+	h.turn.RecordWrite(now)
 }
 
 // onlyCountsChanged reports whether the changes are limited to the player counts, the free seats and

@@ -3,12 +3,10 @@
 package servergroup
 
 import (
-	"strconv"
 	"testing"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
@@ -44,9 +42,9 @@ func TestStatusWritesWaitByKindOfChange(t *testing.T) {
 			current := *previous.DeepCopy()
 			tt.change(&current)
 			var delays []time.Duration
-			for i := range throttle.SharedBurst + 1 {
-				group := types.UID(strconv.Itoa(i))
-				limits.record(group, now)
+			for range throttle.SharedBurst + 1 {
+				group := &writeHistory{}
+				group.record(now)
 				delays = append(delays, limits.delay(group, previous, current, now))
 			}
 			if delays[0] != tt.wantAlone || delays[throttle.SharedBurst] != tt.wantBusy {
@@ -76,8 +74,9 @@ func TestSuccessesOfALargeSeriesAreWrittenTogether(t *testing.T) {
 		var previous, current v1alpha1.ServerGroupStatus
 		previous.Backup.Worlds, current.Backup.Worlds = make([]v1alpha1.WorldBackupStatus, test.worlds), make([]v1alpha1.WorldBackupStatus, test.worlds)
 		test.change(&current.Backup.Worlds[0])
-		limits.record("group", now)
-		if got := limits.delay("group", previous, current, now); got != test.want {
+		var group writeHistory
+		group.record(now)
+		if got := limits.delay(&group, previous, current, now); got != test.want {
 			t.Errorf("%s waits %s, want %s", name, got, test.want)
 		}
 	}

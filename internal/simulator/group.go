@@ -48,6 +48,8 @@ type group struct {
 	// manager last received.
 	waiting, waitingKnown int
 	lostWrites            int
+	// writes holds the pending writes, which the manager keeps in memory.
+	writes expectations.Tracker
 	// consolidatable holds the consolidation timers of the last plan, which the manager keeps in
 	// memory.
 	consolidatable scaling.ConsolidationTimers

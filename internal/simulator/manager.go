@@ -27,7 +27,6 @@ type manager struct {
 	// proxiesConnectedAt is the time at which the last proxy connected. It is zero until all
 	// proxies are connected.
 	proxiesConnectedAt time.Time
-	writes             *expectations.Tracker
 	// resyncOrigin is the point from which resync periods are counted, as a duration since the
 	// start of the scenario.
 	resyncOrigin time.Duration
@@ -41,7 +40,6 @@ var proxyPods = []types.UID{"proxy"}
 // becomeLeader starts a new leader, with a freshly synced cache and no reports.
 func (m *manager) becomeLeader() {
 	m.leading, m.leaderSince, m.resyncOrigin = true, m.w.now, m.w.queue.now
-	m.writes = &expectations.Tracker{}
 	m.proxiesConnectedAt = time.Time{}
 	for _, p := range m.w.pods {
 		p.agent.resetSession()
@@ -53,7 +51,7 @@ func (m *manager) becomeLeader() {
 	for _, g := range m.w.groups {
 		g.cached, g.cachedBoosts, g.podHash = g.stored, g.boosts, podDigest(g.stored)
 		g.invalidateViews()
-		g.waitingKnown, g.consolidatable, g.history = 0, nil, forecast.History{}
+		g.waitingKnown, g.consolidatable, g.history, g.writes = 0, nil, forecast.History{}, expectations.Tracker{}
 		for _, s := range slices.Clone(g.servers) {
 			m.syncServer(s)
 		}

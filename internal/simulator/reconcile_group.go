@@ -87,7 +87,7 @@ func (m *manager) observeGroup(g *group) (plan.Input, expectations.Pending) {
 			})
 		}
 	}
-	pending := m.writes.Observe(g.stored.UID, objects, m.w.now)
+	pending := g.writes.Observe(objects, m.w.now)
 	in.Pending = pending.Creates
 	g.cachedObjects = objects
 	in.Servers = g.views[:0]
@@ -149,7 +149,7 @@ func (m *manager) setRetireReason(g *group, rec *groupReconcile, name string, re
 		m.enqueueGroupAt(g, m.w.now.Add(result.StaleCacheDelay))
 		return
 	}
-	m.writes.ExpectRetire(g.stored.UID, s.stored.UID, reason, m.w.now)
+	g.writes.ExpectRetire(s.stored.UID, reason, m.w.now)
 	s.write(func(object *v1alpha1.Server) { object.Spec.RetireReason = reason })
 	kind := serverRetired
 	if reason == v1alpha1.RetireNone {
@@ -164,7 +164,7 @@ func (m *manager) remove(g *group, rec *groupReconcile, action model.Action) {
 	if s == nil || s.stored == nil {
 		return
 	}
-	m.writes.ExpectDelete(g.stored.UID, s.stored.UID, m.w.now)
+	g.writes.ExpectDelete(s.stored.UID, m.w.now)
 	m.w.emit(&event{kind: serverDeleted, group: g, server: s, reconcile: rec, note: action.Note})
 	s.delete()
 }
@@ -179,11 +179,11 @@ func (m *manager) create(g *group, rec *groupReconcile) bool {
 	}
 	if responseLost && m.w.rng.IntN(2) == 0 {
 		g.lostWrites++
-		m.writes.ExpectCreate(g.stored.UID, fmt.Sprintf("%s-lost-%d", g.config.Name, g.lostWrites), m.w.now)
+		g.writes.ExpectCreate(fmt.Sprintf("%s-lost-%d", g.config.Name, g.lostWrites), m.w.now)
 		return false
 	}
 	s := g.createServer()
-	m.writes.ExpectCreate(g.stored.UID, s.name, m.w.now)
+	g.writes.ExpectCreate(s.name, m.w.now)
 	m.w.emit(&event{kind: serverCreated, group: g, server: s, reconcile: rec})
 	return !responseLost
 }

@@ -215,6 +215,7 @@ func (s *State) Report(conditions *status.Conditions, built *v1alpha1.ServerGrou
 			return model.FromAPITime(a.NextScheduleTime).Compare(model.FromAPITime(b.NextScheduleTime))
 		})
 		conditions.True(v1alpha1.ConditionBoostsScheduled, v1alpha1.ReasonScheduled,
-			fmt.Sprintf("the next window opens at %s, for schedule %s%s", model.FormatTime(model.FromAPITime(next.NextScheduleTime)), next.Name, strings.Join(s.limited, "")))
+			fmt.Sprintf("the next window opens at %s, for schedule %s%s",
+				model.FormatTime(model.FromAPITime(next.NextScheduleTime)), next.Name, strings.Join(s.limited, "")))
 	}
 }

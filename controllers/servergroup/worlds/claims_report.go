@@ -33,13 +33,6 @@ func (s *State) isLost(world *claims.World) bool {
 	return world.Wanted && world.Mounted == "" && hadClaim && gone && previous.Title == s.sleep.Titles[int(world.Ordinal)]
 }
 
-// RecordClaims completes the entries of status.worlds.
-func (s *State) RecordClaims(entries []v1alpha1.WorldStatus) {
-	for i := range min(len(entries), len(s.Worlds)) {
-		entries[i].Claim = s.ClaimState(&s.Worlds[i])
-	}
-}
-
 // Blocked names the worlds that could not start on their next claims, with the cause of the first. A
 // Server that waits for its pod reports its own cause.
 func (s *State) Blocked() causes.Cause {

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"path"
 	"slices"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -64,28 +63,38 @@ func seemsNewlyGone(world *claims.World, record *losses.Record) bool {
 		(world.Moves() || placeOf(world) == record.Place)
 }
 
-// FollowLosses updates the records. backups has the last Backup that has measured each claim, by its name.
-func (s *State) FollowLosses(backups map[string]*v1alpha1.Backup) {
-	if s.Group.HasPrivateWorlds() && !s.assignmentsKnown {
-		return
-	}
+// DescribeLosses returns each record with what is known about its world. backups has the last Backup that
+// has measured each claim, by its name.
+func (s *State) DescribeLosses(backups map[string]*v1alpha1.Backup) []losses.Observed {
 	acknowledged := map[int]bool{}
 	for _, loss := range s.Group.Status.Integrity.Losses {
 		acknowledged[int(ptr.Deref(loss.Ordinal, -1))] = losses.IsAcknowledged(s.Group.Annotations, loss)
 	}
 	env := podspec.EnvOf(&s.Group.Spec)
 	resets, mods := env.ResetsWorld() || s.Group.Annotations[v1alpha1.AnnotationWorldResets] == "true", serverspec.ModsOf(env).Digest()
+	ordinals := make([]losses.Observed, len(s.records))
 	for i, record := range s.records {
-		switch {
-		case i >= s.replicas() && record.Loss != "" && !acknowledged[i]:
-		case i >= s.replicas() || !s.Worlds[i].Wanted:
-			s.records[i] = losses.Record{}
-		case s.Worlds[i].Problem.Reason != v1alpha1.ReasonNewerWorldExists:
-			seen := s.describeForLosses(&s.Worlds[i], backups)
-			seen.Acknowledged, seen.Resets, seen.Mods = acknowledged[i], resets, mods
-			s.records[i] = losses.Next(record, seen, s.Now.Truncate(time.Second))
+		o := &ordinals[i]
+		if o.Record, o.Use = record, s.useOf(i); o.Use == losses.Wanted {
+			o.World = s.describeForLosses(&s.Worlds[i], backups)
 		}
+		o.World.Acknowledged, o.World.Resets, o.World.Mods = acknowledged[i], resets, mods
 	}
+	return ordinals
+}
+
+func (s *State) useOf(ordinal int) losses.Use {
+	switch {
+	case s.Group.HasPrivateWorlds() && !s.assignmentsKnown:
+		return losses.Undecided
+	case ordinal >= s.replicas():
+		return losses.AboveReplicas
+	case !s.Worlds[ordinal].Wanted:
+		return losses.Unwanted
+	case s.Worlds[ordinal].Problem.Reason == v1alpha1.ReasonNewerWorldExists:
+		return losses.Undecided
+	}
+	return losses.Wanted
 }
 
 func titleOf(world *claims.World) string {
@@ -141,8 +150,8 @@ func stateOf(claim *corev1.PersistentVolumeClaim, world *claims.World) losses.Cl
 }
 
 // reportLosses sets the condition WorldsIntact, and returns status.integrity.
-func (s *State) reportLosses(conditions *status.Conditions) v1alpha1.WorldIntegrity {
-	integrity := losses.Status(s.records, string(s.Group.UID))
+func (s *State) reportLosses(conditions *status.Conditions, records []losses.Record) v1alpha1.WorldIntegrity {
+	integrity := losses.Status(records, string(s.Group.UID))
 	lost := losses.Reported(s.Group, integrity.Losses)
 	if len(lost) == 0 {
 		s.reportUnusedClaims(conditions)

@@ -76,8 +76,9 @@ type State struct {
 
 	claims ordinals.Claims
 	pool   claims.Pool
-	// records is indexed by ordinal, and covers at least replicas. liveClaims is nil unless a claim seems to be gone.
-	records    []losses.Record
+	// records has those of the status by ordinal, and covers at least replicas.
+	records []losses.Record
+	// liveClaims is nil unless a claim seems to be gone.
 	liveClaims map[string]*corev1.PersistentVolumeClaim
 	// assignmentsKnown is false while the manager cannot read that kind.
 	assignmentsKnown bool
@@ -105,6 +106,10 @@ func (r Observer) Observe(ctx context.Context, members Members) (*State, error) 
 // Fill adds the worlds to the input of the plan.
 func (s *State) Fill(in *plan.Input) {
 	in.Claims, in.Sleep, in.Schedules.Restart = s.claims, s.sleep, s.restarts
+	in.ClaimStates = make([]v1alpha1.WorldClaimState, len(s.Worlds))
+	for i := range s.Worlds {
+		in.ClaimStates[i] = s.ClaimState(&s.Worlds[i])
+	}
 	if !s.HasNetwork {
 		in.Schedules.Blocker = "Network " + s.Group.Spec.NetworkRef.Name + " is missing or not accepted"
 	}
@@ -115,7 +120,7 @@ func (s *State) Report(conditions *status.Conditions, built *v1alpha1.ServerGrou
 	s.reportRestarts(conditions, decided)
 	s.reportSleep(conditions, decided)
 	s.reportPool(conditions)
-	built.Integrity = s.reportLosses(conditions)
+	built.Integrity = s.reportLosses(conditions, decided.Losses)
 	built.ScheduledRestart = s.restartStatus(decided, outcome)
 	s.recordDeferral(built, decided)
 	built.Worlds, built.SleepingReplicas = decided.Worlds.Status, decided.Worlds.Sleeping

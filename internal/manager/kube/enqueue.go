@@ -17,16 +17,6 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
-// OnDelete calls forget for each deleted object, and enqueues nothing. An object without a finalizer is not
-// reconciled after its deletion, and users can remove a finalizer.
-func OnDelete[T client.Object](forget func(deleted T)) handler.EventHandler {
-	return handler.Funcs{DeleteFunc: func(_ context.Context, e event.DeleteEvent, _ workqueue.TypedRateLimitingInterface[reconcile.Request]) {
-		if deleted, ok := e.Object.(T); ok {
-			forget(deleted)
-		}
-	}}
-}
-
 // EnqueueNamed enqueues the object that name returns, in the namespace of the changed object. It
 // enqueues nothing for "".
 func EnqueueNamed[T client.Object](name func(changed T) string) handler.EventHandler {

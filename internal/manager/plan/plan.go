@@ -19,6 +19,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backups"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/boosts"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/cron"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/losses"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/nodedrain"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/rollout"
@@ -59,9 +60,12 @@ type Input struct {
 	// RolloutsAhead names the groups that keep the rollout of an ephemeral group from its turn.
 	RolloutsAhead []string
 	// Claims describes the claims that the next pods of a persistent group would mount.
-	Claims    ordinals.Claims
-	Schedules Schedules
-	Sleep     Sleep
+	Claims ordinals.Claims
+	// ClaimStates is status.worlds[].claim, and Losses describes each world's record. Both are indexed by ordinal.
+	ClaimStates []v1alpha1.WorldClaimState
+	Losses      []losses.Observed
+	Schedules   Schedules
+	Sleep       Sleep
 }
 
 // Creation describes one Server to create.
@@ -114,6 +118,8 @@ type Plan struct {
 	DrillTimes cron.Position
 	// Worlds describes the worlds of a group with spec.sleep or spec.stoppedOrdinals.
 	Worlds Worlds
+	// Losses has the new record of each ordinal, for status.integrity.
+	Losses []losses.Record
 	// Floor is the number of Ready servers that the group needs to be Available.
 	Floor int
 	// Note summarizes the decision in one line.
@@ -127,8 +133,8 @@ type Plan struct {
 	Recheck time.Time
 }
 
-// Decide computes the plan for a group. It counts failed starts and crashes first, because they can
-// block the creation of servers.
+// Decide computes the plan for a group. It changes nothing, so the same input gives the same plan. It counts
+// failed starts and crashes first, because they can block the creation of servers.
 func Decide(in Input) Plan {
 	slowRetry := time.Duration(in.Group.Spec.SlowRetrySeconds) * time.Second
 	failures := backoff.DecideBackoff(countFailures(in), in.Now).WithSlowRetry(slowRetry, in.Now)
@@ -243,7 +249,7 @@ func (p *Plan) planPersistent(in Input) {
 	p.Floor, p.Unready = replicas-sizePlan.Worlds.Resting, sizePlan.Unready
 	p.addWorlds(in, &sizePlan.Worlds)
 	p.Rollout.Note = withConfigChanges(sizePlan.Update.Note, in.Servers)
-	p.Deferred = sizePlan.Deferred
+	p.Deferred, p.Losses = sizePlan.Deferred, losses.Decide(in.Losses, in.Now)
 	p.Rollout.Progress = rollout.Progress{
 		Updated: sizePlan.Update.Updated, Old: sizePlan.Update.Old, Leaving: sizePlan.Update.Leaving,
 	}

@@ -125,6 +125,9 @@ func (p *Plan) addWorlds(in Input, worlds *ordinals.WorldPlan) {
 	asleep := int32(0)
 	for i := range worlds.Records {
 		p.Worlds.Status = append(p.Worlds.Status, worldStatus(&worlds.Records[i]))
+		if i < len(in.ClaimStates) {
+			p.Worlds.Status[i].Claim = in.ClaimStates[i]
+		}
 		if worlds.Records[i].State == v1alpha1.WorldAsleep {
 			asleep++
 		}

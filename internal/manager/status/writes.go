@@ -5,11 +5,8 @@ package status
 import (
 	"time"
 
-	"k8s.io/apimachinery/pkg/types"
-
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/base/shorten"
-	"github.com/spawnery/spawnery-operator/internal/manager/kube/syncmap"
 )
 
 const (
@@ -20,24 +17,23 @@ const (
 	maxQuotedError = 1000
 )
 
-// FailingWrites reports the errors that a retry should resolve, and does not. An example is an admission
-// webhook that is down. The zero value is ready to use.
+// FailingWrites reports the errors of one object that a retry should resolve, and does not. An example is
+// an admission webhook that is down. The zero value is ready to use.
 type FailingWrites struct {
-	// due holds the time of the next report for each object whose last reconcile has failed.
-	due syncmap.Map[types.UID, time.Time]
+	// due is the time of the next report. It is zero unless the last reconcile has failed.
+	due time.Time
 }
 
 // Report sets the condition Synced. err is the error of the reconcile's writes, or nil.
-func (w *FailingWrites) Report(conditions *Conditions, object types.UID, err error) {
+func (w *FailingWrites) Report(conditions *Conditions, err error) {
 	if err == nil {
-		w.Forget(object)
+		w.due = time.Time{}
 		return
 	}
-	due, failing := w.due.Get(object)
-	if !failing {
-		w.due.Set(object, conditions.now.Add(WritePatience))
+	if w.due.IsZero() {
+		w.due = conditions.now.Add(WritePatience)
 	}
-	if !failing || conditions.now.Before(due) {
+	if conditions.now.Before(w.due) {
 		conditions.Keep(v1alpha1.ConditionSynced)
 		return
 	}
@@ -46,9 +42,6 @@ func (w *FailingWrites) Report(conditions *Conditions, object types.UID, err err
 	conditions.False(v1alpha1.ConditionSynced, v1alpha1.ReasonWriteFailing, message)
 	// The status write may be postponed or fail, so the next wait starts only when there is a stored message.
 	if _, stored := conditions.Previous(v1alpha1.ConditionSynced); stored {
-		w.due.Set(object, conditions.now.Add(WritePatience))
+		w.due = conditions.now.Add(WritePatience)
 	}
 }
-
-// Forget drops the state of a deleted object.
-func (w *FailingWrites) Forget(object types.UID) { w.due.Delete(object) }

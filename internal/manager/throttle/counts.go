@@ -6,8 +6,6 @@ import (
 	"maps"
 	"sync"
 	"time"
-
-	"k8s.io/apimachinery/pkg/types"
 )
 
 const (
@@ -24,24 +22,24 @@ const (
 // value is ready to use and is safe for concurrent use.
 type CountPace struct {
 	mu        sync.Mutex
-	changedAt map[types.UID]time.Time
+	changedAt map[*Pacer]time.Time
 	prunedAt  time.Time
 }
 
 // interval records that an object has a new count. A nil CountPace returns MinCountInterval.
-func (p *CountPace) interval(object types.UID, now time.Time) time.Duration {
+func (p *CountPace) interval(object *Pacer, now time.Time) time.Duration {
 	if p == nil {
 		return MinCountInterval
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.changedAt == nil {
-		p.changedAt = map[types.UID]time.Time{}
+		p.changedAt = map[*Pacer]time.Time{}
 	}
 	p.changedAt[object] = now
 	if now.Sub(p.prunedAt) >= time.Second {
 		p.prunedAt = now
-		maps.DeleteFunc(p.changedAt, func(_ types.UID, at time.Time) bool { return now.Sub(at) >= busyFor })
+		maps.DeleteFunc(p.changedAt, func(_ *Pacer, at time.Time) bool { return now.Sub(at) >= busyFor })
 	}
 	return max(MinCountInterval, time.Duration(len(p.changedAt))*intervalPerObject)
 }

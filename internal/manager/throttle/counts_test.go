@@ -3,11 +3,8 @@
 package throttle
 
 import (
-	"strconv"
 	"testing"
 	"time"
-
-	"k8s.io/apimachinery/pkg/types"
 )
 
 // Every object has a new count at every step.
@@ -15,12 +12,12 @@ func TestCountIntervalGrowsWithTheBusyObjects(t *testing.T) {
 	const step, duration = 100 * time.Millisecond, time.Minute
 	for objects, want := range map[int]time.Duration{1: MinCountInterval, 30: 4500 * time.Millisecond, 100: CountInterval, 1000: CountInterval} {
 		var pace CountPace
-		var pacer Pacer
+		pacers := make([]Pacer, objects)
 		began, writes := time.Unix(1e9, 0), 0
 		for now := began; now.Sub(began) < duration; now = now.Add(step) {
 			for i := range objects {
-				if object := types.UID(strconv.Itoa(i)); pacer.WaitForPlayers(object, &pace, now) == 0 {
-					pacer.RecordWrite(object, now)
+				if pacers[i].WaitForPlayers(&pace, 0, now) == 0 {
+					pacers[i].RecordWrite(now)
 					writes++
 				}
 			}
@@ -33,14 +30,14 @@ func TestCountIntervalGrowsWithTheBusyObjects(t *testing.T) {
 
 func TestCountIntervalCoversAllKindsAndShrinksAfterARush(t *testing.T) {
 	var pace CountPace
-	var servers, networks Pacer
+	var network Pacer
 	now := time.Unix(1e9, 0)
-	for i := range 1000 {
-		servers.WaitForPlayers(types.UID(strconv.Itoa(i)), &pace, now)
+	for range 1000 {
+		new(Pacer).WaitForPlayers(&pace, 0, now)
 	}
 	for _, want := range []time.Duration{CountInterval, MinCountInterval} {
-		networks.RecordWrite("network", now)
-		if got := networks.WaitForPlayers("network", &pace, now); got != want {
+		network.RecordWrite(now)
+		if got := network.WaitForPlayers(&pace, 0, now); got != want {
 			t.Errorf("the Network waits %s, want %s", got, want)
 		}
 		now = now.Add(busyFor)

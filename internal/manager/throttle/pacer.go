@@ -4,10 +4,7 @@ package throttle
 
 import (
 	"cmp"
-	"sync"
 	"time"
-
-	"k8s.io/apimachinery/pkg/types"
 )
 
 const (
@@ -18,60 +15,36 @@ const (
 	WriteBurst = 5
 )
 
-// Pacer limits the writes of each object. The zero value is ready to use and is safe for concurrent
-// use.
+// Pacer limits the writes of one object. The zero value is ready to use. In all its methods, an interval
+// of zero means CountInterval.
 type Pacer struct {
-	// Interval replaces CountInterval, unless it is zero.
-	Interval time.Duration
-
-	mu sync.Mutex
 	// written holds the times of the last writes, newest first.
-	written map[types.UID][WriteBurst]time.Time
+	written [WriteBurst]time.Time
 }
 
-// Wait returns the time until Interval has passed since the object's last write. It returns 0 if a
-// write is allowed now.
-func (p *Pacer) Wait(object types.UID, now time.Time) time.Duration {
-	return p.wait(object, 1, p.Interval, now)
+// Wait returns the time until the interval has passed since the last write. It returns 0 if a write is
+// allowed now.
+func (p *Pacer) Wait(interval time.Duration, now time.Time) time.Duration {
+	return p.wait(1, interval, now)
 }
 
 // WaitForPlayers is like Wait for a new player count, which waits less while few counts are changing.
-func (p *Pacer) WaitForPlayers(object types.UID, pace *CountPace, now time.Time) time.Duration {
-	return p.wait(object, 1, min(cmp.Or(p.Interval, CountInterval), pace.interval(object, now)), now)
-}
-
-// WaitFor is like Wait, but with another interval.
-func (p *Pacer) WaitFor(object types.UID, interval time.Duration, now time.Time) time.Duration {
-	return p.wait(object, 1, interval, now)
+func (p *Pacer) WaitForPlayers(pace *CountPace, interval time.Duration, now time.Time) time.Duration {
+	return p.wait(1, min(cmp.Or(interval, CountInterval), pace.interval(p, now)), now)
 }
 
 // WaitAfterBurst is like Wait, but allows WriteBurst writes in each interval. It is for changes whose
 // rate the operator does not control, such as a plugin that closes and opens its server to new players.
-func (p *Pacer) WaitAfterBurst(object types.UID, now time.Time) time.Duration {
-	return p.wait(object, WriteBurst, p.Interval, now)
+func (p *Pacer) WaitAfterBurst(interval time.Duration, now time.Time) time.Duration {
+	return p.wait(WriteBurst, interval, now)
 }
 
-func (p *Pacer) wait(object types.UID, writes int, interval time.Duration, now time.Time) time.Duration {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return max(0, cmp.Or(interval, CountInterval)-now.Sub(p.written[object][writes-1]))
+func (p *Pacer) wait(writes int, interval time.Duration, now time.Time) time.Duration {
+	return max(0, cmp.Or(interval, CountInterval)-now.Sub(p.written[writes-1]))
 }
 
 // RecordWrite records a write of the object.
-func (p *Pacer) RecordWrite(object types.UID, now time.Time) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.written == nil {
-		p.written = map[types.UID][WriteBurst]time.Time{}
-	}
-	previous, times := p.written[object], [WriteBurst]time.Time{now}
-	copy(times[1:], previous[:])
-	p.written[object] = times
-}
-
-// Forget removes the records of a deleted object.
-func (p *Pacer) Forget(object types.UID) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	delete(p.written, object)
+func (p *Pacer) RecordWrite(now time.Time) {
+	copy(p.written[1:], p.written[:])
+	p.written[0] = now
 }

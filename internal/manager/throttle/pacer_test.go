@@ -10,10 +10,10 @@ import (
 func TestPacerDelaysCountOnlyWrites(t *testing.T) {
 	now := time.Date(2026, 9, 18, 20, 0, 0, 0, time.UTC)
 	var pacer Pacer
-	if got := pacer.Wait("hub", now); got != 0 {
+	if got := pacer.Wait(0, now); got != 0 {
 		t.Errorf("the first write waits %v, want none", got)
 	}
-	pacer.RecordWrite("hub", now)
+	pacer.RecordWrite(now)
 	tests := map[string]struct {
 		after time.Duration
 		want  time.Duration
@@ -25,17 +25,10 @@ func TestPacerDelaysCountOnlyWrites(t *testing.T) {
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
-			if got := pacer.Wait("hub", now.Add(test.after)); got != test.want {
+			if got := pacer.Wait(0, now.Add(test.after)); got != test.want {
 				t.Errorf("wait = %v, want %v", got, test.want)
 			}
 		})
-	}
-	if got := pacer.Wait("duels", now); got != 0 {
-		t.Errorf("another object waits %v, want none", got)
-	}
-	pacer.Forget("hub")
-	if got := pacer.Wait("hub", now); got != 0 {
-		t.Errorf("a forgotten object waits %v, want none", got)
 	}
 }
 
@@ -44,8 +37,8 @@ func TestPacerAllowsBurstAndDelaysLaterWrites(t *testing.T) {
 	now := time.Date(2030, 1, 1, 12, 0, 0, 0, time.UTC)
 	written := 0
 	for range 600 { // Try ten times per second for one minute.
-		if b.WaitAfterBurst("a", now) == 0 {
-			b.RecordWrite("a", now)
+		if b.WaitAfterBurst(0, now) == 0 {
+			b.RecordWrite(now)
 			written++
 		}
 		now = now.Add(100 * time.Millisecond)
@@ -53,15 +46,8 @@ func TestPacerAllowsBurstAndDelaysLaterWrites(t *testing.T) {
 	if want := int(time.Minute/CountInterval) * WriteBurst; written != want {
 		t.Errorf("written %d times in a minute, want %d", written, want)
 	}
-	wait := b.WaitAfterBurst("a", now)
-	if wait < 0 || wait > CountInterval || b.WaitAfterBurst("a", now.Add(wait)) != 0 {
-		t.Errorf("WaitAfterBurst() = %s and then %s, want at most CountInterval and then 0", wait, b.WaitAfterBurst("a", now.Add(wait)))
-	}
-	if b.WaitAfterBurst("b", now) != 0 {
-		t.Error("another object must wait, want a separate budget per object")
-	}
-	b.Forget("a")
-	if len(b.written) != 0 {
-		t.Error("the object is still tracked after Forget()")
+	wait := b.WaitAfterBurst(0, now)
+	if wait < 0 || wait > CountInterval || b.WaitAfterBurst(0, now.Add(wait)) != 0 {
+		t.Errorf("WaitAfterBurst() = %s and then %s, want at most CountInterval and then 0", wait, b.WaitAfterBurst(0, now.Add(wait)))
 	}
 }

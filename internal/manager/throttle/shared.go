@@ -5,8 +5,6 @@ package throttle
 import (
 	"sync"
 	"time"
-
-	"k8s.io/apimachinery/pkg/types"
 )
 
 const (
@@ -33,48 +31,33 @@ func nextTurn(last, now time.Time, spacing time.Duration) time.Time {
 // asked, and each holds at most one turn. The zero value is ready to use and is safe for concurrent
 // use.
 type SharedBudget struct {
-	mu    sync.Mutex
-	last  time.Time
-	turns map[types.UID]time.Time
+	mu   sync.Mutex
+	last time.Time
 }
 
-// Reserve gives the object a turn, unless it has one, and returns the time until that turn.
-func (b *SharedBudget) Reserve(object types.UID, now time.Time) time.Duration {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	turn, ok := b.turns[object]
-	if !ok {
-		if b.turns == nil {
-			b.turns = map[types.UID]time.Time{}
-		}
-		turn = nextTurn(b.last, now, SharedSpacing)
-		b.last, b.turns[object] = turn, turn
+// Turn is one object's place in a SharedBudget. The zero value has no place.
+type Turn struct{ at time.Time }
+
+// Reserve gives an object a turn, unless it has one, and returns the time until that turn.
+func (b *SharedBudget) Reserve(turn *Turn, now time.Time) time.Duration {
+	if turn.at.IsZero() {
+		b.mu.Lock()
+		defer b.mu.Unlock()
+		b.last = nextTurn(b.last, now, SharedSpacing)
+		turn.at = b.last
 	}
-	return max(0, turn.Sub(now))
+	return turn.Wait(now)
 }
 
-// Wait returns the time until the object's turn, or 0 if it has none.
-func (b *SharedBudget) Wait(object types.UID, now time.Time) time.Duration {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return max(0, b.turns[object].Sub(now))
-}
+// Wait returns the time until the turn, or 0 if there is none.
+func (t *Turn) Wait(now time.Time) time.Duration { return max(0, t.at.Sub(now)) }
 
-// RecordWrite ends the object's turn if it has come. A later turn is kept. Otherwise an object that
-// is often written for other reasons would take new turns faster than they pass.
-func (b *SharedBudget) RecordWrite(object types.UID, now time.Time) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if !b.turns[object].After(now) {
-		delete(b.turns, object)
+// RecordWrite ends the turn if it has come. A later turn is kept. Otherwise an object that is often
+// written for other reasons would take new turns faster than they pass.
+func (t *Turn) RecordWrite(now time.Time) {
+	if !t.at.After(now) {
+		t.at = time.Time{}
 	}
-}
-
-// Forget drops the turn of a deleted object.
-func (b *SharedBudget) Forget(object types.UID) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	delete(b.turns, object)
 }
 
 // Allowance permits writes that are useful but not needed, as long as they are few: SharedBurst at

@@ -3,33 +3,31 @@
 package throttle
 
 import (
-	"strconv"
 	"testing"
 	"time"
-
-	"k8s.io/apimachinery/pkg/types"
 )
 
 func TestObjectKeepsItsTurnUntilItHasCome(t *testing.T) {
 	now := time.Date(2026, 9, 18, 20, 0, 0, 0, time.UTC)
 	var budget SharedBudget
+	var hub Turn
 	for i := range SharedBurst {
-		if wait := budget.Reserve(types.UID(strconv.Itoa(i)), now); wait != 0 {
+		if wait := budget.Reserve(&Turn{}, now); wait != 0 {
 			t.Fatalf("write %d of the burst waits %s", i, wait)
 		}
 	}
 	for range 3 {
-		if wait := budget.Reserve("hub", now); wait != SharedSpacing {
+		if wait := budget.Reserve(&hub, now); wait != SharedSpacing {
 			t.Fatalf("wait = %s, want %s", wait, SharedSpacing)
 		}
-		budget.RecordWrite("hub", now)
+		hub.RecordWrite(now)
 	}
 	now = now.Add(SharedSpacing)
-	if wait := budget.Reserve("hub", now); wait != 0 {
+	if wait := budget.Reserve(&hub, now); wait != 0 {
 		t.Errorf("wait at its turn = %s, want none", wait)
 	}
-	budget.RecordWrite("hub", now)
-	if wait := budget.Reserve("hub", now); wait != SharedSpacing {
+	hub.RecordWrite(now)
+	if wait := budget.Reserve(&hub, now); wait != SharedSpacing {
 		t.Errorf("wait after its turn = %s, want %s", wait, SharedSpacing)
 	}
 }

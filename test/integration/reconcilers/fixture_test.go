@@ -88,6 +88,7 @@ type fixture struct {
 	events      *events.FakeRecorder
 	recorder    *metrics.Recorder
 	reconcilers map[reflect.Type]reconcile.Reconciler
+	controllers map[reflect.Type]controllerWithMemory
 	handler     *requests.Handler
 	sweeper     *gc.Sweeper
 
@@ -127,7 +128,7 @@ func (f *fixture) restartManager() {
 	f.events, f.recorder = events.NewFakeRecorder(1000), &metrics.Recorder{}
 	f.agents = &fakeAgents{api: f.apiServer, clock: f.clock, store: f.store, sessions: map[types.UID]*sessions.ServerSession{}}
 	f.proxies = &fakeProxies{api: f.apiServer, clock: f.clock, store: f.store, sessions: map[types.UID]*sessions.ProxySession{}}
-	f.reconcilers = map[reflect.Type]reconcile.Reconciler{}
+	f.reconcilers, f.controllers = map[reflect.Type]reconcile.Reconciler{}, map[reflect.Type]controllerWithMemory{}
 	clientset, err := kubernetes.NewForConfig(f.Config)
 	Expect(err).NotTo(HaveOccurred())
 	f.handler = &requests.Handler{Client: f.cache, Live: f.Client, Sessions: f.store, Players: f.store, Events: f.events, Clock: f.clock}
@@ -137,11 +138,11 @@ func (f *fixture) restartManager() {
 		Client: f.cache, Live: f.Client, Kube: clientset, Sessions: f.store, Channel: func() podspec.Channel { return f.channel },
 		Events: f.events, Clock: f.clock, LeaderSince: since, Random: func(b []byte) (int, error) { return len(b), nil },
 	}).ByName(f.cache), &v1alpha1.Network{})
-	f.register(reconcile.AsReconciler(f.cache, &servergroup.Reconciler{
+	f.registerByName(&servergroup.Reconciler{
 		Client: f.cache, Live: f.Client, Sessions: f.store, Events: f.events, Clock: f.clock, LeaderSince: since, Random: f.nextRandom, Version: f.release,
 		KubernetesVersion: f.getKubernetesVersion, Manager: podspec.ManagerAddress{Namespace: "spawnery-system", Ports: []int32{9443}},
 		Image: "spawnery.test/operator:dev", Metrics: f.recorder,
-	}), &v1alpha1.ServerGroup{})
+	}, serverGroupKind)
 	f.register(&externalserver.Reconciler{
 		Client: f.cache, Live: f.Client, Sessions: f.store, Events: f.events, Clock: f.clock, Image: "spawnery.test/operator:dev",
 	}, externalKind)
@@ -151,15 +152,15 @@ func (f *fixture) restartManager() {
 	}
 	f.register(reconcile.AsReconciler(f.cache, &backup.Reconciler{Driver: driver()}), &v1alpha1.Backup{})
 	f.register(reconcile.AsReconciler(f.cache, &restore.Reconciler{Driver: driver()}), &v1alpha1.Restore{})
-	f.register(reconcile.AsReconciler(f.cache, &server.Reconciler{
+	f.registerByName(&server.Reconciler{
 		Client: f.cache, Live: f.Client, Sessions: f.store, Events: f.events, Clock: f.clock, LeaderSince: since,
 		Image: "spawnery.test/operator:dev", StartupDeadline: 5 * time.Minute, NewStopToken: func() string { return "hook" },
 		Metrics: f.recorder, ClaimLocks: locks,
-	}), &v1alpha1.Server{})
-	f.register(reconcile.AsReconciler(f.cache, &proxygroup.Reconciler{
+	}, serverKind)
+	f.registerByName(&proxygroup.Reconciler{
 		Client: f.cache, Live: f.Client, Sessions: f.store, Events: f.events, Clock: f.clock,
 		Image: "spawnery.test/operator:dev", Random: f.nextRandom, Version: f.release, Metrics: f.recorder,
-	}), &v1alpha1.ProxyGroup{})
+	}, proxyGroupKind)
 }
 
 func (f *fixture) getKubernetesVersion(context.Context) (string, error) {
@@ -171,6 +172,15 @@ func (f *fixture) getKubernetesVersion(context.Context) (string, error) {
 
 func (f *fixture) register(r reconcile.Reconciler, kind client.Object) {
 	f.reconcilers[reflect.TypeOf(kind)] = r
+}
+
+type controllerWithMemory interface {
+	ByName(cache client.Reader) reconcile.Reconciler
+}
+
+func (f *fixture) registerByName(controller controllerWithMemory, kind client.Object) {
+	f.controllers[reflect.TypeOf(kind)] = controller
+	f.register(controller.ByName(f.cache), kind)
 }
 
 // nextRandom replaces the random numbers in generated Server and pod names. It is deterministic,

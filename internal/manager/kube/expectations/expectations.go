@@ -7,7 +7,6 @@ package expectations
 
 import (
 	"slices"
-	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -19,15 +18,8 @@ import (
 // writes with an unknown outcome.
 const TTL = 30 * time.Second
 
-// Tracker tracks the pending creates, deletes and retirements of each owner. Owners are keyed by
-// UID, so a recreated owner starts with no pending writes. The zero value is ready to use, and it
-// is safe for concurrent use.
+// Tracker tracks the pending creates, deletes and retirements of one owner. The zero value is ready to use.
 type Tracker struct {
-	mu     sync.Mutex
-	owners map[types.UID]*ownerWrites
-}
-
-type ownerWrites struct {
 	creates map[string]time.Time
 	deletes map[types.UID]time.Time
 	retires map[types.UID]retirement
@@ -54,45 +46,30 @@ type Pending struct {
 }
 
 // ExpectCreate records that an object with the given name is being created.
-func (t *Tracker) ExpectCreate(owner types.UID, name string, now time.Time) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.writesOf(owner).creates[name] = now
-}
+func (t *Tracker) ExpectCreate(name string, now time.Time) { set(&t.creates, name, now) }
 
 // CancelCreate reverts ExpectCreate. Call it if the API server rejected the request.
-func (t *Tracker) CancelCreate(owner types.UID, name string) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	delete(t.writesOf(owner).creates, name)
-}
+func (t *Tracker) CancelCreate(name string) { delete(t.creates, name) }
 
 // ExpectDelete records that an object is being deleted.
-func (t *Tracker) ExpectDelete(owner, uid types.UID, now time.Time) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.writesOf(owner).deletes[uid] = now
-}
+func (t *Tracker) ExpectDelete(uid types.UID, now time.Time) { set(&t.deletes, uid, now) }
 
 // CancelDelete reverts ExpectDelete. Call it if the API server rejected the request.
-func (t *Tracker) CancelDelete(owner, uid types.UID) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	delete(t.writesOf(owner).deletes, uid)
-}
+func (t *Tracker) CancelDelete(uid types.UID) { delete(t.deletes, uid) }
 
 // ExpectRetire records that a retire reason is being written. RetireNone unretires the server.
-func (t *Tracker) ExpectRetire(owner, uid types.UID, reason v1alpha1.RetireReason, now time.Time) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.writesOf(owner).retires[uid] = retirement{reason, now}
+func (t *Tracker) ExpectRetire(uid types.UID, reason v1alpha1.RetireReason, now time.Time) {
+	set(&t.retires, uid, retirement{reason, now})
 }
 
 // CancelRetire reverts ExpectRetire. Call it if the API server rejected the request.
-func (t *Tracker) CancelRetire(owner, uid types.UID) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	delete(t.writesOf(owner).retires, uid)
+func (t *Tracker) CancelRetire(uid types.UID) { delete(t.retires, uid) }
+
+func set[K comparable, V any](writes *map[K]V, key K, value V) {
+	if *writes == nil {
+		*writes = map[K]V{}
+	}
+	(*writes)[key] = value
 }
 
 // CachedObject is the state of one child object in the cache.
@@ -105,50 +82,43 @@ type CachedObject struct {
 
 // Observe drops the writes that the cache shows or that are older than TTL, and returns the
 // remaining writes.
-func (t *Tracker) Observe(owner types.UID, cached []CachedObject, now time.Time) Pending {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	writes, ok := t.owners[owner]
-	if !ok {
+func (t *Tracker) Observe(cached []CachedObject, now time.Time) Pending {
+	if len(t.creates)+len(t.deletes)+len(t.retires) == 0 {
 		return Pending{}
 	}
 	alive := map[types.UID]CachedObject{}
 	for _, child := range cached {
-		delete(writes.creates, child.Name)
+		delete(t.creates, child.Name)
 		if !child.Deleting {
 			alive[child.UID] = child
 		}
 	}
-	pending := writes.prune(alive, now)
-	if len(writes.creates)+len(writes.deletes)+len(writes.retires) == 0 {
-		delete(t.owners, owner)
-	}
-	return pending
+	return t.prune(alive, now)
 }
 
 // prune drops fulfilled and expired writes, and returns the remaining writes.
-func (writes *ownerWrites) prune(alive map[types.UID]CachedObject, now time.Time) Pending {
+func (t *Tracker) prune(alive map[types.UID]CachedObject, now time.Time) Pending {
 	pending := Pending{Deletes: map[types.UID]struct{}{}, Retires: map[types.UID]v1alpha1.RetireReason{}}
-	for name, since := range writes.creates {
+	for name, since := range t.creates {
 		if now.Sub(since) >= TTL {
-			delete(writes.creates, name)
+			delete(t.creates, name)
 			continue
 		}
 		pending.Creates = append(pending.Creates, name)
 		pending.trackExpiry(since)
 	}
-	for uid, since := range writes.deletes {
+	for uid, since := range t.deletes {
 		if _, ok := alive[uid]; !ok || now.Sub(since) >= TTL {
-			delete(writes.deletes, uid)
+			delete(t.deletes, uid)
 			continue
 		}
 		pending.Deletes[uid] = struct{}{}
 		pending.trackExpiry(since)
 	}
-	for uid, written := range writes.retires {
+	for uid, written := range t.retires {
 		child, ok := alive[uid]
 		if !ok || child.Retire == written.reason || now.Sub(written.since) >= TTL {
-			delete(writes.retires, uid)
+			delete(t.retires, uid)
 			continue
 		}
 		pending.Retires[uid] = written.reason
@@ -162,25 +132,4 @@ func (p *Pending) trackExpiry(since time.Time) {
 	if expiry := since.Add(TTL); p.ExpiresAt.IsZero() || expiry.Before(p.ExpiresAt) {
 		p.ExpiresAt = expiry
 	}
-}
-
-// Forget drops the pending writes of a deleted owner.
-func (t *Tracker) Forget(owner types.UID) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	delete(t.owners, owner)
-}
-
-func (t *Tracker) writesOf(owner types.UID) *ownerWrites {
-	if t.owners == nil {
-		t.owners = map[types.UID]*ownerWrites{}
-	}
-	writes, ok := t.owners[owner]
-	if !ok {
-		writes = &ownerWrites{
-			creates: map[string]time.Time{}, deletes: map[types.UID]time.Time{}, retires: map[types.UID]retirement{},
-		}
-		t.owners[owner] = writes
-	}
-	return writes
 }

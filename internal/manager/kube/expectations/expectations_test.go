@@ -13,23 +13,18 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 )
 
-var (
-	now   = time.Date(2026, 9, 18, 20, 0, 0, 0, time.UTC)
-	hub   = types.UID("hub")
-	duels = types.UID("duels")
-)
+var now = time.Date(2026, 9, 18, 20, 0, 0, 0, time.UTC)
 
 func TestCreateIsPendingUntilCached(t *testing.T) {
 	var tracker Tracker
-	tracker.ExpectCreate(hub, "hub-abcd", now)
-	tracker.ExpectCreate(hub, "hub-aaaa", now)
-	tracker.ExpectCreate(duels, "duels-abcd", now)
+	tracker.ExpectCreate("hub-abcd", now)
+	tracker.ExpectCreate("hub-aaaa", now)
 
-	got := tracker.Observe(hub, nil, now.Add(time.Second)).Creates
+	got := tracker.Observe(nil, now.Add(time.Second)).Creates
 	if diff := cmp.Diff([]string{"hub-aaaa", "hub-abcd"}, got); diff != "" {
 		t.Errorf("pending with an empty cache (-want +got):\n%s", diff)
 	}
-	got = tracker.Observe(hub, []CachedObject{{Name: "hub-abcd", UID: "1"}}, now.Add(2*time.Second)).Creates
+	got = tracker.Observe([]CachedObject{{Name: "hub-abcd", UID: "1"}}, now.Add(2*time.Second)).Creates
 	if diff := cmp.Diff([]string{"hub-aaaa"}, got); diff != "" {
 		t.Errorf("pending after the cache shows hub-abcd (-want +got):\n%s", diff)
 	}
@@ -37,9 +32,9 @@ func TestCreateIsPendingUntilCached(t *testing.T) {
 
 func TestCanceledCreateIsNotPending(t *testing.T) {
 	var tracker Tracker
-	tracker.ExpectCreate(hub, "hub-abcd", now)
-	tracker.CancelCreate(hub, "hub-abcd")
-	if got := tracker.Observe(hub, nil, now).Creates; len(got) != 0 {
+	tracker.ExpectCreate("hub-abcd", now)
+	tracker.CancelCreate("hub-abcd")
+	if got := tracker.Observe(nil, now).Creates; len(got) != 0 {
 		t.Errorf("pending = %v, want nothing", got)
 	}
 }
@@ -60,8 +55,8 @@ func TestDeleteIsPendingUntilCached(t *testing.T) {
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			var tracker Tracker
-			tracker.ExpectDelete(hub, "1", now)
-			if got := len(tracker.Observe(hub, test.cached, now.Add(time.Second)).Deletes); got != test.want {
+			tracker.ExpectDelete("1", now)
+			if got := len(tracker.Observe(test.cached, now.Add(time.Second)).Deletes); got != test.want {
 				t.Errorf("%d deletes pending, want %d", got, test.want)
 			}
 		})
@@ -88,8 +83,8 @@ func TestRetirementIsPendingUntilCached(t *testing.T) {
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			var tracker Tracker
-			tracker.ExpectRetire(hub, "1", test.written, now)
-			got := tracker.Observe(hub, test.cached, now.Add(time.Second))
+			tracker.ExpectRetire("1", test.written, now)
+			got := tracker.Observe(test.cached, now.Add(time.Second))
 			if diff := cmp.Diff(test.want, got.Retires, cmpopts.EquateEmpty()); diff != "" {
 				t.Errorf("pending (-want +got):\n%s", diff)
 			}
@@ -103,57 +98,44 @@ func TestRetirementIsPendingUntilCached(t *testing.T) {
 func TestLastRetireWriteWins(t *testing.T) {
 	var tracker Tracker
 	cached := []CachedObject{{Name: "hub-abcd", UID: "1"}}
-	tracker.ExpectRetire(hub, "1", v1alpha1.RetirePin, now)
-	tracker.ExpectRetire(hub, "1", v1alpha1.RetireNone, now)
-	if got := tracker.Observe(hub, cached, now).Retires; len(got) != 0 {
+	tracker.ExpectRetire("1", v1alpha1.RetirePin, now)
+	tracker.ExpectRetire("1", v1alpha1.RetireNone, now)
+	if got := tracker.Observe(cached, now).Retires; len(got) != 0 {
 		t.Errorf("pending = %v after unretiring, want none", got)
 	}
-	tracker.ExpectRetire(hub, "1", v1alpha1.RetirePin, now)
-	tracker.CancelRetire(hub, "1")
-	if got := tracker.Observe(hub, cached, now).Retires; len(got) != 0 {
+	tracker.ExpectRetire("1", v1alpha1.RetirePin, now)
+	tracker.CancelRetire("1")
+	if got := tracker.Observe(cached, now).Retires; len(got) != 0 {
 		t.Errorf("pending = %v after a rejection, want none", got)
 	}
-	tracker.ExpectRetire(hub, "1", v1alpha1.RetirePin, now)
-	if got := tracker.Observe(hub, cached, now.Add(TTL)).Retires; len(got) != 0 {
+	tracker.ExpectRetire("1", v1alpha1.RetirePin, now)
+	if got := tracker.Observe(cached, now.Add(TTL)).Retires; len(got) != 0 {
 		t.Errorf("pending = %v after the lifetime, want none", got)
 	}
 }
 
 func TestPendingWritesExpire(t *testing.T) {
 	var tracker Tracker
-	tracker.ExpectCreate(hub, "hub-abcd", now)
-	tracker.ExpectDelete(hub, "1", now)
+	tracker.ExpectCreate("hub-abcd", now)
+	tracker.ExpectDelete("1", now)
 	cached := []CachedObject{{Name: "hub-zzzz", UID: "1"}}
-	late := tracker.Observe(hub, cached, now.Add(TTL))
+	late := tracker.Observe(cached, now.Add(TTL))
 	if len(late.Creates) != 0 || len(late.Deletes) != 0 {
 		t.Errorf("pending = %+v after the lifetime, want none", late)
 	}
 }
 
-func TestForgetDropsOneOwnerOnly(t *testing.T) {
-	var tracker Tracker
-	tracker.ExpectCreate(hub, "hub-abcd", now)
-	tracker.ExpectCreate(duels, "duels-abcd", now)
-	tracker.Forget(hub)
-	if got := tracker.Observe(hub, nil, now).Creates; len(got) != 0 {
-		t.Errorf("pending = %v for the forgotten owner, want none", got)
-	}
-	if got := tracker.Observe(duels, nil, now).Creates; len(got) != 1 {
-		t.Errorf("the other owner has %v pending, want its create", got)
-	}
-}
-
 func TestPendingReportsEarliestExpiry(t *testing.T) {
 	var tracker Tracker
-	tracker.ExpectCreate(hub, "hub-abcd", now)
-	tracker.ExpectDelete(hub, "gone", now.Add(time.Second))
+	tracker.ExpectCreate("hub-abcd", now)
+	tracker.ExpectDelete("gone", now.Add(time.Second))
 	cached := []CachedObject{{Name: "hub-efgh", UID: "gone"}}
-	if got := tracker.Observe(hub, cached, now.Add(2*time.Second)).ExpiresAt; !got.Equal(now.Add(TTL)) {
+	if got := tracker.Observe(cached, now.Add(2*time.Second)).ExpiresAt; !got.Equal(now.Add(TTL)) {
 		t.Errorf("Until = %v, want the expiry of the create", got)
 	}
-	tracker.CancelCreate(hub, "hub-abcd")
-	tracker.CancelDelete(hub, "gone")
-	if got := tracker.Observe(hub, cached, now.Add(2*time.Second)); !got.ExpiresAt.IsZero() || len(got.Deletes) != 0 {
+	tracker.CancelCreate("hub-abcd")
+	tracker.CancelDelete("gone")
+	if got := tracker.Observe(cached, now.Add(2*time.Second)); !got.ExpiresAt.IsZero() || len(got.Deletes) != 0 {
 		t.Errorf("pending = %+v after both writes were rejected, want none", got)
 	}
 }

@@ -13,12 +13,10 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/owned"
-	"github.com/spawnery/spawnery-operator/internal/manager/kube/syncmap"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
@@ -36,21 +34,15 @@ type Pod struct {
 
 // Group is a group whose pods are protected.
 type Group struct {
-	UID types.UID
 	// Pods are all pods that the budget's selector can match.
 	Pods []Pod
 	// Budget renders the group's budget for a number of occupied pods.
 	Budget func(occupied int32) *policyv1.PodDisruptionBudget
 }
 
-// Reconciler maintains budgets. It remembers its writes, because the cache may not show them yet. The
-// zero value is ready to use, and it is safe for concurrent use by different groups.
+// Reconciler maintains the budget of one group. It remembers its writes, because the cache may not show
+// them yet. The zero value is ready to use.
 type Reconciler struct {
-	groups syncmap.Map[types.UID, *groupState]
-}
-
-// groupState records this process's last writes for one group.
-type groupState struct {
 	// written is the last minAvailable that was written. confirmed is false before the first write and
 	// after a failed one, which may still have been applied.
 	written   int32
@@ -59,43 +51,28 @@ type groupState struct {
 	changed time.Time
 }
 
-// Forget drops the state of a deleted group.
-func (r *Reconciler) Forget(group types.UID) {
-	r.groups.Delete(group)
-}
-
-func (r *Reconciler) stateOf(group types.UID) *groupState {
-	state, ok := r.groups.Get(group)
-	if !ok {
-		state = &groupState{}
-		r.groups.Set(group, state)
-	}
-	return state
-}
-
 // Reconcile updates a group's budget and the labels and annotations of its pods. It returns the
 // delay after which it must be called again, or 0. The budget is raised before a pod is labelled,
 // and is lowered some time after a label is removed, so it never covers too few pods. The pods are
-// updated even if the error is kube.ErrNameTaken. Calls for the same group must not overlap.
+// updated even if the error is kube.ErrNameTaken.
 func (r *Reconciler) Reconcile(ctx context.Context, clients owned.Clients, group Group, now time.Time) (time.Duration, error) {
-	state := r.stateOf(group.UID)
 	occupied, required := count(group.Pods)
 	minAvailable := required
-	if now.Before(state.changed.Add(LowerDelay)) {
-		minAvailable = max(required, state.written)
+	if now.Before(r.changed.Add(LowerDelay)) {
+		minAvailable = max(required, r.written)
 	}
-	err := state.write(ctx, clients, group.Budget(minAvailable), now)
+	err := r.write(ctx, clients, group.Budget(minAvailable), now)
 	if errors.Is(err, kube.ErrNameTaken) {
 		err = fmt.Errorf("%w. Until then, a node drain may disconnect players", err)
-	} else if err != nil && required > state.written {
+	} else if err != nil && required > r.written {
 		// Labelling more pods than the budget covers would allow evictions of occupied pods.
 		return 0, err
 	}
-	if err := errors.Join(err, state.markPods(ctx, clients, group.Pods, now)); err != nil || minAvailable == occupied {
+	if err := errors.Join(err, r.markPods(ctx, clients, group.Pods, now)); err != nil || minAvailable == occupied {
 		return 0, err
 	}
 	// No event follows the removal of a label, so the budget would otherwise stay raised.
-	return state.changed.Add(LowerDelay).Sub(now), nil
+	return r.changed.Add(LowerDelay).Sub(now), nil
 }
 
 // count returns the number of pods that should have the label, and the number of those that should have it or
@@ -117,20 +94,20 @@ func count(pods []Pod) (int32, int32) {
 
 // write does not trust the cache with a new minAvailable, because the cache may still show the same
 // number from an earlier write.
-func (s *groupState) write(ctx context.Context, clients owned.Clients, budget *policyv1.PodDisruptionBudget, now time.Time) error {
+func (r *Reconciler) write(ctx context.Context, clients owned.Clients, budget *policyv1.PodDisruptionBudget, now time.Time) error {
 	minAvailable, sync := budget.Spec.MinAvailable.IntVal, owned.SyncLive[policyv1.PodDisruptionBudget]
-	if s.confirmed && s.written == minAvailable {
+	if r.confirmed && r.written == minAvailable {
 		sync = owned.Sync[policyv1.PodDisruptionBudget]
 	}
 	err := sync(ctx, clients, budget)
-	if s.confirmed = err == nil; s.confirmed && s.written != minAvailable {
-		s.written, s.changed = minAvailable, now
+	if r.confirmed = err == nil; r.confirmed && r.written != minAvailable {
+		r.written, r.changed = minAvailable, now
 	}
 	return err
 }
 
 // markPods updates the label and annotations of every pod to match its occupancy.
-func (s *groupState) markPods(ctx context.Context, clients owned.Clients, pods []Pod, now time.Time) error {
+func (r *Reconciler) markPods(ctx context.Context, clients owned.Clients, pods []Pod, now time.Time) error {
 	var errs []error
 	for _, pod := range pods {
 		if pod.DeletionTimestamp != nil || naming.HasOccupancy(pod.Pod, pod.Occupancy) {
@@ -138,7 +115,7 @@ func (s *groupState) markPods(ctx context.Context, clients owned.Clients, pods [
 		}
 		marked := pod.DeepCopy()
 		naming.SetOccupancy(marked, pod.Occupancy)
-		s.changed = now
+		r.changed = now
 		// Clear the UID in the base, so that the patch contains the UID. The patch then cannot
 		// change a newer pod with the same name.
 		base := pod.DeepCopy()

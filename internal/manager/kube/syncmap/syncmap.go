@@ -36,12 +36,3 @@ func (m *Map[K, V]) Delete(key K) {
 	defer m.mu.Unlock()
 	delete(m.entries, key)
 }
-
-// Replace stores the value only if the key exists. Any goroutine may call it.
-func (m *Map[K, V]) Replace(key K, value V) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if _, ok := m.entries[key]; ok {
-		m.entries[key] = value
-	}
-}

@@ -14,6 +14,7 @@ package losses
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -60,7 +61,7 @@ type World struct {
 	GroupCreatedAt time.Time
 	// Outdated is true if a pod may still use an earlier subPath.
 	Outdated bool
-	// Acknowledged is true if the owner has accepted the loss in the record.
+	// Acknowledged is true if the group's annotation names the loss in the record.
 	Acknowledged bool
 	// Resets is true if the group asks for a world that shrinks.
 	Resets bool
@@ -68,6 +69,45 @@ type World struct {
 	ReadyServerAt time.Time
 	// Mods is the digest of the group's lists of mods, or empty.
 	Mods string
+}
+
+// Use says whether an ordinal should hold a world.
+type Use int
+
+const (
+	// Undecided means that it is unknown which world belongs to the ordinal. Its record does not change.
+	Undecided Use = iota
+	// Wanted means that the ordinal should hold a world.
+	Wanted
+	// Unwanted means that the ordinal is below replicas, and needs no world.
+	Unwanted
+	// AboveReplicas means that the ordinal keeps only a loss, until the owner acknowledges it.
+	AboveReplicas
+)
+
+// Observed is the stored record of one ordinal, and what is known about its world now.
+type Observed struct {
+	Record Record
+	Use    Use
+	// World describes the claim only if Use is Wanted.
+	World World
+}
+
+// Decide returns the new record of each ordinal.
+func Decide(ordinals []Observed, now time.Time) []Record {
+	records := slices.Grow([]Record(nil), len(ordinals))
+	for i := range ordinals {
+		o := &ordinals[i]
+		record := o.Record
+		switch {
+		case o.Use == Wanted:
+			record = Next(record, o.World, now.Truncate(time.Second))
+		case o.Use == Unwanted, o.Use == AboveReplicas && (record.Loss == "" || o.World.Acknowledged):
+			record = Record{}
+		}
+		records = append(records, record)
+	}
+	return records
 }
 
 // Next returns the new record of a world. now must be in whole seconds.
