@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
 #
-# Runs the parts in hack/nightly.txt, and records each pass in hack/nightly-passed.txt. It goes on after
+# Runs the parts in hack/nightly.txt, and records each pass in hack/nightly-passed.txt. A pass is recorded
+# under a digest of the part's files, so it can be committed together with them. The script goes on after
 # a failure, and ends with a table of the results.
 #
 #   hack/nightly.sh --list                prints the names of the parts
@@ -55,33 +56,43 @@ first_match() {
 # The lines that make next-version derives from VERSION: in the kubectl plugin, the pom.xml files and the bundle's base.
 version_lines='^const source = "[0-9.]+"$|^  <version>|^ +<spawnery\.version>|^ +olm\.skipRange: |^  replaces: '
 
-# changes COMMIT [OPTION...] prints the files of the working tree that differ from a commit, except for the record.
-# It passes the options to git diff. Git 2.39 applies -I to --numstat, but not to --name-only.
-changes() {
-	git diff --numstat --no-renames "$@" -- ":!$record" | cut -f 3- && git ls-files --others --exclude-standard -- ":!$record"
+# snapshot prints the mode, the content's hash and the path of each file of the working tree, except for the record.
+# The hash leaves out version_lines. It writes nothing to .git, because make nightly runs as root.
+snapshot() (
+	scratch=$(mktemp -d)
+	trap 'rm -rf "$scratch"' EXIT
+	git ls-files -z --cached --others --exclude-standard -- ":!$record" >"$scratch/files"
+	export GIT_INDEX_FILE=$scratch/index
+	git update-index --info-only --add --remove -z --stdin <"$scratch/files"
+	git grep -IlE "$version_lines" | while IFS= read -r file; do
+		mode=$(git ls-files --stage -- "$file")
+		git update-index --info-only --cacheinfo "${mode%% *},$(sed -E "/$version_lines/d" "$file" | git hash-object --stdin),$file"
+	done || true
+	git ls-files --stage
+)
+
+# digest PART prints a hash of the part's rows, and of its files in $files.
+digest() {
+	local path pattern action script=
+	for path in ${paths[$1]}; do
+		pattern=${path#!} && pattern=${pattern//./[.]}
+		if [[ $path = !* ]]; then action=d; else action=b; fi
+		script+="\\%\\t${pattern//\*/.*}%$action"$'\n'
+	done
+	{ rows "$1" <hack/nightly.txt && LC_ALL=C sed "${script}d" <<<"$files"; } | git hash-object --stdin
 }
 
 # out_of_date PART prints why a part must run, and fails if it need not.
 out_of_date() {
-	local commit files file
-	read -r commit _ < <(rows "$1" <$record)
+	local recorded
+	read -r recorded _ < <(rows "$1" <$record)
 	if [[ ${paths[$1]} = '- ' ]]; then
 		return 1
-	elif [[ -z $commit ]]; then
+	elif [[ -z $recorded ]]; then
 		echo 'no pass is recorded'
-	elif ! files=$(changes "$commit" -I "$version_lines" 2>/dev/null); then
-		echo "this clone lacks ${commit:0:8}"
-	elif [[ $(git show "$commit:hack/nightly.txt" | rows "$1") != "$(rows "$1" <hack/nightly.txt)" ]]; then
-		echo "its rows in hack/nightly.txt changed after ${commit:0:8}"
 	else
-		file=$(first_match "$1" "$files") && echo "$file changed after ${commit:0:8}"
+		[[ $(digest "$1") != "$recorded" ]] && echo 'its files or its rows have changed since its last pass'
 	fi
-}
-
-# clean_commit prints the commit of the working tree, or nothing if there are uncommitted changes.
-clean_commit() {
-	local files
-	if files=$(changes HEAD 2>/dev/null) && [[ -z $files ]]; then git rev-parse HEAD; fi
 }
 
 # set_record PART [ROW] replaces or removes the record of a part.
@@ -96,19 +107,20 @@ last_line() {
 
 # run PART runs a part, updates its record, and sets the result.
 run() {
-	local began=$SECONDS commit status=0
-	commit=$(clean_commit)
+	local began=$SECONDS tested status=0
+	tested=$(digest "$1")
 	rows "$1" <hack/nightly.txt | xargs -t -L 1 make --no-print-directory --keep-going 2>&1 | tee "$log" || status=$?
-	if [[ $(clean_commit) != "$commit" ]]; then commit=; fi
+	files=$(snapshot)
+	if [[ $(digest "$1") != "$tested" ]]; then tested=; fi
 	if ((status)); then
 		result=FAILED failed=1
 		# A release must not rely on an earlier pass of a part that now fails.
-		if [[ $commit ]] && ! out_of_date "$1" >/dev/null; then set_record "$1"; fi
-	elif [[ $commit ]]; then
+		if [[ $tested ]] && ! out_of_date "$1" >/dev/null; then set_record "$1"; fi
+	elif [[ $tested ]]; then
 		result=ok passed+=("$1")
-		set_record "$1" "$(printf '%-18s %s %5d  %s' "$1" "$commit" $((SECONDS - began)) "$(last_line)")"
+		set_record "$1" "$(printf '%-18s %s %5d  %s' "$1" "$tested" $((SECONDS - began)) "$(last_line)")"
 	else
-		result='ok, but not recorded: the tree has uncommitted changes, or changed during the run' passed+=("$1")
+		result='ok, but not recorded: its files changed during the run' passed+=("$1")
 	fi
 	result=$(printf '%5d s  %s' $((SECONDS - began)) "$result")
 }
@@ -117,6 +129,7 @@ case ${1:-} in
 '') ;;
 --list) printf '%s\n' "${all[@]}" ;;
 --changed)
+	files=$(snapshot)
 	for part in "${all[@]}"; do
 		if reason=$(out_of_date "$part"); then printf '%-18s %s\n' "$part" "$reason"; fi
 	done
@@ -154,7 +167,7 @@ unset MAKEFLAGS MAKEOVERRIDES RUN LABELS
 
 log=$(mktemp)
 trap 'rm -f "$log"' EXIT
-results=() failed=0
+files=$(snapshot) results=() failed=0
 for part in "${wanted[@]}"; do
 	if [[ " ${passed[*]} " = *" $part "* ]]; then
 		result='         not run, because PASSED names it'
