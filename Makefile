@@ -45,7 +45,8 @@ help: ## Show the everyday targets.
 .PHONY: help-all
 help-all: ## Show all targets.
 	@awk 'BEGIN {FS = ":.*##"; print "\nmake TARGET"} \
-		/^[a-zA-Z0-9_-]+:.*##/ {printf "  \033[36m%-22s\033[0m %s\n", $$1, $$2} \
+		/^[a-zA-Z0-9_%-]+:.*##/ {sub(/%/, "NAME", $$1); printf "  \033[36m%-22s\033[0m %s\n", $$1, $$2} \
+		/^##- / {sub(/^##- /, ""); print "      " $$0} \
 		/^##@/ {printf "\n\033[1m%s\033[0m\n", substr($$0, 5)}' $(MAKEFILE_LIST)
 
 ##@ Checks and tests
@@ -55,30 +56,30 @@ check: tools ## Format, build, vet, lint and unit-test the changed packages. Run
 	@hack/check.sh
 
 # docs/development/ci.md says which lane a new part belongs in.
-TEST_PARTS = compile --lane test-unit --lane test-rules
+# test-long completes the short form of make test, and test-env includes test-rules.
 CI_PARTS = compile tools \
-	--lane test-env test-worlds test-install \
+	--lane test-long test-markers test-env test-worlds test-install \
 	--lane idle:{olm-tools,verify,bundle-validate,test-crd-upgrade,lint-scripts,site,newest-containerd,kube-addons} \
 	--then --lane test-java test-restic test-compat test-tiers test-images \
 	--lane idle:{lint,test-imports} \
 	--then e2e-smoke
-REST_PARTS = compile \
+ALL_PARTS = compile test-unit \
 	--lane test-env \
-	--lane test-java \
+	--lane test-markers test-java \
 	--then test-race test-peers test-crowd tools \
-	--lane soak test-worlds test-compat test-install test-restic \
+	--lane test-soak test-worlds test-compat test-install test-restic \
 	--lane olm-tools test-olm test-browser \
 	--lane idle:{lint,test-imports,test-tiers,test-crd-upgrade,lint-scripts,verify,site,bundle-validate,scorecard-local,catalog,operatorhub,test-released,test-mkimage,image-check}
 
 .PHONY: test
-test: ## Run the unit tests, and the core rules on one API server. It needs no root.
-	@hack/stages.sh $(TEST_PARTS)
-	@printf '\n%s\n%s\n' 'make test-all adds the other API server suites, the race detector, Java, third-party peers, backups,' \
-		'crowds, the world trials, the soak test, the browser, linters, generated files, packaging and OLM.'
+test: ## Run the unit tests in their short form, like go test -short ./... does. It needs no root.
+	@hack/stages.sh test-short
+	@printf '\n%s\n%s\n' 'make test-unit runs their full form. make test-all adds the API server suites, the race detector, Java, third-party' \
+		'peers, backups, crowds, the world trials, the soak test, the browser, linters, generated files, packaging and OLM.'
 
 .PHONY: test-all
-test-all: ## Run make test, the other suites, the race detector and all checks. It needs root.
-	@hack/stages.sh $(TEST_PARTS) --then $(REST_PARTS)
+test-all: ## Run the full unit tests, the other suites, the race detector and all checks. It needs root.
+	@hack/stages.sh $(ALL_PARTS)
 
 .PHONY: test-ci
 test-ci: ## Run what CI runs after make test. It needs root.
@@ -88,10 +89,6 @@ test-ci: ## Run what CI runs after make test. It needs root.
 nightly: ## Run the tests that CI leaves out, for hours (PART=NAME: one part of hack/nightly.txt; PART=changed: those that are out of date). It needs root.
 	@hack/nightly.sh
 
-.PHONY: test-tiers
-test-tiers: test-tools ## Check that CI or make nightly runs every test, and that each package belongs to a part.
-	@hack/run-tests.sh tiers
-
 .PHONY: verify
 verify: tools protoc olm-tools ## Check that the generated files are up to date.
 	@hack/verify.sh
@@ -99,20 +96,13 @@ verify: tools protoc olm-tools ## Check that the generated files are up to date.
 .PHONY: lint
 lint: tools ## Lint the whole tree.
 	@GOGC=300 GOMEMLIMIT=4GiB $(BIN)/lint run --allow-serial-runners ./...
+	@BIN=$(BIN) hack/lint-lines.sh ./...
 	@# Only the fast linters run in tools/. Type information would compile all linters again.
 	@cd tools && ../$(BIN)/lint run --fast-only --disable logcheck --allow-serial-runners --config ../.golangci.yml ./...
 
 .PHONY: lint-scripts
 lint-scripts: ## Check shell with ShellCheck, JavaScript with ESLint and Java with Checkstyle.
 	@BIN=$(BIN) hack/lint-scripts.sh
-
-.PHONY: test-imports
-test-imports: tools ## Test the linter's rules for imports.
-	@hack/run-tests.sh imports
-
-.PHONY: test-unit
-test-unit: test-tools ## Run the tests that need only Go, like go test ./... does.
-	@hack/run-tests.sh unit
 
 .PHONY: coverage
 coverage: PACKAGES ?= . ./cmd/... ./controllers/... ./internal/...
@@ -122,81 +112,48 @@ coverage: ## Write the unit tests' coverage to bin/reports/coverage.html (PACKAG
 	@go tool cover -html $(BIN)/reports/coverage.out -o $(BIN)/reports/coverage.html
 	@go tool cover -func $(BIN)/reports/coverage.out | awk '$$1 == "total:" {print $$1, $$3, "of statements"}'
 
-.PHONY: test-rules
-test-rules: test-tools kube-api-programs ## Test sizing, boosts, pins, claims, the failure clock and permissions on one API server.
-	@hack/run-tests.sh rules markers
-
-.PHONY: test-race
-test-race: test-tools kube-api-programs ## Run the proxy, the agent, the channel, backups, the console and the manager's lifecycle with the race detector.
-	@hack/run-tests.sh race race-manager
-
-.PHONY: race
-race: test-tools kube-api-programs ## Run all unit tests and the whole operator suite with the race detector, before a release.
-	@WHOLE=1 hack/run-tests.sh race race-manager
-
-.PHONY: test-crowd
-test-crowd: test-tools ## Run the proxy's largest crowds at full size. It needs an idle machine.
-	@hack/run-tests.sh crowd
-
-.PHONY: test-mkimage
-test-mkimage: test-tools ## Test the program that builds the images.
-	@hack/run-tests.sh mkimage
-
-.PHONY: test-restic
-test-restic: test-tools ## Run the tests of backups with the restic version of the default image.
-	@hack/run-tests.sh restic
-
-.PHONY: test-env
-test-env: test-tools kube-api-programs ## Run the integration tests against a real API server (FROM=source: the newest).
-	@hack/run-tests.sh envtest
-
-.PHONY: test-edits
-test-edits: test-tools kube-api-programs ## Edit and undo every spec field, and compare the network. make test-env runs a sample.
-	@hack/run-tests.sh edits
-
-# The numbers of fault, owner, careless and crash trials of `make test-worlds`, and their seed. With 0, fault trials
-# get a random seed, and the others a fixed one.
-TRIALS ?= 50
-OWNERS ?= 12
-CARELESS ?= 6
-CRASHES ?= 7
+# With 0, most random tests choose their own seed.
 SEED ?= 0
 
-.PHONY: test-worlds
-test-worlds: test-tools kube-api-programs ## Run random trials that must not lose a world (TRIALS=50, OWNERS=12, CARELESS=6, CRASHES=7, SEED=…, REAL_RESTIC=1).
-	@TRIALS=$(TRIALS) OWNERS=$(OWNERS) CARELESS=$(CARELESS) CRASHES=$(CRASHES) REAL_RESTIC=$(REAL_RESTIC) SEED=$(SEED) hack/run-tests.sh worlds
+test-env: kube-api-programs ## Run the integration tests against a real API server (FROM=source: the newest).
+test-java: ## Build the Java API and test it against an agent.
+test-jvms: ## Start Java 8, 17, 21 and 25 with the heap settings of a pod.
+test-peers: ## Test against third-party clients and servers.
 
-# The number of trials of `make test-retention`. make test-restic includes the first two.
-REPOSITORIES ?= 40
+SUITES := env java jvms peers $(shell sed -n 's/^..- \([a-z-]*\) .*/\1/p' Makefile)
 
-.PHONY: test-retention
-test-retention: test-tools ## Run random trials in which an owner uses restic between backups (REPOSITORIES=40, SEED=…).
-	@REPOSITORIES=$(REPOSITORIES) SEED=$(SEED) hack/run-tests.sh retention
+test-%: test-tools ## Run one of these suites:
+	@hack/run-tests.sh $(if $(filter $*,$(SUITES)),$(or $(KINDS.$*),$*),$(error There is no target $@. The suites are: $(sort $(SUITES))))
+##- short      The unit tests with -short.
+##- unit       The unit tests in full, like go test ./... does.
+##- long       The unit tests in full, but only the packages in which -short changes something.
+##- rules      Sizing, boosts, pins, claims, the failure clock and permissions, on one API server.
+##- markers    The RBAC markers of each controller.
+##- edits      Edit and undo every spec field, and compare the network. make test-env runs a sample.
+##- worlds     Random trials that must not lose a world (TRIALS=50, OWNERS=12, CARELESS=6, CRASHES=7, SEED=…, REAL_RESTIC=1).
+##- restic     Backups, with the restic version of the default image.
+##- retention  Random trials in which an owner uses restic between backups (REPOSITORIES=40, SEED=…).
+##- race       The proxy, the agent, the channel, backups, the console and the manager's lifecycle with the race detector (WHOLE=1: all).
+##- soak       Leaks in the proxy while 200 players join and leave (TIME=60s, SEED=…).
+##- crowd      The proxy's largest crowds at full size. It needs an idle machine.
+##- sftp       Uploads with lftp, FileZilla, sshfs and rclone. It needs FUSE.
+##- browser    The web console in Chromium.
+##- install    install.yaml and the chart on an API server, and the roles of all installation methods.
+##- released   Rebuild the last stored version, and compare it with the stored files.
+##- mkimage    The program that builds the images.
+##- new-kind   Add a kind to a copy of the tree, and check the result.
+##- imports    The linter's rules for imports.
+##- tiers      That CI or make nightly runs every test, and that each package belongs to a part.
 
-.PHONY: soak
-soak: TIME ?= 60s
-soak: test-tools ## Check the proxy for leaks while 200 players join and leave (TIME=60s, SEED=…).
-	@TIME=$(TIME) SEED=$(SEED) hack/run-tests.sh soak
-
-.PHONY: test-java
-test-java: test-tools ## Build the Java API and test it against an agent.
-	@hack/run-tests.sh java
-
-.PHONY: test-jvms
-test-jvms: test-tools ## Start Java 8, 17, 21 and 25 with the heap settings of a pod.
-	@hack/run-tests.sh jvms
-
-.PHONY: test-sftp
-test-sftp: test-tools ## Upload with lftp, FileZilla, sshfs and rclone. Needs FUSE.
-	@hack/run-tests.sh sftp
-
-.PHONY: test-peers
-test-peers: test-tools ## Test against third-party clients and servers.
-	@hack/run-tests.sh peers
-
-.PHONY: test-browser
-test-browser: test-tools kube-api-programs ## Test the web console in Chromium.
-	@hack/run-tests.sh browser
+# The kinds of hack/run-tests.sh, where they differ from the suite's name, and what else a suite needs.
+KINDS.env = envtest
+KINDS.new-kind = newkind
+KINDS.race = race race-manager
+KINDS.rules = rules markers
+test-browser test-edits test-install test-race test-rules test-worlds: kube-api-programs
+test-imports test-install test-new-kind test-released: tools
+test-install: helm
+test-new-kind: protoc olm-tools
 
 .PHONY: bench-ui
 bench-ui: kube-api-programs ## Measure the web console with 1,000 servers and 50,000 players.
@@ -204,7 +161,7 @@ bench-ui: kube-api-programs ## Measure the web console with 1,000 servers and 50
 	@go test -vet=off -tags browser ./test/browser -run '^$$' -bench Console -benchtime 20x
 
 .PHONY: simulate
-simulate: ## Simulate 100 weeks of a network and 10,000 hours of resizing, in a few minutes (make test simulates 25 and 200).
+simulate: ## Simulate 100 weeks of a network and 10,000 hours of resizing, in a few minutes (make test-unit simulates 25 and 200).
 	@go test ./internal/simulator -run TestInvariantsHold -seeds 100 -resizings 10000
 
 # TIME is for each target; RUN chooses targets by package and name.
@@ -258,10 +215,6 @@ site-serve: ## Serve the documentation site on loopback, and follow your edits.
 .PHONY: new-kind
 new-kind: tools protoc olm-tools ## Add a kind with its controller, CRD and sample (KIND=Arena).
 	@BIN=$(BIN) hack/new-kind.sh "$${KIND:-}"
-
-.PHONY: test-new-kind
-test-new-kind: tools protoc olm-tools ## Add a kind to a copy of the tree, and check the result.
-	@hack/run-tests.sh newkind
 
 ##@ Build and run
 

@@ -17,5 +17,6 @@ printf 'checking %d packages\n' ${#packages[@]}
 "$bin/lint" fmt "${packages[@]}"
 go build ./...
 "$bin/lint" run --allow-serial-runners "${packages[@]}"
+hack/lint-lines.sh "${packages[@]}"
 mapfile -t unit < <(go list -e -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' "${packages[@]}")
-go test -vet=off ./hack/suites "${unit[@]}"
+go test -vet=off ./hack/lines ./hack/suites "${unit[@]}"

@@ -18,7 +18,7 @@ apt=(apt-get -qq -y -o DPkg::Lock::Timeout=300 --no-install-recommends)
 # with_lists runs apt-get, and again with new lists: those of a fresh machine are empty or old.
 with_lists() {
 	local log lock
-	# Parts of `make test` run side by side, and apt-get update does not wait for a lock.
+	# Parts of `make test-ci` run side by side, and apt-get update does not wait for a lock.
 	exec {lock}<"$script"
 	flock "$lock"
 	"${apt[@]}" "$@" >/dev/null 2>&1 </dev/null && return

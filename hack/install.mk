@@ -18,7 +18,3 @@ helm:
 chart: ## Package the Helm chart into dist/, for the image IMG (default: the image of the release).
 	@command -v helm >/dev/null || { echo 'helm is not in PATH. Installing it needs Go and micromamba.'; $(MAKE) --no-print-directory helm; }
 	@KUBECTL='$(KUBECTL)' hack/chart.sh '$(INSTALL_IMG)' '$(DIST)'
-
-.PHONY: test-install
-test-install: tools helm kube-api-programs ## Test install.yaml and the chart on an API server, and compare the roles of all installation methods.
-	@hack/run-tests.sh install

@@ -114,10 +114,6 @@ next-version: tools protoc olm-tools ## Start work on VERSION=x.y.z. It commits 
 released: ## Rebuild the last stored version, or RELEASED=x.y.z, in bin/released (IMAGE_PLATFORMS=all: not only for this machine).
 	@BIN=$(BIN) hack/released.sh $(RELEASED)
 
-.PHONY: test-released
-test-released: tools ## Rebuild the last stored version and compare it with the stored files.
-	@hack/run-tests.sh released
-
 .PHONY: test-compat
 test-compat: tools ## Check that nothing that the last release documented was removed or changed.
 	@hack/debian-packages.sh default-jdk-headless

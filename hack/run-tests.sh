@@ -6,7 +6,8 @@
 #
 #   hack/run-tests.sh KIND...
 #
-# A kind is unit, rules, edits, race, race-manager, crowd, soak, mkimage, retention, or the build tag of a suite.
+# A kind is short, unit, long, rules, edits, race, race-manager, crowd, soak, mkimage, retention, or the
+# build tag of a suite.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 bin=$PWD/${BIN:-bin}
@@ -60,7 +61,7 @@ run_with_ginkgo() {
 }
 
 case $kind in
-unit | race | crowd | soak | mkimage) ;;
+short | unit | long | race | crowd | soak | mkimage) ;;
 rules | edits | race-manager) flags+=(-tags envtest) ;;
 retention) flags+=(-tags restic) ;;
 *)
@@ -74,7 +75,7 @@ envtest | rules | edits | race-manager | worlds | olm | install | browser)
 	# API servers make much garbage and keep little.
 	export GOGC=300 KUBEBUILDER_ASSETS=$bin/kube
 	;;&
-unit | race)
+short | unit | long | race)
 	# These tests make much garbage and keep little.
 	export GOGC=400
 	;;&
@@ -85,10 +86,15 @@ race | race-manager)
 	# By default, every program that is built with the detector sleeps a second at its exit.
 	export CGO_ENABLED=1 GORACE=atexit_sleep_ms=0
 	;;&
-unit)
+short)
+	flags+=(-short)
+	;;&
+short | unit | long)
 	# The tests of a package mostly wait, so run more packages than cores. The longest starts first.
 	flags+=(-p 4)
-	packages=(./internal/proxy ./...)
+	packages=(./...)
+	if [[ $kind = long ]]; then select_packages shortened; fi
+	packages=(./internal/proxy "${packages[@]}")
 	;;
 rules)
 	flags+=(-count=1)
@@ -99,9 +105,8 @@ edits)
 	packages=(./test/integration/reconcilers -all-edits -ginkgo.label-filter=comparison -ginkgo.fail-on-empty)
 	;;
 race)
-	# make race runs all packages.
 	packages=(./internal/{proxy,agent,channel,manager/rpc,manager/sessions,backup/runner,cli/ui,cli/mirror,cli/console}/...)
-	if [[ ${WHOLE:-} ]]; then packages=(./...); else flags+=(-short); fi
+	if [[ ${WHOLE:-} ]]; then packages=(./...); fi
 	if need 'the tests of backups' hack/programs.sh restic; then flags+=(-tags restic); fi
 	packages=(./internal/proxy "${packages[@]}")
 	flags+=(-p 3)
@@ -147,7 +152,7 @@ worlds)
 soak)
 	flags=(-timeout 2h -vet=off -count=1 -v)
 	format=standard-verbose
-	packages=(./internal/proxy -run '^TestSoak$' -soak "${TIME:-10m}" -seed "${SEED:-0}")
+	packages=(./internal/proxy -run '^TestSoak$' -soak "${TIME:-60s}" -seed "${SEED:-0}")
 	;;
 peers)
 	need 'the tests with third-party clients and servers' hack/programs.sh node promtool jdk-25 mvn || exit 0

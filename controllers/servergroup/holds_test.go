@@ -235,7 +235,10 @@ func (o operator) successors(s situation, edited map[situation]bool) []situation
 }
 
 func TestNoSequenceOfFourEditsGetsAroundAHold(t *testing.T) {
-	const maxEdits = 4
+	maxEdits := 4
+	if testing.Short() {
+		maxEdits = 1
+	}
 	o, seen, edited := newOperator(t), map[situation]bool{}, map[situation]bool{}
 	level := o.beginnings()
 	for edits := range maxEdits + 1 {

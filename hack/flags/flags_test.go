@@ -23,6 +23,9 @@ var (
 )
 
 func TestFlagsPageMatchesHelpOutput(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the test builds the manager")
+	}
 	page, err := os.ReadFile(filepath.Join(root, "docs/reference/flags.md"))
 	if err != nil {
 		t.Fatal(err)
@@ -40,7 +43,7 @@ func helpOutput(t *testing.T, command string) string {
 	t.Helper()
 	run := exec.CommandContext(t.Context(), "go", strings.Fields("run "+command+" --help")...)
 	run.Dir = root
-	// make race enables cgo, with which all libraries would be compiled again.
+	// make test-race enables cgo, with which all libraries would be compiled again.
 	run.Env = append(os.Environ(), "CGO_ENABLED=0")
 	out, err := run.CombinedOutput()
 	if err != nil {

@@ -50,12 +50,13 @@ func count(report io.Reader) (counts, error) {
 		return counts{}, err
 	}
 	var counted counts
+	parents := outcomes.parents()
 	for t, outcome := range outcomes {
 		switch {
 		case t.name == "" && (outcome != "fail" || outcomes.anyFailed(t.pkg)):
 		case outcome == "fail":
 			counted.failed++
-		case outcomes.isParent(t):
+		case parents[t]:
 		case outcome == "skip":
 			counted.skipped++
 		default:
@@ -74,13 +75,17 @@ func (o outcomes) anyFailed(pkg string) bool {
 	return false
 }
 
-func (o outcomes) isParent(t test) bool {
-	for other := range o {
-		if other.pkg == t.pkg && strings.HasPrefix(other.name, t.name+"/") {
-			return true
+// parents returns the tests that have subtests.
+func (o outcomes) parents() map[test]bool {
+	parents := map[test]bool{}
+	for t := range o {
+		for i, c := range t.name {
+			if c == '/' {
+				parents[test{t.pkg, t.name[:i]}] = true
+			}
 		}
 	}
-	return false
+	return parents
 }
 
 func readOutcomes(report io.Reader) (outcomes, error) {

@@ -18,16 +18,16 @@ var exceptions = map[string]string{
 // conditional has the other files with a test that can skip itself, each with a command in which that
 // test runs on a usual machine.
 var conditional = map[string]string{
-	"cmd/proxy/dualstack_test.go":                         "run-tests.sh unit",
-	"internal/agent/layers/layers_test.go":                "run-tests.sh unit",
+	"cmd/proxy/dualstack_test.go":                         "run-tests.sh short",
+	"internal/agent/layers/layers_test.go":                "run-tests.sh short",
 	"internal/backup/runner/calendar_test.go":             "run-tests.sh restic",
 	"internal/backup/runner/drill_test.go":                "run-tests.sh restic",
 	"internal/backup/runner/harness_test.go":              "run-tests.sh restic",
-	"internal/cli/ui/ui_test.go":                          "run-tests.sh unit",
-	"internal/minecraft/protocol/cfb8_test.go":            "run-tests.sh unit",
-	"internal/minecraft/protocol/cfb8batch_amd64_test.go": "run-tests.sh unit",
-	"internal/proxy/player/relay/fuzz_test.go":            "run-tests.sh unit",
-	"internal/proxy/player/relay/relay_test.go":           "run-tests.sh unit",
+	"internal/cli/ui/ui_test.go":                          "run-tests.sh short",
+	"internal/minecraft/protocol/cfb8_test.go":            "run-tests.sh short",
+	"internal/minecraft/protocol/cfb8batch_amd64_test.go": "run-tests.sh short",
+	"internal/proxy/player/relay/fuzz_test.go":            "run-tests.sh short",
+	"internal/proxy/player/relay/relay_test.go":           "run-tests.sh short",
 	"internal/proxy/soak_test.go":                         "run-tests.sh soak",
 	"test/integration/rbac/fixture_test.go":               "run-tests.sh envtest",
 	"test/integration/worlds/worlds_test.go":              "run-tests.sh worlds",
@@ -38,8 +38,8 @@ var conditional = map[string]string{
 // withoutPart has the folders whose packages no part of make nightly depends on, except for race. Only
 // CI or a benchmark uses them.
 var withoutPart = []string{
-	"api/agent/v1alpha1/released", "hack/dashboards", "hack/flags", "hack/imports", "hack/links", "hack/pins", "hack/reference-docs",
-	"hack/split-roles", "hack/suites", "hack/tiers", "hack/trim-crds", "tools/crdify", "tools/lint",
+	"api/agent/v1alpha1/released", "hack/dashboards", "hack/flags", "hack/imports", "hack/lines", "hack/links", "hack/pins",
+	"hack/reference-docs", "hack/split-roles", "hack/suites", "hack/tiers", "hack/trim-crds", "tools/crdify", "tools/lint",
 	"test/agentbench", "test/backupbench", "test/compat", "test/javareaders", "test/proxybench", "test/scale",
 	"test/integration/cli", "test/integration/decoding", "test/integration/doctor", "test/integration/operator", "test/integration/rbac",
 }

@@ -34,7 +34,7 @@ var ownCommands = map[string]string{
 }
 
 func TestEveryTestIsInATier(t *testing.T) {
-	commands := commandsOfTiers(t)
+	commands := commandsOf(t, append(callsOfCI(t), findAll(`(?m)^[\w-]+ +(.*)`, read(t, "hack/nightly.txt"))...))
 	t.Run("files", func(t *testing.T) { checkFiles(t, commands) })
 	t.Run("tests that skip themselves", func(t *testing.T) { checkSkips(t, commands) })
 	t.Run("end-to-end specs", func(t *testing.T) {
@@ -53,10 +53,14 @@ func TestEveryTestIsInATier(t *testing.T) {
 	})
 }
 
-// commandsOfTiers returns what make would run for .ci/run and for all parts of make nightly.
-func commandsOfTiers(t *testing.T) string {
+func callsOfCI(t *testing.T) []string {
 	t.Helper()
-	calls := append(findAll(`for target in (.*); do`, read(t, ".ci/run")), findAll(`(?m)^[\w-]+ +(.*)`, read(t, "hack/nightly.txt"))...)
+	return findAll(`for target in (.*); do`, read(t, ".ci/run"))
+}
+
+// commandsOf returns what make would run for each list of arguments.
+func commandsOf(t *testing.T, calls []string) string {
+	t.Helper()
 	var commands strings.Builder
 	for ; len(calls) > 0; calls = calls[1:] {
 		printed := run(t, ".", "env", "-u", "MAKEFLAGS", "bash", "-c", "make --dry-run "+calls[0])
@@ -68,15 +72,26 @@ func commandsOfTiers(t *testing.T) string {
 	return commands.String()
 }
 
+// kindsIn returns the arguments of hack/run-tests.sh.
+func kindsIn(commands string) []string {
+	return strings.Fields(strings.Join(findAll(`hack/run-tests\.sh (.*)`, commands), " "))
+}
+
+// kindOf returns the kind of hack/run-tests.sh that selects a file.
+func kindOf(t *testing.T, file string) string {
+	t.Helper()
+	tag := find(`(?m)^//go:build (.*)`, read(t, file))
+	if tag == "" || !slices.Contains(strings.Split(strings.TrimSpace(run(t, ".", "hack/packages.sh", "tags")), ","), tag) {
+		return "short"
+	}
+	return tag
+}
+
 func checkFiles(t *testing.T, commands string) {
 	t.Helper()
-	kinds := strings.Fields(strings.Join(findAll(`hack/run-tests\.sh (.*)`, commands), " "))
-	suites := strings.Split(strings.TrimSpace(run(t, ".", "hack/packages.sh", "tags")), ",")
+	kinds := kindsIn(commands)
 	for _, file := range testFiles(t) {
-		kind := find(`(?m)^//go:build (.*)`, read(t, file))
-		if !slices.Contains(suites, kind) {
-			kind = "unit"
-		}
+		kind := kindOf(t, file)
 		switch own := ownCommands[path.Dir(file)]; {
 		case own != "":
 			if find("("+own+")", commands) == "" {
@@ -91,7 +106,7 @@ func checkFiles(t *testing.T, commands string) {
 }
 
 // checkSkips looks for tests that a tier selects, and that may still never run. Both tiers run as
-// root, and make test does not use -short.
+// root, and CI also runs the full form of what -short skips.
 func checkSkips(t *testing.T, commands string) {
 	t.Helper()
 	harmless := regexp.MustCompile(`testing\.Short\(\)|os\.Gete?uid\(\)`)

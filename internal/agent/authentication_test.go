@@ -94,6 +94,9 @@ func TestOrdinaryGameRefusesPassedClients(t *testing.T) {
 }
 
 func TestAgentWarnsThePlayersOfAGameThatLogsThemIn(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the test waits for real intervals")
+	}
 	t.Parallel()
 	soon := func() *timestamppb.Timestamp { return timestamppb.New(time.Now().Add(30 * time.Second)) }
 	for want, management := range map[string]bool{"This server restarts in ": true, "[Server] This server shuts down in ": false} {

@@ -38,6 +38,9 @@ func TestAgentReportsACrashReportAndLeavesItInItsTerminationMessage(t *testing.T
 }
 
 func TestAgentReportsThatAGameHasStartedAgainAfterItsCrashReport(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the test waits for real intervals")
+	}
 	p := newPod(t)
 	p.spec.DataDir = t.TempDir()
 	manager, game := p.startManager(), p.startGame(p.gameSettings())

@@ -148,6 +148,9 @@ func TestRequestIsResentOnNewSession(t *testing.T) {
 }
 
 func TestRequestTimesOutWithoutResponse(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the test waits for real intervals")
+	}
 	p := newPod(t)
 	manager := p.startManager()
 	manager.capabilities = []string{agentv1alpha1.CapabilityRetire}

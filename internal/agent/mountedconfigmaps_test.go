@@ -14,6 +14,9 @@ import (
 )
 
 func TestAgentReportsChangedConfigMaps(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the test waits for real intervals")
+	}
 	p := newPod(t)
 	p.configMapsDir, p.spec.ConfigMaps = t.TempDir(), []serverspec.ConfigMap{{Name: "files", Required: true}}
 	write := func(data map[string]string) { configmaptest.Write(t, filepath.Join(p.configMapsDir, "files"), data) }

@@ -13,6 +13,9 @@ import (
 )
 
 func TestAgentReportsTheUsedAndTheMountedSecret(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the test waits for real intervals")
+	}
 	p := newPod(t)
 	p.forwardingDir = t.TempDir()
 	manager := p.startManager()

@@ -162,6 +162,9 @@ func TestNotificationsShowAnUpgradeWithoutALog(t *testing.T) {
 }
 
 func TestTickRateIsMeasuredOnlyWhilePlayersAreOnline(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the test waits for real intervals")
+	}
 	p := newPod(t)
 	manager := p.startManager()
 	game := p.startGame(p.paperSettings(newestVersion, mctest.PhaseSaving))

@@ -31,6 +31,9 @@ func expectHookHeld(t *testing.T, hook <-chan int, during string) {
 func isSaving(r *agentv1alpha1.ServerReport) bool { return r.GetActivity().GetSaving() }
 
 func TestSignalWaitsForTheSaveBeforeTheStop(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the test waits for real intervals")
+	}
 	t.Parallel()
 	for _, version := range []string{newestVersion, versionWithRCON} {
 		t.Run(version, func(t *testing.T) {
@@ -66,6 +69,9 @@ func TestSignalWaitsForTheSaveBeforeTheStop(t *testing.T) {
 }
 
 func TestSignalWaitsForTheSaveOfTheStop(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the test waits for real intervals")
+	}
 	t.Parallel()
 	for _, version := range []string{newestVersion, versionWithRCON} {
 		t.Run(version, func(t *testing.T) {

@@ -185,9 +185,6 @@ func TestOversizedClientDataClosesConnection(t *testing.T) {
 }
 
 func TestChannelFloodIsCheap(t *testing.T) {
-	if testing.Short() {
-		t.Skip("the test measures CPU time")
-	}
 	n := newSerialNetwork(t)
 	p := n.startProxy()
 	h := n.configuringClient(p, "Mallory")

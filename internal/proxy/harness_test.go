@@ -102,6 +102,7 @@ func testSize(short, full int) int {
 // process, and for tests whose load would delay the others.
 func newSerialNetwork(t testing.TB) *network {
 	t.Helper()
+	skipUnlessSampled(t)
 	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
 	t.Cleanup(cancel)
 	return &network{

@@ -153,9 +153,6 @@ func (f *queueFixture) expectAdmitted(bots ...*mctest.Bot) {
 
 // The first 12 seats become free one by one, and the others ten at a time.
 func TestQueueOf200IsServedInOrderAcrossTwoProxies(t *testing.T) {
-	if testing.Short() {
-		t.Skip("the test has a large crowd")
-	}
 	f := newQueueFixture(t, 10, "survival")
 	var vips, others []*mctest.Bot
 	for i := range 200 {

@@ -74,9 +74,6 @@ func TestRandomFaults(t *testing.T) {
 
 func (f *faultTrial) run() {
 	seed, steps := cmp.Or(*soakSeed, rand.Uint64()), 600
-	if testing.Short() {
-		steps = 200
-	}
 	f.t.Logf("repeat the steps with -seed %d", seed)
 	f.random, f.seen = rand.New(rand.NewPCG(seed, 0)), map[string]int{}
 	f.sizes = map[string]groupSize{"arena": {kind: v1alpha1.GroupEphemeral, maxServers: 2}}

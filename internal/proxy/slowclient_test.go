@@ -98,9 +98,6 @@ func TestSlowClientCausesBackpressure(t *testing.T) {
 // The fake server sends the whole world before it welcomes the player. Unlike a real game, it does
 // not slow down for a slow connection. The player must still be able to join.
 func TestClientOnSlowLinkJoinsLargeWorld(t *testing.T) {
-	if testing.Short() {
-		t.Skip("the test takes most of a minute")
-	}
 	const world, perSecond = 4 << 20, 256_000 / 8
 	content := mctest.Terrain
 	if os.Getenv("SPAWNERY_EVIDENCE") != "" {

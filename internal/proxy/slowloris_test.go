@@ -15,9 +15,6 @@ import (
 
 // The test takes half a minute because it waits for the proxy's real timeouts.
 func TestSlowlorisConnectionsTimeOut(t *testing.T) {
-	if testing.Short() {
-		t.Skip("the test takes half a minute")
-	}
 	t.Parallel()
 	for name, test := range map[string]struct {
 		begin  func(*rawClient)

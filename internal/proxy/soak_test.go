@@ -145,14 +145,14 @@ func (s *soak) summary() string {
 // goroutines and memory.
 func TestSoak(t *testing.T) {
 	if *soakFor == 0 {
-		t.Skip("the soak test must run alone for at least a minute; use make soak")
+		t.Skip("the soak test must run alone for at least a minute; use make test-soak")
 	}
 	const players = 200
 	seed := *soakSeed
 	if seed == 0 {
 		seed = uint64(time.Now().UnixNano())
 	}
-	t.Logf("seed %d: %d players for %s; repeat with make soak SEED=%[1]d", seed, players, *soakFor)
+	t.Logf("seed %d: %d players for %s; repeat with make test-soak SEED=%[1]d", seed, players, *soakFor)
 	ctx, cancel := context.WithTimeout(t.Context(), *soakFor+10*time.Minute)
 	defer cancel()
 	s := &soak{network: newSerialNetwork(t), servers: []string{"lobby", "survival", "lobby-a", "lobby-b", "survival-a", "survival-b"}}

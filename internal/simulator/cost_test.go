@@ -124,6 +124,9 @@ func (l *costCase) measure(seed uint64, settings costSettings) cost {
 // misses this goal, because a retiring server needs a long time to become empty: its players stay
 // as long as they like. Fill and Adaptive are close to it. This test fails if a ratio gets worse.
 func TestCostStaysCloseToOptimum(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the test runs long simulations")
+	}
 	for _, l := range costCases {
 		for seed := range uint64(costSeeds) {
 			t.Run(fmt.Sprint(l.name, ", seed ", seed), func(t *testing.T) {

@@ -29,6 +29,9 @@ func logLines(s *Scenario) []string {
 // ResyncWhenDue skips periodic resyncs to save time. It must give the same event log as
 // ResyncAlways.
 func TestSkippingResyncsDoesNotChangeResults(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the test runs long simulations")
+	}
 	for seed := uint64(1001); seed <= 1004; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
@@ -83,6 +86,9 @@ func journalOf(s *Scenario) (*journal, *Result) {
 // edits. The other two have no faults or edits: one has a low maxReplicas, and the other has many
 // small servers and consolidation.
 func TestSkipSteadyDoesNotChangeResults(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the test runs long simulations")
+	}
 	for seed := uint64(1); seed <= max(1, *allSeeds/3); seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()

@@ -25,11 +25,21 @@ func TestMain(m *testing.M) {
 }
 
 // TestInvariantsHoldInEveryWeek runs 25 random weeks by default. "make simulate" runs 100.
-func TestInvariantsHoldInEveryWeek(t *testing.T) { checkSeeds(t, randomWeek, invariants, *allSeeds) }
+func TestInvariantsHoldInEveryWeek(t *testing.T) {
+	checkSeeds(t, randomWeek, invariants, sample(1, *allSeeds))
+}
 
 // TestInvariantsHoldWhileResizing runs 200 seeds by default. "make simulate" runs 10,000.
 func TestInvariantsHoldWhileResizing(t *testing.T) {
-	checkSeeds(t, randomResizing, removalInvariants, *resizings)
+	checkSeeds(t, randomResizing, removalInvariants, sample(20, *resizings))
+}
+
+// sample returns the number of seeds to run with -short, or without it.
+func sample(short, full uint64) uint64 {
+	if testing.Short() {
+		return min(short, full)
+	}
+	return full
 }
 
 func checkSeeds(t *testing.T, scenario func(seed uint64) *Scenario, rules []invariant, last uint64) {

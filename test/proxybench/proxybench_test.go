@@ -20,6 +20,9 @@ import (
 
 // This is the short form of the benchmark. It checks counts and no times.
 func TestProxyDeliversEveryPacketOfEachLoad(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the test runs every load of the benchmark")
+	}
 	binary := filepath.Join(t.TempDir(), "proxy")
 	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", binary, "../../cmd/proxy").CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)

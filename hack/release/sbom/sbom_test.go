@@ -21,6 +21,9 @@ import (
 )
 
 func TestEachPlatformGetsReproducibleSBOM(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the test builds programs")
+	}
 	program := buildAgent(t)
 	index := &store.Image{Name: "example.com:5000/team/operator:v1.2.3", Platforms: map[string]*store.Image{
 		"linux/amd64": sampleImage("amd64", "sha256:a", program),
@@ -45,6 +48,9 @@ func TestEachPlatformGetsReproducibleSBOM(t *testing.T) {
 }
 
 func TestProgramsDependOnListedModules(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the test builds programs")
+	}
 	bom, err := describe("operator", "v1.2.3", sampleImage("amd64", "sha256:a", buildAgent(t)))
 	if err != nil {
 		t.Fatal(err)

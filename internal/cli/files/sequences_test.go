@@ -37,7 +37,11 @@ func TestRandomSequences(t *testing.T) {
 		t.Setenv("GOTMPDIR", memory)
 		t.Cleanup(func() { _ = os.RemoveAll(memory) })
 	}
-	for seed := range *seeds {
+	count := *seeds
+	if testing.Short() {
+		count = 1
+	}
+	for seed := range count {
 		t.Run(strconv.Itoa(seed), func(t *testing.T) {
 			s := &sequence{Rand: rand.New(rand.NewPCG(uint64(seed), 0))}
 			s.model = claimModel{}.with(s.newWorld("world")).with(s.newFiles(pluginFiles...)).with(tree{"bukkit.yml": "paper"})

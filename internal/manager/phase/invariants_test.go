@@ -213,10 +213,17 @@ var invariants = []invariant{
 	}},
 }
 
+func phasesToCheck() []v1alpha1.ServerPhase {
+	if testing.Short() {
+		return []v1alpha1.ServerPhase{v1alpha1.ServerDraining}
+	}
+	return phases
+}
+
 // TestInvariantsHoldForAllInputs checks every invariant for every input in stateSpace. It also
 // fails if a rule never matches, which means that an earlier rule shadows it.
 func TestInvariantsHoldForAllInputs(t *testing.T) {
-	for _, p := range phases {
+	for _, p := range phasesToCheck() {
 		t.Run(string(p), func(t *testing.T) {
 			t.Parallel()
 			start, inputs := stateSpace(p)

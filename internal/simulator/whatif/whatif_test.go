@@ -68,6 +68,9 @@ func TestEveryShapeProducesReport(t *testing.T) {
 }
 
 func TestReportFitsWidth(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the test runs long simulations")
+	}
 	for _, row := range []struct {
 		shape string
 		width int
@@ -102,6 +105,9 @@ func TestLinesAreWrappedByCharacters(t *testing.T) {
 }
 
 func TestSameSeedGivesSameReport(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the test runs long simulations")
+	}
 	first, again := mustSimulate(t, sampleRequest(t, "event", 300)).String(), mustSimulate(t, sampleRequest(t, "event", 300)).String()
 	if diff := cmp.Diff(first, again); diff != "" {
 		t.Errorf("(-first +again):\n%s", diff)

@@ -49,6 +49,9 @@ func TestProgramReturnsStartupErrors(t *testing.T) {
 }
 
 func TestProgramSavesWorldOnEveryKindOfStop(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the test waits for real timeouts")
+	}
 	host := loopback.IP()
 	directory := dataDirectory(t, map[string]string{eulaFile: "eula=true", propertiesFile: fmt.Sprintf(
 		"server-ip=%[1]s\nserver-port=25565\nonline-mode=false\nwhite-list=false\nmanagement-server-enabled=true\nmanagement-server-host=%[1]s\n"+

@@ -112,6 +112,9 @@ func TestMain(m *testing.M) {
 const shortTimeout = 5 * time.Second
 
 func TestPlayersStayConnectedByAnsweringKeepAlives(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the test waits for real timeouts")
+	}
 	t.Parallel()
 	const interval = shortTimeout / 100
 	s := startServer(t, Settings{KeepAlive: interval, Timeout: shortTimeout})
@@ -126,6 +129,9 @@ func TestPlayersStayConnectedByAnsweringKeepAlives(t *testing.T) {
 }
 
 func TestPlayerWhoDoesNotAnswerTimesOut(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the test waits for real timeouts")
+	}
 	t.Parallel()
 	s := startServer(t, Settings{KeepAlive: shortTimeout / 10, Timeout: shortTimeout})
 	mute := func(b *Bot, state protocol.State, id int32, _ []byte) (bool, error) {
@@ -434,6 +440,9 @@ func TestInvalidHandshakeIsNotAViolation(t *testing.T) {
 }
 
 func TestHundredsOfBotsFitInOneProcess(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the test has a large crowd")
+	}
 	const n = 300
 	// The traffic is light, because a busy machine would fall behind until bots time out.
 	s := startServer(t, Settings{MaxPlayers: n, Traffic: Traffic{Small: 1}})

@@ -300,6 +300,9 @@ func TestEachServerRequestCanBeSwitchedOff(t *testing.T) {
 }
 
 func TestIgnoredServerRequestTimesOut(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the test waits for real timeouts")
+	}
 	t.Parallel()
 	table, err := protocol.DefaultTable()
 	if err != nil {

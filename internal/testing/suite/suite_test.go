@@ -11,6 +11,9 @@ import (
 )
 
 func TestGoTestReportsEverySelectedSpec(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the test builds a suite")
+	}
 	command := exec.CommandContext(t.Context(), "go", "test", "-v", "-vet=off", "./testdata/sample", "-ginkgo.label-filter=!other")
 	output, err := command.CombinedOutput()
 	if err == nil {

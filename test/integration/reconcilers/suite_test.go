@@ -18,8 +18,8 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 )
 
-// coreRules marks the specs that make test runs: sizing, boosts, pins, claims, the failure clock and
-// the audit of permissions.
+// coreRules marks the specs that make test-rules runs: sizing, boosts, pins, claims, the failure clock
+// and the audit of permissions.
 var coreRules = Label("rules")
 
 // auditNothing saves the API server work, because no spec reads the audit log.

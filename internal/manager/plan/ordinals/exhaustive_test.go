@@ -209,6 +209,9 @@ func TestInvariantsHoldForAllGroupsOfThreeOrdinals(t *testing.T) {
 }
 
 func TestAllGroupsOfThreeOrdinalsIgnoreServerOrder(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the test visits every group of three ordinals")
+	}
 	for at, in := range groups().Points(group(0, nil)) {
 		want := ordinals.DecidePersistentSize(in)
 		slices.Reverse(in.Servers)

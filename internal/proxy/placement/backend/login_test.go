@@ -145,6 +145,9 @@ func TestServerWithoutForwardingGetsNoPlayerData(t *testing.T) {
 }
 
 func TestCookieRequestIsPassedToClient(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the test waits for real timeouts")
+	}
 	for name, tt := range map[string]struct {
 		client func(context.Context, string) []byte
 		want   []byte
