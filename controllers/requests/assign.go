@@ -107,7 +107,9 @@ func (h *Handler) assign(ctx context.Context, request worldRequest) (*agentv1alp
 }
 
 // assignNew handles a title that has no assignment.
-func (h *Handler) assignNew(ctx context.Context, group *v1alpha1.ServerGroup, request worldRequest, survey *claims.Survey) (*agentv1alpha1.PluginResponse, error) {
+func (h *Handler) assignNew(
+	ctx context.Context, group *v1alpha1.ServerGroup, request worldRequest, survey *claims.Survey,
+) (*agentv1alpha1.PluginResponse, error) {
 	if claims.IsRecovering(group) {
 		return h.refuseWorld(ctx, group, request, "the worlds of "+group.Name+" are being recovered; try again later"), nil
 	}
@@ -134,7 +136,9 @@ func (h *Handler) checkAssigner(group *v1alpha1.ServerGroup, request worldReques
 }
 
 // describeExisting responds with the world of a title. survey has only the assignments with that title.
-func (h *Handler) describeExisting(ctx context.Context, group *v1alpha1.ServerGroup, request worldRequest, survey *claims.Survey) (*agentv1alpha1.PluginResponse, error) {
+func (h *Handler) describeExisting(
+	ctx context.Context, group *v1alpha1.ServerGroup, request worldRequest, survey *claims.Survey,
+) (*agentv1alpha1.PluginResponse, error) {
 	servers, err := kube.ListGroupServers(ctx, h.Client, group.Namespace, group.Name)
 	if err != nil {
 		return nil, err

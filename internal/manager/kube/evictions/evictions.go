@@ -71,6 +71,7 @@ func (b *Backoff) Check(owner types.NamespacedName, now time.Time) result.Outcom
 		return result.Continue()
 	}
 	return result.Wait(until.Sub(now), v1alpha1.ReasonPodEvicted, fmt.Sprintf(
-		"%d pods in a row were evicted or rejected, most recently %s. The next pod is created at %s. Check the node's free resources, and the pod's requests and limits",
+		"%d pods in a row were evicted or rejected, most recently %s. The next pod is created at %s. "+
+			"Check the node's free resources, and the pod's requests and limits",
 		s.count, s.cause, model.FormatTime(until)))
 }

@@ -189,7 +189,8 @@ func describeDrills(in *Input, records []Record, overdue int) (string, string) {
 			oldest = model.Earliest(oldest, last.CompletedAt)
 		case records[i].Ordinal >= in.Replicas:
 		case last.Result == v1alpha1.DrillNoSnapshot:
-			return v1alpha1.ReasonNoDrillYet, in.Worlds[i].Server + " had no snapshot at its last drill, or the snapshot that the drill tested is now lost; back up the world, and run the drill again"
+			return v1alpha1.ReasonNoDrillYet, in.Worlds[i].Server +
+				" had no snapshot at its last drill, or the snapshot that the drill tested is now lost; back up the world, and run the drill again"
 		default:
 			return v1alpha1.ReasonNoDrillYet, in.Worlds[i].Server + " has not had a drill yet"
 		}

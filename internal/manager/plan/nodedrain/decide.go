@@ -77,7 +77,9 @@ func (plan *Plan) moveOccupied(in *Input, next *model.Server) {
 	plan.WaitReason = remaining.waitReason(next, in.Floor)
 	switch {
 	case plan.WaitReason == "":
-		plan.Removals = append(plan.Removals, model.Action{Name: next.Name, Note: next.Name + " is on a node that is being drained, and other servers have room for its players"})
+		plan.Removals = append(plan.Removals, model.Action{
+			Name: next.Name, Note: next.Name + " is on a node that is being drained, and other servers have room for its players",
+		})
 	case next.Retire == v1alpha1.RetireNone && remaining.free > 0 && !floorNeeds(in, next, plan.Removals):
 		plan.Retirements = []model.Action{{
 			Name: next.Name, Reason: v1alpha1.RetireNodeDraining,

@@ -31,7 +31,8 @@ func (p *Plan) moveOffNode(in *Input, held map[int]int) {
 	next := slices.MinFunc(servers, func(a, b model.Server) int {
 		return cmp.Or(model.FalseFirst(a.MayHavePlayers(in.Now), b.MayHavePlayers(in.Now)), cmp.Compare(b.Ordinal, a.Ordinal))
 	})
-	if w := p.tryStop(in, &next, forNodeMove, next.Name+" is on a node that is being drained and will be recreated on another node; its claim is kept"); w.found() {
+	note := next.Name + " is on a node that is being drained and will be recreated on another node; its claim is kept"
+	if w := p.tryStop(in, &next, forNodeMove, note); w.found() {
 		p.NodeWait = w.moveNote(in, next.Name)
 	}
 }
