@@ -101,7 +101,7 @@ final class HttpServerApi implements ServerApi {
 
     @Override
     public CompletableFuture<Map<String, String>> setLabels(Map<String, String> changes) {
-        return explainOldAgent("labels", ask("PATCH", "/v1/labels", "{\"labels\": " + Json.quoted(changes) + "}", HttpServerApi::labelsOf));
+        return ask("PATCH", "/v1/labels", "{\"labels\": " + Json.quoted(changes) + "}", HttpServerApi::labelsOf);
     }
 
     @Override
@@ -128,19 +128,7 @@ final class HttpServerApi implements ServerApi {
         if (name.matches("[./]*")) {
             return CompletableFuture.failedFuture(new SpawneryException(400, "a readiness gate needs a name with letters or digits"));
         }
-        return explainOldAgent("readiness gates", ask(method, "/v1/readiness-gates/" + URLEncoder.encode(name, StandardCharsets.UTF_8), null));
-    }
-
-    /** Turns an older agent's refusal of an unknown path or field into status 501 with the remedy. */
-    private static <T> CompletableFuture<T> explainOldAgent(String feature, CompletableFuture<T> call) {
-        return call.exceptionally(failure -> {
-            if (cause(failure) instanceof SpawneryException refused
-                    && (refused.status() == 404 && refused.getMessage().matches("[A-Z]+ /\\S* does not exist")
-                            || refused.status() == 400 && refused.getMessage().startsWith("unknown field"))) {
-                throw new SpawneryException(501, "this server's agent is too old for " + feature + "; upgrade the operator, and restart the group");
-            }
-            throw new CompletionException(cause(failure));
-        });
+        return ask(method, "/v1/readiness-gates/" + URLEncoder.encode(name, StandardCharsets.UTF_8), null);
     }
 
     @Override
@@ -211,7 +199,7 @@ final class HttpServerApi implements ServerApi {
     public CompletableFuture<PrivateWorld> assignWorld(String group, String title, Collection<UUID> players) {
         String members = players.stream().map(player -> Json.quoted(player.toString())).collect(Collectors.joining(", "));
         String body = "{\"group\": " + Json.quoted(group) + ", \"title\": " + Json.quoted(title) + ", \"players\": [" + members + "]}";
-        return explainOldAgent("private worlds", ask("POST", "/v1/worlds", body, PrivateWorld::of));
+        return ask("POST", "/v1/worlds", body, PrivateWorld::of);
     }
 
     @Override
@@ -228,7 +216,7 @@ final class HttpServerApi implements ServerApi {
     public CompletableFuture<PartyMove> connect(Collection<UUID> party, String to, Map<String, String> labels) {
         String players = party.stream().map(player -> Json.quoted(player.toString())).collect(Collectors.joining(", "));
         String body = "{\"players\": [" + players + "], \"to\": " + Json.quoted(to) + ", \"labels\": " + Json.quoted(labels) + "}";
-        return explainOldAgent("parties", ask("POST", "/v1/connect", body, PartyMove::of));
+        return ask("POST", "/v1/connect", body, PartyMove::of);
     }
 
     @Override
@@ -248,7 +236,7 @@ final class HttpServerApi implements ServerApi {
             return connect(player, to);
         }
         String body = "{\"player\": \"" + player + "\", \"to\": " + Json.quoted(to) + ", \"labels\": " + Json.quoted(labels) + "}";
-        return explainOldAgent("labels", ask("POST", "/v1/connect", body, answer -> null));
+        return ask("POST", "/v1/connect", body, answer -> null);
     }
 
     private CompletableFuture<Self> ask(String method, String path, String body) {

@@ -75,30 +75,24 @@ public interface ServerApi {
      * call replaces the previous one. It does not prevent a stop or a restart.
      *
      * @param lasts from a second to 24 hours, counted from now
-     * @return the end of the request; fails in an ephemeral group, while the
-     *     server is stopping, and if the operator is too old
+     * @return the end of the request; fails in an ephemeral group, and while the
+     *     server is stopping
      */
-    default CompletableFuture<Instant> keepAwake(Duration lasts) {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("keepAwake"));
-    }
+    CompletableFuture<Instant> keepAwake(Duration lasts);
 
     /**
      * Returns the time until which a plugin keeps this server awake.
      *
      * @return empty without a current request
      */
-    default CompletableFuture<Optional<Instant>> awakeUntil() {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("awakeUntil"));
-    }
+    CompletableFuture<Optional<Instant>> awakeUntil();
 
     /**
      * Ends the request of {@link #keepAwake}, if there is one.
      *
      * @return done once the request has ended
      */
-    default CompletableFuture<Void> allowSleep() {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("allowSleep"));
-    }
+    CompletableFuture<Void> allowSleep();
 
     /**
      * Publishes labels, such as the map and the mode. Labels with other keys stay.
@@ -108,21 +102,16 @@ public interface ServerApi {
      * @param changes keys of up to 32 lower case letters, digits, dashes, dots and
      *     underscores, with up to 64 bytes of plain text; an empty or null value
      *     removes its label
-     * @return all labels of this server; fails beyond the limits, and if the agent
-     *     or the operator is too old
+     * @return all labels of this server; fails beyond the limits
      */
-    default CompletableFuture<Map<String, String>> setLabels(Map<String, String> changes) {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("setLabels"));
-    }
+    CompletableFuture<Map<String, String>> setLabels(Map<String, String> changes);
 
     /**
      * Returns the labels of this server. {@link Network.Server#labels} has those of the others.
      *
      * @return the labels that its plugins have published
      */
-    default CompletableFuture<Map<String, String>> labels() {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("labels"));
-    }
+    CompletableFuture<Map<String, String>> labels();
 
     /**
      * Keeps this server from becoming ready until the gate is removed. Its group
@@ -130,22 +119,18 @@ public interface ServerApi {
      * the group's spec.server.readinessGates exists without this call.
      *
      * @param name up to 32 lower case letters, digits and dashes
-     * @return the server; fails if it has already become ready, and if the agent is too old
+     * @return the server; fails if it has already become ready
      */
-    default CompletableFuture<Self> addReadinessGate(String name) {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("addReadinessGate"));
-    }
+    CompletableFuture<Self> addReadinessGate(String name);
 
     /**
      * Removes a gate of a plugin or of the group, if it exists. A server that still
      * has a gate at its startup deadline fails.
      *
      * @param name of the gate
-     * @return the server; fails if the agent is too old
+     * @return the server
      */
-    default CompletableFuture<Self> removeReadinessGate(String name) {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("removeReadinessGate"));
-    }
+    CompletableFuture<Self> removeReadinessGate(String name);
 
     /**
      * Says who is online, for a game without the management protocol (before
@@ -177,9 +162,7 @@ public interface ServerApi {
      *
      * @return the current standing
      */
-    default CompletableFuture<Standing> standing() {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("standing"));
-    }
+    CompletableFuture<Standing> standing();
 
     /**
      * Reports this server's standing immediately, and after each change of it.
@@ -187,9 +170,7 @@ public interface ServerApi {
      * @param listener is called like that of {@link #onChange}
      * @return ends the calls when it is closed
      */
-    default Subscription onStandingChange(Consumer<Standing> listener) {
-        throw new UnsupportedOperationException("onStandingChange");
-    }
+    Subscription onStandingChange(Consumer<Standing> listener);
 
     /**
      * Asks for the network this server is part of: its groups, servers and
@@ -205,9 +186,7 @@ public interface ServerApi {
      *
      * @return the worlds, by group and ordinal; fails without a manager
      */
-    default CompletableFuture<List<Network.OfflineWorld>> offlineWorlds() {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("offlineWorlds"));
-    }
+    CompletableFuture<List<Network.OfflineWorld>> offlineWorlds();
 
     /**
      * Tells of the network: at once, and whenever it has changed, at most once a
@@ -249,26 +228,22 @@ public interface ServerApi {
 
     /**
      * Gets the private world with a title. If the title is new, the players get a free world of the
-     * group. Otherwise nothing changes. The future fails if this server's group may not assign, if all
-     * worlds are taken, and with status 501 if the agent or the manager is too old.
+     * group. Otherwise nothing changes. The future fails if this server's group may not assign, and if all
+     * worlds are taken.
      *
      * @param group name of a ServerGroup with privateWorlds
      * @param title 1 to 40 lower case letters, digits, underscores and dashes
      * @param players 1 to 32 members
      * @return the world, which starts at its first visit
      */
-    default CompletableFuture<PrivateWorld> assignWorld(String group, String title, Collection<UUID> players) {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("assignWorld"));
-    }
+    CompletableFuture<PrivateWorld> assignWorld(String group, String title, Collection<UUID> players);
 
     /**
      * Asks for the title of this server's world.
      *
      * @return empty unless the world is private
      */
-    default CompletableFuture<Optional<String>> worldTitle() {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("worldTitle"));
-    }
+    CompletableFuture<Optional<String>> worldTitle();
 
     /**
      * Has this server take nobody new, and go once it is empty; its group makes
@@ -302,9 +277,7 @@ public interface ServerApi {
      * @param labels the labels that the server must have
      * @return the server and the result for each player
      */
-    default CompletableFuture<PartyMove> connect(Collection<UUID> party, String to, Map<String, String> labels) {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("connect with a party"));
-    }
+    CompletableFuture<PartyMove> connect(Collection<UUID> party, String to, Map<String, String> labels);
 
     /**
      * Sends a player of this server elsewhere, by the same rules as if they had
@@ -337,9 +310,7 @@ public interface ServerApi {
      * @return done once the player is there; fails with 409 if no such server has a
      *     seat, and never ignores the labels
      */
-    default CompletableFuture<Void> connect(UUID player, String to, Map<String, String> labels) {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("connect with labels"));
-    }
+    CompletableFuture<Void> connect(UUID player, String to, Map<String, String> labels);
 
     /** Something that goes on until it is closed. */
     interface Subscription extends AutoCloseable {

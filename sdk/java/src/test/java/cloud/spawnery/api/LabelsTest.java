@@ -6,11 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.sun.net.httpserver.HttpServer;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -61,33 +56,6 @@ class LabelsTest {
         assertEquals(State.READY, api.removeReadinessGate("map").join().state());
         for (String wrong : List.of("", "..", "/", "The map", "a/b")) {
             wantRefused(400, "letters", api.addReadinessGate(wrong));
-        }
-    }
-
-    @Test
-    void anOldAgentIsNamedAsTheCause() throws IOException {
-        HttpServer agent = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
-        agent.createContext("/", exchange -> {
-            String path = exchange.getRequestURI().getPath();
-            boolean known = path.equals("/v1/connect");
-            String error = known
-                    ? "unknown field \"labels\", expected player or to"
-                    : exchange.getRequestMethod() + " " + path + " does not exist";
-            byte[] body = ("{\"error\": " + Json.quoted(error) + "}").getBytes(StandardCharsets.UTF_8);
-            exchange.getRequestBody().readAllBytes();
-            exchange.sendResponseHeaders(known ? 400 : 404, body.length);
-            exchange.getResponseBody().write(body);
-            exchange.close();
-        });
-        agent.start();
-        try {
-            ServerApi old = new HttpServerApi(URI.create("http://127.0.0.1:" + agent.getAddress().getPort()));
-            wantRefused(501, "too old for labels", old.setLabels(Map.of("map", "dojo")));
-            wantRefused(501, "too old for labels", old.connect(UUID.randomUUID(), "arena", Map.of("map", "dojo")));
-            wantRefused(501, "too old for readiness gates", old.addReadinessGate("map"));
-            wantRefused(501, "too old for private worlds", old.assignWorld("islands", "ada", List.of(UUID.randomUUID())));
-        } finally {
-            agent.stop(0);
         }
     }
 
