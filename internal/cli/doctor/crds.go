@@ -23,9 +23,6 @@ const (
 	olderCRDs installation.Gap = "the CRDs are older than this kubectl-spawnery plugin; the manager may be older too, so doctor cannot tell what the manager needs from the CRDs"
 )
 
-// laterKinds are the kinds that a manager of version 0.2.0 or older does not need.
-var laterKinds = sets.New("Backup", "Restore", "JoinRule", "ExternalServer", "WorldAssignment")
-
 func knownCRDs() ([]*apiextensionsv1.CustomResourceDefinition, error) {
 	files, err := fs.Glob(crd.Bases, "bases/*.yaml")
 	if err != nil {
@@ -49,8 +46,6 @@ func checkCRDs(facts *Facts, found *findings) {
 		object := describe("CustomResourceDefinition", crd.Known)
 		switch installed := crd.Installed.Object; {
 		case found.skip(crd.Installed.Gap):
-		case installed == nil && laterKinds.Has(crd.Known.Spec.Names.Kind) && !slices.ContainsFunc(facts.Selected, facts.knowsNeedsOf):
-			found.skip(olderCRDs)
 		case installed == nil:
 			found.fail(object, "It is missing.", applyAgain)
 		case installed.DeletionTimestamp != nil:

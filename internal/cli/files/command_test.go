@@ -146,8 +146,6 @@ func TestEphemeralServerIsOnlyRead(t *testing.T) {
 	h.startServer("hub-x7k2", nil)
 	h.succeeds("cat hub-x7k2 a", "content")
 	h.fails("rm hub-x7k2 a", "change its template")
-	h.oldAgent = true
-	h.fails("cat hub-x7k2 a", "older Spawnery image")
 }
 
 func TestReadWriteOncePodIsChangedOnlyWhileStopped(t *testing.T) {

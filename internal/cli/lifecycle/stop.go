@@ -85,7 +85,7 @@ func (o *operation) stopWorld(ctx context.Context, world cluster.World) error {
 	} else if changed {
 		o.announceStop(world, cmp.Or(server, &v1alpha1.Server{}), prospect)
 	}
-	return o.followStop(ctx, world, changed)
+	return o.followStop(ctx, world)
 }
 
 // serverOf returns the Server of a world, or nil.
@@ -118,30 +118,15 @@ func (o *operation) announceStop(world cluster.World, server *v1alpha1.Server, p
 	o.warnOfGitOps(world.Group)
 }
 
-// followStop waits for the manager even without --wait, because an old one would ignore the request.
-func (o *operation) followStop(ctx context.Context, world cluster.World, changed bool) error {
-	var ignored bool
-	err := o.FollowAccepted(ctx, o.task("the stop of "+world.Name(), o.checkGroup(world.Group.Name, func(view worldsView) progress {
-		if ignored = worlds.HasOldManager(view.group); ignored {
-			return progress{stage: done}
-		}
+// followStop waits until the manager has begun the stop, and with --wait until its end.
+func (o *operation) followStop(ctx context.Context, world cluster.World) error {
+	return o.FollowAccepted(ctx, o.task("the stop of "+world.Name(), o.checkGroup(world.Group.Name, func(view worldsView) progress {
 		current := view.stopProgress(world.Ordinal)
 		if current.stage == running && !o.Wait {
 			return progress{stage: done}
 		}
 		return current
 	})))
-	if !ignored {
-		return err
-	}
-	if changed {
-		// The world would otherwise stop unexpectedly after an upgrade.
-		if _, err := worlds.Start(ctx, o.Client, world); err != nil {
-			return fmt.Errorf("%w, and the request could not be withdrawn: %w", worlds.ErrOldManager, err)
-		}
-		return fmt.Errorf("%w, so the request was withdrawn and %s keeps running; to check the manager: kubectl spawnery doctor", worlds.ErrOldManager, world.Name())
-	}
-	return fmt.Errorf("%w, so %s keeps running; to check the manager: kubectl spawnery doctor", worlds.ErrOldManager, world.Name())
 }
 
 func (v worldsView) stopProgress(ordinal int32) progress {

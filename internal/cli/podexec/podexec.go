@@ -126,11 +126,7 @@ func (run Runner) ask(ctx context.Context, process Process, timeout time.Duratio
 
 // ExplainExit returns the cause for which a program has failed with err.
 func ExplainExit(err error, stderr string) error {
-	switch complaint := strings.TrimSpace(stderr); {
-	case isOlderProgram(complaint):
-		err = errors.New("the pod runs an older Spawnery image without this command; replace the pod with kubectl spawnery restart GROUP, and update spec.image first if a ProxyGroup sets it")
-	case complaint != "":
-		first, _, _ := strings.Cut(complaint, "\n")
+	if first, _, _ := strings.Cut(strings.TrimSpace(stderr), "\n"); first != "" {
 		err = errors.New(first)
 	}
 	return Explain(err)
@@ -146,11 +142,6 @@ func (run Runner) UntilDone(ctx context.Context, process Process) error {
 	case <-ctx.Done():
 		return context.Cause(ctx)
 	}
-}
-
-// isOlderProgram recognizes how the agent and the proxy of version 0.2.0 refuse their arguments.
-func isOlderProgram(stderr string) bool {
-	return strings.HasPrefix(stderr, "flag provided but not defined") || strings.HasPrefix(stderr, "usage: agent")
 }
 
 // Explain adds the remedy to an error about a missing permission.

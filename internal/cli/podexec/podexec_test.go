@@ -27,8 +27,6 @@ func TestFailuresAreExplained(t *testing.T) {
 		want string
 	}{
 		"an error of the program": {prints(`{"error":"RCON is off"}`, "", exit), "RCON is off"},
-		"the agent of 0.2.0":      {prints("", "usage: agent <install|template|prepare|run|serve> [flags]\n", exit), "older Spawnery image"},
-		"the proxy of 0.2.0":      {prints("", "flag provided but not defined: -admin\nUsage of /proxy:\n", exit), "kubectl spawnery restart"},
 		"a crash":                 {prints("", "panic: oh no\n\ngoroutine 1", exit), "panic: oh no"},
 		"no output":               {prints("", "", exit), exit.Error()},
 		"other output":            {prints("hello", "", nil), "not valid JSON"},

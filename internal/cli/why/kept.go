@@ -27,7 +27,7 @@ const maxKeptNames = 3
 func decisionOf(status *v1alpha1.ServerGroupStatus) (scaling.Summary, bool) {
 	d := &status.Decision
 	if d.Outcome == "" {
-		return scaling.ParseSummary(status.LastDecision)
+		return scaling.Summary{}, false
 	}
 	value := func(n *int32) int { return int(ptr.Deref(n, 0)) }
 	return scaling.Summary{

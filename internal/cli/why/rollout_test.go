@@ -12,7 +12,7 @@ func TestWaitingRollout(t *testing.T) {
 	check(t, target{overview.KindServerGroup, "mc", "hub"}, map[string]situation{
 		"deferred": {
 			group: `spec: {type: Persistent, replicas: 1, deferUpdate: {until: Empty}},
-				status: {updateDeferredSince: "2026-10-09T17:00:00Z", lastDecision: "replicas 1: nothing to do; update: hub-0 keeps its old spec until it is empty",
+				status: {updateDeferredSince: "2026-10-09T17:00:00Z", decision: {outcome: ""}, lastDecision: "replicas 1: nothing to do; update: hub-0 keeps its old spec until it is empty",
 				conditions: [{type: Progressing, status: "True", reason: UpdateDeferred, message: "0 of 1"}]}`,
 			want:    []string{"update deferred", "until it is empty", "has been deferred since", "Remove spec.deferUpdate"},
 			wantNot: []string{"rolling out", "Problems"},

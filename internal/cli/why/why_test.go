@@ -21,7 +21,7 @@ const (
 spec: {networkRef: {name: production}, type: Ephemeral, maxPlayers: 50, drain: {timeoutSeconds: 60}, failedRetentionSeconds: 3600,
   scaling: {minReplicas: 2, maxReplicas: 8, spareSlots: 30, scaleDownStabilizationSeconds: 300, consolidation: Disabled}},
 status: {observedGeneration: 1, phase: Ready, replicas: 3, readyReplicas: 3, onlinePlayers: 100, freeSlots: 50, boostedReplicas: 0,
-  lastDecision: "provisional 50, spare 30, waiting 0, wanted 0, alive 3, floor 2, ceiling 8: no change needed"}}`
+  lastDecision: no change needed, decision: {provisional: 50, spare: 30, waiting: 0, wanted: 0, alive: 3, floor: 2, ceiling: 8, outcome: no change needed}}}`
 	baseServer = `{metadata: {name: hub-a, namespace: mc}, spec: {groupRef: {name: hub}, networkRef: {name: production}},
 status: {phase: Ready, players: 7, slots: 50}}`
 	baseProxies = `{metadata: {name: edge, namespace: mc, generation: 1},
@@ -86,7 +86,7 @@ func TestServerGroup(t *testing.T) {
 			},
 			wantNot: []string{"consolidation", "Problems", "No server is Ready", "may be waiting"},
 		},
-		"status.decision counts, and lastDecision does not": {
+		"each number of the decision is shown": {
 			group: `status: {decision: {provisional: 10, spare: 1, waiting: 2, toMove: 3, wanted: 4, alive: 5, floor: 6, ceiling: 7, outcome: create 2}}`,
 			want: []string{
 				"Last decision: create 2.", "floor is 6 servers", "ceiling is 7 servers", "size is 5 servers", "has 10 free seats", "4 more servers",
@@ -98,11 +98,11 @@ func TestServerGroup(t *testing.T) {
 			wantNot: []string{"It has 50 free seats"},
 		},
 		"players are queued": {
-			group: `spec: {type: Persistent, replicas: 1}, status: {freeSlots: 0, queuedPlayers: 2, lastDecision: nothing to do}`,
+			group: `spec: {type: Persistent, replicas: 1}, status: {freeSlots: 0, queuedPlayers: 2, decision: {outcome: ""}, lastDecision: nothing to do}`,
 			want:  []string{"0 free seats, 2 queued players", "2 players wait in its queue"}, wantNot: []string{"may be waiting"},
 		},
 		"a world is full": {
-			group: `spec: {type: Persistent, replicas: 1}, status: {freeSlots: 0, lastDecision: nothing to do}`,
+			group: `spec: {type: Persistent, replicas: 1}, status: {freeSlots: 0, decision: {outcome: ""}, lastDecision: nothing to do}`,
 			want:  []string{"players may be waiting", "kubectl spawnery players servergroup/hub -n mc"},
 		},
 		"a condition suggests this command": {
@@ -118,11 +118,11 @@ func TestServerGroup(t *testing.T) {
 			want:  []string{"1 party waits for seats together on the same server. The group does not need an additional server"},
 		},
 		"players are spread thinly": {
-			group: `status: {lastDecision: "provisional 80, spare 30, waiting 0, wanted 0, alive 3, floor 2, ceiling 8: no change needed"}`,
+			group: `status: {decision: {provisional: 80, spare: 30, waiting: 0, wanted: 0, alive: 3, floor: 2, ceiling: 8, outcome: no change needed}}`,
 			want:  []string{"Set spec.scaling.consolidation to Enabled"},
 		},
 		"players wait and a node is drained": {
-			group: `status: {lastDecision: "provisional 10, spare 30, waiting 12, to move 5, wanted 1, alive 2, floor 2, ceiling 8: create 1",
+			group: `status: {decision: {provisional: 10, spare: 30, waiting: 12, toMove: 5, wanted: 1, alive: 2, floor: 2, ceiling: 8, outcome: create 1},
 				conditions: [{type: NodeDraining, status: "True", reason: NodeDraining, message: "hub-a: on leaving nodes (n1)"}]}`,
 			want: []string{
 				"needs 47 free seats: 30 for spareSlots, 12 for players who wait at the proxies, and 5 for players who must move",
@@ -131,15 +131,15 @@ func TestServerGroup(t *testing.T) {
 			wantNot: []string{grows},
 		},
 		"counts are missing": {
-			group: `status: {lastDecision: "provisional 0, spare 30, waiting 0, wanted 0, alive 3, floor 2, ceiling 8: waiting for the servers to report to a new leader"}`,
+			group: `status: {decision: {provisional: 0, spare: 30, waiting: 0, wanted: 0, alive: 3, floor: 2, ceiling: 8, outcome: waiting for the servers to report to a new leader}}`,
 			want:  []string{"while player counts are missing"}, wantNot: []string{grows},
 		},
 		"a boost has ended, but the decision is older": {
-			group: `status: {boostedReplicas: 1, lastDecision: "provisional 50, spare 30, waiting 0, wanted 0, alive 3, floor 3, ceiling 8: no change needed"}`,
+			group: `status: {boostedReplicas: 1, decision: {provisional: 50, spare: 30, waiting: 0, wanted: 0, alive: 3, floor: 3, ceiling: 8, outcome: no change needed}}`,
 			want:  []string{"minReplicas 2, plus 1 from boosts", "The boosts have changed", "spawnery unboost hub"},
 		},
 		"a pin above maxReplicas": {
-			group: `status: {pinnedReplicas: 9, lastDecision: "provisional 50, spare 30, waiting 0, wanted 0, alive 8, floor 8, ceiling 8: limited"}`,
+			group: `status: {pinnedReplicas: 9, decision: {provisional: 50, spare: 30, waiting: 0, wanted: 0, alive: 8, floor: 8, ceiling: 8, outcome: limited}}`,
 			others: `boosts: {items: [{metadata: {name: event, namespace: mc},
 				spec: {groupRef: {name: hub}, mode: Exact, replicas: 9, expiresAt: "2026-10-09T18:30:00Z"}}]}`,
 			want:    []string{"A pin requests 9 servers, but maxReplicas is 8", "pin ends at 2026-10-09T18:30:00Z (in 30m)", "kubectl spawnery unboost scaleboost/event -n mc"},
@@ -173,7 +173,7 @@ func TestServerGroup(t *testing.T) {
 			want: []string{"Error: Network production: AgentsSilent", "until the agents reach the manager"}, wantNot: []string{grows, boost, "empty for"},
 		},
 		"no Network is accepted": {
-			group: `status: {lastDecision: no servers are created or deleted without an accepted Network production,
+			group: `status: {decision: {outcome: ""}, lastDecision: no servers are created or deleted without an accepted Network production,
 				conditions: [{type: Accepted, status: "False", reason: NetworkNotFound, message: "create it\e[2J"}]}`,
 			want: []string{"without an accepted Network production.", "Fix the error above first"}, wantNot: []string{"floor", "\x1b"},
 		},
@@ -198,7 +198,7 @@ func TestServerGroup(t *testing.T) {
 			want:  []string{"authenticates players itself"}, wantNot: []string{"Raise spec.replicas"},
 		},
 		"a Persistent group": {
-			group: `spec: {type: Persistent, replicas: 3}, status: {lastDecision: "replicas 3: create ordinals [2]", conditions: [
+			group: `spec: {type: Persistent, replicas: 3}, status: {decision: {outcome: ""}, lastDecision: "replicas 3: create ordinals [2]", conditions: [
 				{type: Available, status: "False", reason: MinimumReplicasUnready, message: "ready servers: 2, minimum: 3; ordinal 2 is being created"}]}`,
 			want:    []string{"Last decision: replicas 3: create ordinals [2].", "each ordinal from 0 to 2", "is ready (ready servers: 2, minimum: 3; ordinal 2 is being created).", "claims are kept"},
 			wantNot: []string{"floor", boost},

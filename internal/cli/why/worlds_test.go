@@ -12,7 +12,7 @@ import (
 func sleepy(status string) string {
 	return `spec: {type: Persistent, replicas: 6, stoppedOrdinals: [5], sleep: {afterSeconds: 600,
 		awake: [{schedule: "0 7 * * *", timeZone: Europe/Paris, durationSeconds: 60}, {schedule: never, durationSeconds: 60}]}},
-		status: {lastDecision: "replicas 6: no change needed", ` + status + "}"
+		status: {decision: {outcome: ""}, lastDecision: "replicas 6: no change needed", ` + status + "}"
 }
 
 func TestGroupOfSleepingWorlds(t *testing.T) {
@@ -82,9 +82,9 @@ func TestServerOfSleepingGroup(t *testing.T) {
 			server: "metadata: {name: hub-0}, spec: {ordinal: 0, retireReason: Sleep}, status: {phase: Retiring}", group: sleepy(`worlds: [{ordinal: 0, state: Stopping}]`),
 			want: []string{"going to sleep", "no player is connecting"}, wantNot: []string{"spawnery drain"},
 		},
-		"an old proxy": {
-			server: world, group: sleepy(`worlds: [{ordinal: 0, state: Awake, reason: ProxiesOutdated}]`),
-			want: []string{"a proxy is too old", "why servergroup/hub"},
+		"an invalid window": {
+			server: world, group: sleepy(`worlds: [{ordinal: 0, state: Awake, reason: InvalidSchedule}]`),
+			want: []string{"spec.sleep.awake is invalid", "why servergroup/hub"},
 		},
 	})
 }

@@ -4,11 +4,9 @@ package worlds
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"time"
 
-	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -17,29 +15,17 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 )
 
-var (
-	// ErrOldCRD means that the API server has dropped spec.stoppedOrdinals.
-	ErrOldCRD = errors.New("the ServerGroup CRD is too old for spec.stoppedOrdinals, so nothing was changed; " +
-		"upgrade the operator with its CRDs, and check them with kubectl spawnery doctor")
-	// ErrOldManager means that the manager ignores spec.sleep and spec.stoppedOrdinals.
-	ErrOldManager = errors.New("the manager is too old to stop worlds or let them sleep")
-)
-
 // Stop adds a world to spec.stoppedOrdinals. It returns false if it was listed already. Like the other
 // actions, it updates the group that it is given.
 func Stop(ctx context.Context, c client.Client, world cluster.World) (bool, error) {
 	spec := &world.Group.Spec
-	changed, err := edit(ctx, c, world.Group, func() error {
+	return edit(ctx, c, world.Group, func() error {
 		if !world.IsStopped() {
 			spec.StoppedOrdinals = append(spec.StoppedOrdinals, world.Ordinal)
 			slices.Sort(spec.StoppedOrdinals)
 		}
 		return checkExists(world)
 	})
-	if changed && !world.IsStopped() {
-		return false, ErrOldCRD
-	}
-	return changed, err
 }
 
 // Start removes a world from spec.stoppedOrdinals. It returns false if it was not listed. In a group
@@ -53,14 +39,6 @@ func Start(ctx context.Context, c client.Client, world cluster.World) (bool, err
 		}
 		return checkExists(world)
 	})
-}
-
-// HasOldManager reports whether the manager has accepted a group with spec.sleep or
-// spec.stoppedOrdinals, and has ignored these fields. A newer manager describes each world.
-func HasOldManager(group *v1alpha1.ServerGroup) bool {
-	described := group.Sleeps() || len(group.Spec.StoppedOrdinals) > 0
-	return described && len(cluster.WorldsOf(group)) > 0 && len(group.Status.Worlds) == 0 &&
-		IsObserved(group) && apimeta.IsStatusConditionTrue(group.Status.Conditions, v1alpha1.ConditionAccepted)
 }
 
 // Retry resets the count of failed starts, if a world would have to wait because of it.

@@ -45,8 +45,6 @@ func (r Request) Check(s Selection) error {
 		return fmt.Errorf("%s has no spec.sleep, so its worlds run all the time; if you have set that field, check the CRDs with kubectl spawnery doctor", name)
 	case len(s.Wakeable()) == 0:
 		return fmt.Errorf("%s has no world to wake; start a stopped world, or raise spec.replicas", name)
-	case HasOldManager(s.Group):
-		return fmt.Errorf("%w, so the worlds of %s run all the time; to check the manager: kubectl spawnery doctor", ErrOldManager, name)
 	}
 	return nil
 }

@@ -72,6 +72,10 @@ func statusGroup(ctx context.Context, c client.Client, namespace, name string, s
 		ObservedGeneration: new(int64(1)), Phase: v1alpha1.GroupReady, Replicas: &servers, ReadyReplicas: &servers,
 		OnlinePlayers: new(50 * servers), FreeSlots: new(50 * servers),
 		LastDecision: fmt.Sprintf("provisional %d, spare 30, waiting 0, wanted 0, alive %d, floor 1, ceiling 200: no change needed", 50*servers, servers),
+		Decision: v1alpha1.ScalingDecision{
+			Provisional: new(50 * servers), Spare: new(int32(30)), Alive: &servers, Floor: new(int32(1)), Ceiling: new(int32(200)), Outcome: "no change needed",
+			Waiting: new(int32(0)), ToMove: new(int32(0)), Wanted: new(int32(0)),
+		},
 	})
 }
 

@@ -18,7 +18,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	plugin "github.com/spawnery/spawnery-operator/internal/cli"
@@ -209,30 +208,5 @@ var _ = Describe("wake, stop and start", func() {
 		}
 		Expect(edits.Wait()).To(Succeed())
 		n.waitForStopped(ctx, 0, 1, 3, 4, 5)
-	})
-
-	It("withdraw a stop that an old manager ignores", func(ctx SpecContext) {
-		result := n.start(ctx, "stop", "survival-1", "--wait=false")
-		n.waitForStopped(ctx, 1, 2)
-		n.observeWorlds(ctx)
-		Eventually(result, actionTimeout).Should(Receive(ContainSubstring("error: the manager is too old")))
-		n.waitForStopped(ctx, 2)
-		n.observeWorlds(ctx)
-		Expect(n.refusal(ctx, "admin", "wake", "survival-0")).To(ContainSubstring("the manager is too old"))
-	})
-
-	It("notice that an old CRD has dropped the field", func(ctx SpecContext) {
-		base, err := client.NewWithWatch(env.Config, client.Options{Scheme: env.Client.Scheme()})
-		Expect(err).NotTo(HaveOccurred())
-		// The API server drops a misspelled field as it drops one that the CRD lacks.
-		oldCRD := interceptor.NewClient(base, interceptor.Funcs{
-			Patch: func(ctx context.Context, c client.WithWatch, object client.Object, patch client.Patch, options ...client.PatchOption) error {
-				data, err := patch.Data(object)
-				Expect(err).NotTo(HaveOccurred())
-				return c.Patch(ctx, object, client.RawPatch(patch.Type(), bytes.ReplaceAll(data, []byte("stoppedOrdinals"), []byte("unknown"))), options...)
-			},
-		})
-		n.patch(ctx, n.survival(ctx), `{"spec":{"stoppedOrdinals":null}}`)
-		Expect(worlds.Stop(ctx, oldCRD, cluster.World{Group: n.survival(ctx)})).Error().To(MatchError(worlds.ErrOldCRD))
 	})
 })

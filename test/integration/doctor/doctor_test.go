@@ -178,16 +178,12 @@ var _ = Describe("doctor", func() {
 		Entry("outdated proxies", func(ctx context.Context) {
 			setStatus(ctx, ours("ProxyGroup", "edge"), condition("Progressing", "False", "AgentOutdated", "older versions run in edge-a"))
 		}, "failed versions ProxyGroup minecraft/edge: .*older versions run in edge-a"),
-		Entry("proxies that cannot wake a world", func(ctx context.Context) {
-			setStatus(ctx, ours("ServerGroup", "world"), condition("SleepReady", "False", "ProxiesCannotWake", "edge-a is too old"))
-		}, "warning versions ServerGroup minecraft/world: .*edge-a is too old"),
 		Entry("proxies without the ticket key", func(ctx context.Context) {
 			DeferCleanup(remove, ours("Network", "production"))
 			setStatus(ctx, ours("Network", "production"), condition("TicketKeyEnforced", "False", "ProxiesOutdated", "edge-a lacks the key"))
 		}, "warning versions Network minecraft/production: .*edge-a lacks the key"),
 		Entry("a plugin that is newer than a healthy installation", func(ctx context.Context) {
 			downgradeProxyGroups(ctx)
-			remove(ctx, crd("restores"))
 			runImage(ctx, "example.test/operator:v0.2.0")
 		}, "warning versions "+manager+": The manager has version 0.2.0", "skipped crds .*older than this kubectl-spawnery plugin"),
 	)

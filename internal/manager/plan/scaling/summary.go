@@ -4,7 +4,6 @@ package scaling
 
 import (
 	"fmt"
-	"strings"
 )
 
 // Summary holds the numbers of a decision, as in status.decision.
@@ -34,33 +33,13 @@ type Summary struct {
 	Outcome string `json:"outcome"`
 }
 
-const (
-	seatsFormat     = "provisional %d, spare %d, waiting %d, "
-	displacedFormat = "to move %d, "
-	sizesFormat     = "wanted %d, alive %d, floor %d, ceiling %d"
-)
-
-// String formats the summary for status.lastDecision. Older plugins parse it, so the format must not change.
+// String formats the summary for status.lastDecision.
 func (s Summary) String() string {
+	seats := fmt.Sprintf("provisional %d, spare %d, waiting %d", s.Provisional, s.Spare, s.Waiting)
 	if s.Displaced > 0 {
-		return fmt.Sprintf(seatsFormat+displacedFormat+sizesFormat+": %s",
-			s.Provisional, s.Spare, s.Waiting, s.Displaced, s.Wanted, s.Alive, s.Floor, s.Ceiling, s.Outcome)
+		seats += fmt.Sprintf(", to move %d", s.Displaced)
 	}
-	return fmt.Sprintf(seatsFormat+sizesFormat+": %s", s.Provisional, s.Spare, s.Waiting, s.Wanted, s.Alive, s.Floor, s.Ceiling, s.Outcome)
-}
-
-// ParseSummary is the reverse of String, for the status of a manager that writes no status.decision.
-// It reports false for a decision without numbers.
-func ParseSummary(line string) (Summary, bool) {
-	var s Summary
-	numbers, outcome, _ := strings.Cut(line, ": ")
-	_, err := fmt.Sscanf(numbers, seatsFormat+sizesFormat, &s.Provisional, &s.Spare, &s.Waiting, &s.Wanted, &s.Alive, &s.Floor, &s.Ceiling)
-	if err != nil {
-		_, err = fmt.Sscanf(numbers, seatsFormat+displacedFormat+sizesFormat,
-			&s.Provisional, &s.Spare, &s.Waiting, &s.Displaced, &s.Wanted, &s.Alive, &s.Floor, &s.Ceiling)
-	}
-	s.Outcome = outcome
-	return s, err == nil
+	return fmt.Sprintf("%s, wanted %d, alive %d, floor %d, ceiling %d: %s", seats, s.Wanted, s.Alive, s.Floor, s.Ceiling, s.Outcome)
 }
 
 // MinFree returns the number of free seats that the group needs.
