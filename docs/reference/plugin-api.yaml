@@ -163,8 +163,6 @@ paths:
           $ref: "#/components/responses/Failure"
         "500":
           $ref: "#/components/responses/Failure"
-        "501":
-          $ref: "#/components/responses/Unsupported"
     delete:
       operationId: allowSleep
       summary: End the request to stay awake.
@@ -202,8 +200,6 @@ paths:
           $ref: "#/components/responses/Failure"
         "500":
           $ref: "#/components/responses/Failure"
-        "501":
-          $ref: "#/components/responses/Unsupported"
   /v1/readiness-gates/{name}:
     put:
       operationId: addReadinessGate
@@ -274,8 +270,6 @@ paths:
                 $ref: "#/components/schemas/Network"
         "403":
           $ref: "#/components/responses/Forbidden"
-        "501":
-          $ref: "#/components/responses/Unsupported"
         "503":
           $ref: "#/components/responses/NoManager"
         "504":
@@ -297,8 +291,6 @@ paths:
                 type: string
         "403":
           $ref: "#/components/responses/Forbidden"
-        "501":
-          $ref: "#/components/responses/Unsupported"
         "503":
           $ref: "#/components/responses/NoManager"
         "504":
@@ -339,8 +331,6 @@ paths:
           $ref: "#/components/responses/Failure"
         "429":
           $ref: "#/components/responses/Failure"
-        "501":
-          $ref: "#/components/responses/Unsupported"
         "502":
           $ref: "#/components/responses/Unknown"
         "503":
@@ -359,8 +349,6 @@ paths:
           $ref: "#/components/responses/Forbidden"
         "429":
           $ref: "#/components/responses/Failure"
-        "501":
-          $ref: "#/components/responses/Unsupported"
         "502":
           $ref: "#/components/responses/Unknown"
         "503":
@@ -391,8 +379,6 @@ paths:
           $ref: "#/components/responses/Failure"
         "429":
           $ref: "#/components/responses/Failure"
-        "501":
-          $ref: "#/components/responses/Unsupported"
         "502":
           $ref: "#/components/responses/Unknown"
         "503":
@@ -436,8 +422,6 @@ paths:
           $ref: "#/components/responses/Failure"
         "429":
           $ref: "#/components/responses/Failure"
-        "501":
-          $ref: "#/components/responses/Unsupported"
         "502":
           $ref: "#/components/responses/Unknown"
         "503":
@@ -466,8 +450,6 @@ paths:
           $ref: "#/components/responses/Failure"
         "429":
           $ref: "#/components/responses/Failure"
-        "501":
-          $ref: "#/components/responses/Unsupported"
         "502":
           $ref: "#/components/responses/Unknown"
         "503":
@@ -515,8 +497,6 @@ paths:
           $ref: "#/components/responses/Failure"
         "429":
           $ref: "#/components/responses/Failure"
-        "501":
-          $ref: "#/components/responses/Unsupported"
         "502":
           $ref: "#/components/responses/Unknown"
         "503":
@@ -574,12 +554,6 @@ components:
             $ref: "#/components/schemas/Failure"
     Unknown:
       description: The agent does not understand the manager's response.
-      content:
-        application/json:
-          schema:
-            $ref: "#/components/schemas/Failure"
-    Unsupported:
-      description: The manager is older than this agent and does not support the request.
       content:
         application/json:
           schema:

@@ -33,7 +33,6 @@ func TestAwakeRequestIsReportedUntilItsGameExits(t *testing.T) {
 	p.stop()
 	<-p.stopped
 	manager := p.startManager()
-	manager.capabilities = []string{agentv1alpha1.CapabilitySleep}
 	p.startAgent()
 	manager.waitForReport("the restarted agent has the request", func(r *agentv1alpha1.ServerReport) bool {
 		return isReady(r) && r.GetAwakeUntil().AsTime().Equal(until)
@@ -54,12 +53,12 @@ func TestAwakeRequestIsRefusedIfItCannotWork(t *testing.T) {
 		p.startAgent()
 		p.waitForAwakeResponse(http.StatusConflict, "ephemeral group")
 	})
-	t.Run("with an old manager, and during a stop", func(t *testing.T) {
+	t.Run("during a stop", func(t *testing.T) {
 		p := newPod(t)
 		p.spec.Ordinal = new(int32(0))
 		p.startManager()
 		p.startAgent()
-		p.waitForAwakeResponse(http.StatusNotImplemented, "the manager (version 1.2.3) does not support sleeping worlds")
+		p.waitForAwakeResponse(http.StatusOK, "until")
 		stopped := p.callStop(t.Context(), p.spec.StopToken)
 		p.waitForAwakeResponse(http.StatusConflict, "already stopping")
 		expectHookStatus(t, stopped, http.StatusNoContent)

@@ -28,8 +28,6 @@ type fakeManager struct {
 	saveResults chan *agentv1alpha1.SaveResult
 	requests    chan *agentv1alpha1.PluginRequest
 	orders      chan<- *agentv1alpha1.ServerOrder
-	// capabilities are announced to the agent in the Welcome message.
-	capabilities []string
 }
 
 // startManager starts a fake manager and writes its address, its CA and a token for the agent.
@@ -41,7 +39,7 @@ func (p *pod) startManager() *fakeManager {
 		saveResults: make(chan *agentv1alpha1.SaveResult, 100), requests: make(chan *agentv1alpha1.PluginRequest, 1000),
 	}
 	dir := p.t.TempDir()
-	m.Manager = managertest.StartFor(p.t, dir, managertest.Hooks{OnAgentMessage: m.record, Capabilities: func() []string { return m.capabilities }})
+	m.Manager = managertest.StartFor(p.t, dir, managertest.Hooks{OnAgentMessage: m.record})
 	m.orders = m.AgentOrders()
 	p.channel.Directory, p.channel.TokenFile = dir, filepath.Join(dir, "token")
 	return m
@@ -58,6 +56,12 @@ func (m *fakeManager) record(message *agentv1alpha1.ServerMessage) {
 	case *agentv1alpha1.ServerMessage_SaveResult:
 		m.saveResults <- payload.SaveResult
 	}
+}
+
+// waitForSession waits until the agent has handled the Welcome. It handles orders in sequence, and answers every save.
+func (m *fakeManager) waitForSession() {
+	m.orders <- &agentv1alpha1.ServerOrder{Order: &agentv1alpha1.ServerOrder_Save{Save: &agentv1alpha1.SaveOrder{Id: "first"}}}
+	<-m.saveResults
 }
 
 // waitForReport waits until the agent sends a report that meets the condition.

@@ -4,7 +4,6 @@ package agent
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"sync"
@@ -27,11 +26,15 @@ const (
 	subscriptionTTL = time.Minute
 )
 
+var errNoManager = &pluginapi.StatusError{
+	Status: http.StatusServiceUnavailable, Message: "no manager is connected, and this request requires the manager; try again in a moment",
+}
+
 // managerClient forwards plugin requests to the manager and caches the network view.
 type managerClient struct {
 	clock         clock.WithTicker
 	reportTrigger chan<- struct{}
-	// tracker holds the plugins' pending requests and the manager's capabilities.
+	// tracker holds the plugins' pending requests.
 	tracker *channel.Tracker[agentv1alpha1.ServerMessage, agentv1alpha1.PluginResponse]
 
 	mu sync.Mutex
@@ -56,10 +59,10 @@ func (m *managerClient) broadcast() {
 	m.updated = make(chan struct{})
 }
 
-func (m *managerClient) handleWelcome(welcome *agentv1alpha1.Welcome, send func(*agentv1alpha1.ServerMessage)) {
+func (m *managerClient) handleWelcome(send func(*agentv1alpha1.ServerMessage)) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.tracker.Connect(welcome, send)
+	m.tracker.Connect(send)
 	m.broadcast()
 }
 
@@ -99,21 +102,6 @@ func (m *managerClient) expireSubscription() {
 	}
 }
 
-// checkCapability returns an error if no manager is connected or if the manager lacks the
-// capability. The caller holds the lock.
-func (m *managerClient) checkCapability(capability, operation string) error {
-	err := m.tracker.Check(capability)
-	if unsupported, ok := errors.AsType[*channel.UnsupportedError](err); ok {
-		return &pluginapi.StatusError{Status: http.StatusNotImplemented, Message: fmt.Sprintf(
-			"the manager (version %s) does not support this request; %s requires an upgrade of the operator", unsupported.ManagerVersion, operation)}
-	}
-	if err != nil {
-		return &pluginapi.StatusError{Status: http.StatusServiceUnavailable, Message: fmt.Sprintf(
-			"no manager is connected, and %s requires the manager; try again in a moment", operation)}
-	}
-	return nil
-}
-
 // Network returns the network's state, and a channel that is closed on the next update. If
 // necessary, it waits until the manager has sent the first full directory (the list of all
 // servers).
@@ -141,8 +129,8 @@ func (m *managerClient) Network(ctx context.Context) (pluginapi.Network, <-chan 
 func (m *managerClient) subscribe() (pluginapi.Network, bool, <-chan struct{}, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if err := m.checkCapability(agentv1alpha1.CapabilityNetwork, "reading the network"); err != nil {
-		return pluginapi.Network{}, false, nil, err
+	if !m.tracker.Available() {
+		return pluginapi.Network{}, false, nil, errNoManager
 	}
 	if m.subscribedUntil.IsZero() {
 		waiting.Wake(m.reportTrigger)

@@ -54,22 +54,16 @@ func networkOrder(full bool, players int32) *agentv1alpha1.ServerOrder {
 	}}}
 }
 
-func TestNetworkRequestFailsWithoutCapableManager(t *testing.T) {
+func TestNetworkRequestFailsWithoutManager(t *testing.T) {
 	p := newPod(t)
 	p.startAgent()
 	p.waitForPluginResponse("GET", pluginapi.NetworkPath, http.StatusServiceUnavailable, "no manager is connected")
-	p.stop()
-	<-p.stopped
-	manager := p.startManager()
-	p.startAgent()
-	<-manager.hellos
-	p.waitForPluginResponse("GET", pluginapi.NetworkPath, http.StatusNotImplemented, "the manager (version 1.2.3) does not support this")
+	p.waitForPluginResponse("POST", pluginapi.RetirePath, http.StatusServiceUnavailable, "no manager is connected")
 }
 
 func TestNetworkRequestSubscribesToUpdates(t *testing.T) {
 	p := newPod(t)
 	manager := p.startManager()
-	manager.capabilities = []string{agentv1alpha1.CapabilityNetwork}
 	p.startAgent()
 	manager.waitForReport("the agent is not subscribed", func(r *agentv1alpha1.ServerReport) bool { return !r.GetNetworkWanted() })
 	networks := make(chan pluginapi.Network)
@@ -124,9 +118,8 @@ func (p *pod) callPluginAPIAsync(method, path, body string) <-chan pluginRespons
 func TestRequestIsResentOnNewSession(t *testing.T) {
 	p := newPod(t)
 	manager := p.startManager()
-	manager.capabilities = []string{agentv1alpha1.CapabilityBoosts}
 	p.startAgent()
-	p.waitForPluginResponse("POST", pluginapi.RetirePath, http.StatusNotImplemented, "does not support this")
+	manager.waitForSession()
 	responses := p.callPluginAPIAsync("POST", pluginapi.BoostsPath, `{"replicas": 2, "for": "90m"}`)
 	request := manager.nextRequest()
 	if add := request.GetAddBoost(); add.GetReplicas() != 2 || add.GetSeconds() != 5400 || request.GetId() == "" {
@@ -153,9 +146,8 @@ func TestRequestTimesOutWithoutResponse(t *testing.T) {
 	}
 	p := newPod(t)
 	manager := p.startManager()
-	manager.capabilities = []string{agentv1alpha1.CapabilityRetire}
 	p.startAgent()
-	p.waitForPluginResponse("GET", pluginapi.BoostsPath, http.StatusNotImplemented, "does not support this")
+	manager.waitForSession()
 	responses := p.callPluginAPIAsync("POST", pluginapi.RetirePath, "")
 	if manager.nextRequest().GetRetire() == nil {
 		t.Error("the request is not a retire request")

@@ -4,11 +4,9 @@ package agent_test
 
 import (
 	"errors"
-	"net/http"
 	"testing"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/agent/pluginapi"
 	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 )
@@ -54,13 +52,4 @@ func TestPrivateWorldGrantsSeatsOnlyToItsMembers(t *testing.T) {
 	if refusal, refused := errors.AsType[*seatrequest.Refusal](err); !refused || refusal.Reason != seatrequest.NotMember {
 		t.Errorf("seats for a party with a stranger: %v, want the refusal NotMember", err)
 	}
-}
-
-func TestOlderManagerIsNotAskedForAWorld(t *testing.T) {
-	p := newPod(t)
-	p.startManager().capabilities = []string{agentv1alpha1.CapabilityConnect}
-	p.startAgent()
-	p.waitForPluginResponse("GET", pluginapi.NetworkPath, http.StatusNotImplemented, "does not support")
-	p.expectPluginError(<-p.callPluginAPIAsync("POST", pluginapi.WorldsPath, `{"group": "islands", "title": "ada", "players": ["Ada"]}`),
-		http.StatusNotImplemented, "assigning a world requires an upgrade")
 }

@@ -39,7 +39,7 @@ func (a *Agent) handleOrder(ctx context.Context, order *agentv1alpha1.ServerOrde
 	switch order := order.GetOrder().(type) {
 	case *agentv1alpha1.ServerOrder_Welcome:
 		logr.FromContextOrDiscard(ctx).V(1).Info("received the manager's welcome", "version", order.Welcome.GetVersion())
-		a.manager.handleWelcome(order.Welcome, send)
+		a.manager.handleWelcome(send)
 	case *agentv1alpha1.ServerOrder_Settings:
 		a.applySettings(order.Settings)
 	case *agentv1alpha1.ServerOrder_Save:

@@ -4,7 +4,6 @@ package agent
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"net/http"
 
@@ -13,7 +12,6 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/agent/players"
 	"github.com/spawnery/spawnery-operator/internal/agent/pluginapi"
-	"github.com/spawnery/spawnery-operator/internal/channel"
 	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
 )
 
@@ -58,16 +56,13 @@ func (p *pluginBackend) CanStayAwake() error {
 		return &pluginapi.StatusError{Status: status, Message: fmt.Sprintf(format, args...)}
 	}
 	self, _ := p.Self()
-	switch old, isOld := errors.AsType[*channel.UnsupportedError](p.tracker.Check(agentv1alpha1.CapabilitySleep)); {
+	switch {
 	case self.Ordinal == nil:
 		return refuse(http.StatusConflict, "%s belongs to an ephemeral group, whose servers do not sleep; to prevent the group from scaling down, "+
 			"create a boost", self.Server)
 	case self.State == pluginapi.Stopping:
 		return refuse(http.StatusConflict, "%s is already stopping, so it cannot stay awake; repeat the request "+
 			"after the server's next start", self.Server)
-	case isOld:
-		return refuse(http.StatusNotImplemented, "the manager (version %s) does not support sleeping worlds; this request requires an upgrade of "+
-			"the operator", old.ManagerVersion)
 	}
 	return nil
 }

@@ -3,17 +3,14 @@
 package agent
 
 import (
-	"errors"
 	"fmt"
 	"net/http"
 	"time"
 
 	"golang.org/x/time/rate"
 
-	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/agent/players"
 	"github.com/spawnery/spawnery-operator/internal/agent/pluginapi"
-	"github.com/spawnery/spawnery-operator/internal/channel"
 )
 
 // publishBurst and publishInterval limit the changes of labels, each of which goes to every proxy. They
@@ -37,10 +34,6 @@ func newPublisher(a *Agent) *publisher {
 
 // UpdateLabels needs no connected manager, because every report carries the labels.
 func (p *publisher) UpdateLabels(changes map[string]string) error {
-	if old, isOld := errors.AsType[*channel.UnsupportedError](p.agent.manager.tracker.Check(agentv1alpha1.CapabilityLabels)); isOld {
-		return &pluginapi.StatusError{Status: http.StatusNotImplemented, Message: fmt.Sprintf(
-			"the manager (version %s) does not support server labels; this request requires an upgrade of the operator", old.ManagerVersion)}
-	}
 	return p.publish(p.labelLimit, func(s *state) (pluginapi.Published, error) { return s.published.WithLabels(changes) })
 }
 

@@ -111,24 +111,11 @@ func TestChangesOfLabelsAreRateLimited(t *testing.T) {
 	p.setMap("ice")
 }
 
-func TestOldManagerGetsNoLabels(t *testing.T) {
-	p := newPod(t)
-	manager := p.startManager()
-	manager.capabilities = []string{agentv1alpha1.CapabilityConnect}
-	p.startAgent()
-	p.waitForPluginResponse("GET", pluginapi.NetworkPath, http.StatusNotImplemented, "does not support")
-	p.expectPluginError(<-p.callPluginAPIAsync("PATCH", pluginapi.LabelsPath, `{"labels": {"map": "dojo"}}`),
-		http.StatusNotImplemented, "the manager (version 1.2.3) does not support server labels")
-	p.expectPluginError(<-p.callPluginAPIAsync("POST", pluginapi.ConnectPath, connectToDojo),
-		http.StatusNotImplemented, "choosing a server by labels requires an upgrade")
-}
-
 func TestSelectorReachesTheManager(t *testing.T) {
 	p := newPod(t)
 	manager := p.startManager()
-	manager.capabilities = []string{agentv1alpha1.CapabilityConnect, agentv1alpha1.CapabilityLabels}
 	p.startAgent()
-	p.waitForPluginResponse("GET", pluginapi.NetworkPath, http.StatusNotImplemented, "does not support")
+	manager.waitForSession()
 	responses := p.callPluginAPIAsync("POST", pluginapi.ConnectPath, connectToDojo)
 	request := manager.nextRequest()
 	if diff := cmp.Diff(map[string]string{"map": "dojo"}, request.GetConnect().GetLabels()); diff != "" {

@@ -23,24 +23,6 @@ const (
 	maxPendingRequests = 64
 )
 
-// requiredCapability returns the capability that the manager must have for a request, and the
-// operation's name for error messages.
-func requiredCapability(ask *agentv1alpha1.PluginRequest) (string, string) {
-	switch {
-	case ask.GetAssignWorld() != nil:
-		return agentv1alpha1.CapabilityPrivateWorlds, "assigning a world"
-	case ask.GetRetire() != nil:
-		return agentv1alpha1.CapabilityRetire, "retiring this server"
-	case ask.GetConnect().GetParty() != nil:
-		return agentv1alpha1.CapabilityParties, "moving a party"
-	case len(ask.GetConnect().GetLabels()) > 0:
-		return agentv1alpha1.CapabilityLabels, "choosing a server by labels"
-	case ask.GetConnect() != nil:
-		return agentv1alpha1.CapabilityConnect, "moving a player"
-	}
-	return agentv1alpha1.CapabilityBoosts, "managing boosts"
-}
-
 // Ask sends a request to the manager and waits for the response, which may arrive after a
 // reconnect.
 func (m *managerClient) Ask(ctx context.Context, ask *agentv1alpha1.PluginRequest) (*agentv1alpha1.PluginResponse, error) {
@@ -57,21 +39,20 @@ func (m *managerClient) Ask(ctx context.Context, ask *agentv1alpha1.PluginReques
 	return response, err
 }
 
-// startRequest sends a request for the first time. It fails if no connected manager supports the
-// request, or if too many requests are pending.
+// startRequest sends a request for the first time. It fails if no manager is connected, or if
+// too many requests are pending.
 func (m *managerClient) startRequest(ask *agentv1alpha1.PluginRequest) (*channel.Call[agentv1alpha1.ServerMessage, agentv1alpha1.PluginResponse], error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	capability, operation := requiredCapability(ask)
-	if err := m.checkCapability(capability, operation); err != nil {
-		return nil, err
+	if !m.tracker.Available() {
+		return nil, errNoManager
 	}
 	if pending := m.tracker.Pending(); pending >= maxPendingRequests {
 		return nil, &pluginapi.StatusError{Status: http.StatusTooManyRequests, Message: fmt.Sprintf(
 			"%d requests are already waiting for the manager; try again later", pending)}
 	}
 	return m.tracker.Start(channel.Request[agentv1alpha1.ServerMessage, agentv1alpha1.PluginResponse]{
-		ID: ask.GetId(), Capability: capability, Timeout: managerTimeout, ResendInterval: resendInterval,
+		ID: ask.GetId(), Timeout: managerTimeout, ResendInterval: resendInterval,
 		Message: &agentv1alpha1.ServerMessage{Message: &agentv1alpha1.ServerMessage_PluginRequest{PluginRequest: ask}},
 	})
 }

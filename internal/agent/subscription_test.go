@@ -14,7 +14,7 @@ import (
 func TestNetworkViewIsDroppedWhenSubscriptionExpires(t *testing.T) {
 	clk := clocktesting.NewFakeClock(time.Date(2030, 1, 1, 12, 0, 0, 0, time.UTC))
 	client := newManagerClient(clk, make(chan struct{}, 1))
-	client.handleWelcome(&agentv1alpha1.Welcome{Capabilities: []string{agentv1alpha1.CapabilityNetwork}}, nil)
+	client.handleWelcome(func(*agentv1alpha1.ServerMessage) {})
 	known := func() bool {
 		_, known, _, err := client.subscribe()
 		if err != nil {

@@ -5,44 +5,29 @@ package channel
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"sync"
 	"time"
 
 	"k8s.io/utils/clock"
-
-	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 )
 
 var (
-	// ErrUnavailable means that no manager that supports the request is connected.
-	ErrUnavailable = errors.New("no manager is connected, or the manager does not support the request")
+	// ErrUnavailable means that no manager is connected.
+	ErrUnavailable = errors.New("no manager is connected")
 	// ErrTimeout means that no response arrived within Request.Timeout.
 	ErrTimeout = errors.New("the manager did not respond in time")
 	// ErrAborted means that Request.Abort was closed.
 	ErrAborted = errors.New("the request was aborted")
 )
 
-// UnsupportedError means that a manager is connected but lacks the capability
-// that a request needs. It wraps ErrUnavailable.
-type UnsupportedError struct{ ManagerVersion string }
-
-func (e *UnsupportedError) Error() string {
-	return fmt.Sprintf("the manager (version %s) does not support the request", e.ManagerVersion)
-}
-
-func (*UnsupportedError) Unwrap() error { return ErrUnavailable }
-
-// DisconnectPolicy decides what happens to a pending request when the manager
-// disconnects, or is replaced by a manager without the request's capability.
+// DisconnectPolicy decides what happens to a pending request when the manager disconnects.
 type DisconnectPolicy int
 
 const (
 	// KeepWaiting keeps the request pending. It is resent to any later manager.
 	KeepWaiting DisconnectPolicy = iota
-	// FailAtResend fails the request when it is next due to be resent, if no connected manager
-	// supports it then.
+	// FailAtResend fails the request when it is next due to be resent, if no manager is connected then.
 	FailAtResend
 	// FailImmediately fails the request at once.
 	FailImmediately
@@ -53,8 +38,6 @@ type Request[Send, Response any] struct {
 	// ID matches the response to the request. Several pending requests may share an ID.
 	ID      string
 	Message *Send
-	// Capability is the feature that the manager must have announced in its Welcome message.
-	Capability string
 	// Timeout limits the time that Call.Wait waits for the response. Zero means no limit.
 	Timeout time.Duration
 	// ResendInterval is the interval at which Call.Wait sends the message again, because the last
@@ -74,8 +57,7 @@ type Tracker[Send, Response any] struct {
 	clock clock.WithTicker
 
 	mu      sync.Mutex
-	welcome *agentv1alpha1.Welcome // nil while disconnected
-	send    func(*Send)
+	send    func(*Send) // nil while disconnected
 	pending map[string][]*Call[Send, Response]
 }
 
@@ -84,39 +66,32 @@ func NewTracker[Send, Response any](clk clock.WithTicker) *Tracker[Send, Respons
 	return &Tracker[Send, Response]{clock: clk, pending: map[string][]*Call[Send, Response]{}}
 }
 
-// Connect records the Welcome of a new session and the function that sends on it.
-func (t *Tracker[Send, Response]) Connect(welcome *agentv1alpha1.Welcome, send func(*Send)) {
+// Connect records the function that sends on a new session.
+func (t *Tracker[Send, Response]) Connect(send func(*Send)) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.welcome, t.send = welcome, send
+	t.send = send
+}
+
+// Disconnect records that no session is left.
+func (t *Tracker[Send, Response]) Disconnect() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.send = nil
 	for _, calls := range t.pending {
 		for _, call := range calls {
-			if err := t.checkLocked(call.request.Capability); err != nil && call.request.OnDisconnect == FailImmediately {
-				call.finish(nil, err)
+			if call.request.OnDisconnect == FailImmediately {
+				call.finish(nil, ErrUnavailable)
 			}
 		}
 	}
 }
 
-// Disconnect records that no session is left.
-func (t *Tracker[Send, Response]) Disconnect() { t.Connect(nil, nil) }
-
-// Check returns nil if a manager with the capability is connected. Otherwise it
-// returns ErrUnavailable or an *UnsupportedError.
-func (t *Tracker[Send, Response]) Check(capability string) error {
+// Available reports whether a request can be sent now.
+func (t *Tracker[Send, Response]) Available() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.checkLocked(capability)
-}
-
-func (t *Tracker[Send, Response]) checkLocked(capability string) error {
-	switch {
-	case t.welcome == nil:
-		return ErrUnavailable
-	case !slices.Contains(t.welcome.GetCapabilities(), capability):
-		return &UnsupportedError{ManagerVersion: t.welcome.GetVersion()}
-	}
-	return nil
+	return t.send != nil
 }
 
 // Pending returns the number of distinct IDs that await a response.
@@ -147,13 +122,13 @@ func (t *Tracker[Send, Response]) Do(ctx context.Context, request Request[Send, 
 	return call.Wait(ctx)
 }
 
-// Start sends a request, or returns the error of Check. The caller must call
+// Start sends a request, or returns ErrUnavailable. The caller must call
 // Wait or Forget on the result.
 func (t *Tracker[Send, Response]) Start(request Request[Send, Response]) (*Call[Send, Response], error) {
 	t.mu.Lock()
-	if err := t.checkLocked(request.Capability); err != nil {
+	if t.send == nil {
 		t.mu.Unlock()
-		return nil, err
+		return nil, ErrUnavailable
 	}
 	call := &Call[Send, Response]{tracker: t, request: request, done: make(chan struct{})}
 	t.pending[request.ID] = append(t.pending[request.ID], call)
@@ -183,7 +158,7 @@ func (c *Call[Send, Response]) finish(response *Response, err error) {
 }
 
 // Wait returns the response and forgets the request. The error is ErrTimeout,
-// ErrAborted, an error of Check, or the cause of ctx.
+// ErrAborted, ErrUnavailable, or the cause of ctx.
 func (c *Call[Send, Response]) Wait(ctx context.Context) (*Response, error) {
 	defer c.Forget()
 	var timeout, resend <-chan time.Time
@@ -217,15 +192,12 @@ func (c *Call[Send, Response]) Wait(ctx context.Context) (*Response, error) {
 
 func (c *Call[Send, Response]) resend() error {
 	c.tracker.mu.Lock()
-	send, err := c.tracker.send, c.tracker.checkLocked(c.request.Capability)
+	send := c.tracker.send
 	c.tracker.mu.Unlock()
-	if err != nil && c.request.OnDisconnect != KeepWaiting {
-		return err
-	}
-	// Do not resend without a session, because the copies would only fill the send queue. A manager
-	// without the capability could carry out a part of the request and ignore the rest.
-	if err == nil {
+	if send != nil {
 		send(c.request.Message)
+	} else if c.request.OnDisconnect != KeepWaiting {
+		return ErrUnavailable
 	}
 	return nil
 }

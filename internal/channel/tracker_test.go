@@ -14,16 +14,9 @@ import (
 	"time"
 
 	"k8s.io/utils/clock"
-
-	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 )
 
 type testRequest = Request[string, string]
-
-var (
-	capableManager = &agentv1alpha1.Welcome{Version: "2.0.0", Capabilities: []string{"test"}}
-	oldManager     = &agentv1alpha1.Welcome{Version: "1.0.0"}
-)
 
 // trackerFixture is a connected Tracker that counts the messages it sends.
 type trackerFixture struct {
@@ -34,7 +27,7 @@ type trackerFixture struct {
 
 func newTrackerFixture() *trackerFixture {
 	f := &trackerFixture{Tracker: NewTracker[string, string](clock.RealClock{})}
-	f.Connect(capableManager, f.count)
+	f.Connect(f.count)
 	return f
 }
 
@@ -42,7 +35,6 @@ func (f *trackerFixture) count(*string) { f.sent.Add(1) }
 
 func (f *trackerFixture) mustStart(t *testing.T, request testRequest) *Call[string, string] {
 	t.Helper()
-	request.Capability = "test"
 	call, err := f.Start(request)
 	if err != nil {
 		t.Fatalf("Start() = %v, want nil", err)
@@ -57,17 +49,10 @@ func expectResponse(t *testing.T, call *Call[string, string], want string) {
 	}
 }
 
-func TestTrackerRefusesRequestWithoutCapableManager(t *testing.T) {
+func TestTrackerRefusesRequestWithoutManager(t *testing.T) {
 	f := newTrackerFixture()
-	request := testRequest{ID: "a", Capability: "test"}
-	f.Connect(oldManager, f.count)
-	_, err := f.Do(t.Context(), request)
-	if got, ok := errors.AsType[*UnsupportedError](err); !ok || got.ManagerVersion != "1.0.0" || !errors.Is(err, ErrUnavailable) {
-		t.Errorf("Do() with an old manager = %v, want an UnsupportedError for 1.0.0", err)
-	}
 	f.Disconnect()
-	_, err = f.Do(t.Context(), request)
-	if _, unsupported := errors.AsType[*UnsupportedError](err); unsupported || !errors.Is(err, ErrUnavailable) {
+	if _, err := f.Do(t.Context(), testRequest{ID: "a"}); !errors.Is(err, ErrUnavailable) {
 		t.Errorf("Do() without a manager = %v, want %v", err, ErrUnavailable)
 	}
 	if f.sent.Load() != 0 || f.Pending() != 0 {
@@ -112,8 +97,7 @@ func TestTrackerWait(t *testing.T) {
 	type step func(f *trackerFixture, abort chan struct{})
 	respond := func(f *trackerFixture, _ chan struct{}) { f.Deliver("a", new("response")) }
 	disconnect := func(f *trackerFixture, _ chan struct{}) { f.Disconnect() }
-	reconnect := func(f *trackerFixture, _ chan struct{}) { f.Connect(capableManager, f.count) }
-	downgrade := func(f *trackerFixture, _ chan struct{}) { f.Connect(oldManager, f.count) }
+	reconnect := func(f *trackerFixture, _ chan struct{}) { f.Connect(f.count) }
 	abort := func(_ *trackerFixture, abort chan struct{}) { close(abort) }
 	resending := func(policy DisconnectPolicy) testRequest {
 		return testRequest{Timeout: 25 * time.Second, ResendInterval: 10 * time.Second, OnDisconnect: policy}
@@ -129,15 +113,12 @@ func TestTrackerWait(t *testing.T) {
 		"times out":                  {testRequest{Timeout: 8 * time.Second}, nil, ErrTimeout, 8, 1},
 		"is aborted":                 {testRequest{}, map[int]step{3: abort}, ErrAborted, 3, 1},
 		"resends until the response": {resending(KeepWaiting), map[int]step{21: respond}, nil, 21, 3},
-		"KeepWaiting does not resend if disconnected":   {resending(KeepWaiting), map[int]step{1: disconnect}, ErrTimeout, 25, 1},
-		"KeepWaiting resends after a reconnect":         {resending(KeepWaiting), map[int]step{1: disconnect, 11: reconnect, 21: respond}, nil, 21, 2},
-		"KeepWaiting does not resend after a downgrade": {resending(KeepWaiting), map[int]step{1: downgrade}, ErrTimeout, 25, 1},
-		"FailAtResend fails after a disconnect":         {resending(FailAtResend), map[int]step{1: disconnect}, ErrUnavailable, 10, 1},
-		"FailAtResend fails with an old manager":        {resending(FailAtResend), map[int]step{1: downgrade}, ErrUnavailable, 10, 1},
-		"FailAtResend survives a short disconnect":      {resending(FailAtResend), map[int]step{1: disconnect, 2: reconnect, 11: respond}, nil, 11, 2},
-		"FailImmediately fails on a disconnect":         {resending(FailImmediately), map[int]step{1: disconnect}, ErrUnavailable, 1, 1},
-		"FailImmediately fails with an old manager":     {resending(FailImmediately), map[int]step{1: downgrade}, ErrUnavailable, 1, 1},
-		"FailImmediately survives a session renewal":    {resending(FailImmediately), map[int]step{1: reconnect, 11: respond}, nil, 11, 2},
+		"KeepWaiting does not resend if disconnected": {resending(KeepWaiting), map[int]step{1: disconnect}, ErrTimeout, 25, 1},
+		"KeepWaiting resends after a reconnect":       {resending(KeepWaiting), map[int]step{1: disconnect, 11: reconnect, 21: respond}, nil, 21, 2},
+		"FailAtResend fails after a disconnect":       {resending(FailAtResend), map[int]step{1: disconnect}, ErrUnavailable, 10, 1},
+		"FailAtResend survives a short disconnect":    {resending(FailAtResend), map[int]step{1: disconnect, 2: reconnect, 11: respond}, nil, 11, 2},
+		"FailImmediately fails on a disconnect":       {resending(FailImmediately), map[int]step{1: disconnect}, ErrUnavailable, 1, 1},
+		"FailImmediately survives a session renewal":  {resending(FailImmediately), map[int]step{1: reconnect, 11: respond}, nil, 11, 2},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -166,13 +147,13 @@ func TestTrackerWait(t *testing.T) {
 func TestTrackerMatchesConcurrentRequests(t *testing.T) {
 	tracker := NewTracker[string, string](clock.RealClock{})
 	echo := func(message *string) { go tracker.Deliver(*message, message) }
-	tracker.Connect(capableManager, echo)
+	tracker.Connect(echo)
 	var callers sync.WaitGroup
 	for i := range 200 {
 		callers.Go(func() {
-			tracker.Connect(capableManager, echo)
+			tracker.Connect(echo)
 			id := strconv.Itoa(i % 50)
-			got, err := tracker.Do(t.Context(), testRequest{ID: id, Message: &id, Capability: "test", Timeout: time.Minute})
+			got, err := tracker.Do(t.Context(), testRequest{ID: id, Message: &id, Timeout: time.Minute})
 			if err != nil || *got != id {
 				t.Errorf("Do(%s) = %v, %v, want the same ID", id, got, err)
 			}

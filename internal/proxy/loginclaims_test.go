@@ -111,7 +111,7 @@ func (n *network) startProxyPair(m *storeManager, changes ...func(*Config)) (*Pr
 }
 
 func (p *Proxy) canClaimLogins() bool {
-	return p.manager.Check(agentv1alpha1.CapabilityNewcomers) == nil
+	return p.manager.Available()
 }
 
 func TestDuplicateSessionOnTwoProxies(t *testing.T) {

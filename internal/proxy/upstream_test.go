@@ -360,7 +360,7 @@ func TestUpstreamKickEndsWithItsReason(t *testing.T) {
 		"at another proxy": func(u *upstreamNetwork) { u.startNextProxy() },
 		"without a manager": func(u *upstreamNetwork) {
 			u.manager.stop()
-			u.eventually("the manager is gone", func() bool { return u.current().manager.Check(agentv1alpha1.CapabilityHandovers) != nil })
+			u.eventually("the manager is gone", func() bool { return !u.current().manager.Available() })
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

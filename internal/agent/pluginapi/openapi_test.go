@@ -115,11 +115,6 @@ func (h *unavailableManager) Ask(context.Context, *agentv1alpha1.PluginRequest) 
 	return nil, h.err
 }
 
-// oldManager does not let worlds sleep.
-type oldManager struct{ *FakeAgent }
-
-func (*oldManager) CanStayAwake() error { return &StatusError{Status: http.StatusNotImplemented} }
-
 // failureCase is one way to make a request fail. It is tried on every route.
 type failureCase struct {
 	// wrap returns a failing Agent to use instead of the FakeAgent. If it is nil, the FakeAgent is
@@ -143,11 +138,9 @@ func failureCases() []failureCase {
 		{gate: "Not_A_Name"},
 		{wrap: refusePublishing(http.StatusTooManyRequests)},
 		{wrap: refusePublishing(http.StatusInternalServerError)},
-		{wrap: refusePublishing(http.StatusNotImplemented)},
 		{wrap: func(i *FakeAgent) Agent { return &failingHost{i} }},
-		{wrap: func(i *FakeAgent) Agent { return &oldManager{i} }},
 	}
-	for _, status := range []int{http.StatusNotImplemented, http.StatusServiceUnavailable, http.StatusGatewayTimeout} {
+	for _, status := range []int{http.StatusServiceUnavailable, http.StatusGatewayTimeout} {
 		all = append(all, failureCase{wrap: func(i *FakeAgent) Agent { return &unavailableManager{i, &StatusError{Status: status}} }})
 	}
 	for _, verdict := range []agentv1alpha1.Result{

@@ -26,9 +26,6 @@ func (p *refusingPublisher) UpdateLabels(map[string]string) error {
 }
 
 func (p *refusingPublisher) AddGate(string) error {
-	if p.status == http.StatusNotImplemented {
-		return nil
-	}
 	return &StatusError{Status: p.status}
 }
 

@@ -75,11 +75,10 @@ func (a *Activity) Add(notice gamelog.Notice, now time.Time) {
 func (a *Activity) Observe(s Sample) *agentv1alpha1.GameActivity {
 	a.advance(s)
 	activity := &agentv1alpha1.GameActivity{
-		Saving:    a.saves(s) && within(a.savingSince, maxSaveTime, s.Now),
-		Upgrade:   a.Upgrade.Report(),
-		Upgrading: a.Upgrade.isRecent(s.Now),
-		Dead:      within(s.CrashedAt, gamelog.MaxShutdown, a.quietSince) && !within(a.quietSince, deadAfter, s.Now),
-		Unsaved:   s.World && a.worldOpen && !a.shutDown,
+		Saving:  a.saves(s) && within(a.savingSince, maxSaveTime, s.Now),
+		Upgrade: a.Upgrade.Report(),
+		Dead:    within(s.CrashedAt, gamelog.MaxShutdown, a.quietSince) && !within(a.quietSince, deadAfter, s.Now),
+		Unsaved: s.World && a.worldOpen && !a.shutDown,
 	}
 	activity.SaveUnconfirmed = activity.GetUnsaved() && s.SaveUnconfirmed
 	if activity.GetSaving() || activity.GetUpgrade() != nil || activity.GetDead() || activity.GetUnsaved() {

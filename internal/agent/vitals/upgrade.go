@@ -3,7 +3,6 @@
 package vitals
 
 import (
-	"cmp"
 	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -16,9 +15,6 @@ const (
 	progressInterval = 15 * time.Second
 	// maxSilence is how long an upgrade without progress delays the stop signal.
 	maxSilence = 5 * time.Minute
-	// upgradeStall and maxUpgradeTime apply only to a manager before 0.7.0, which has no limits of its own.
-	upgradeStall   = time.Minute
-	maxUpgradeTime = 24 * time.Hour
 )
 
 // Upgrade collects the evidence about a world upgrade. Its zero value means that there is no upgrade.
@@ -26,13 +22,13 @@ type Upgrade struct {
 	// Begun is true if the start is known to be an upgrade, even without any progress.
 	Begun bool
 
-	chunks                          int
-	firstAt, progressAt, reportedAt time.Time
+	chunks                 int
+	progressAt, reportedAt time.Time
 }
 
 // Advance records progress, which also shows that the start is an upgrade.
 func (u *Upgrade) Advance(now time.Time) {
-	u.Begun, u.firstAt, u.progressAt = true, cmp.Or(u.firstAt, now), now
+	u.Begun, u.progressAt = true, now
 	if u.NeedsEvidence(now) {
 		u.reportedAt = now
 	}
@@ -64,7 +60,3 @@ func (u *Upgrade) countChunks(chunks int, now time.Time) {
 
 // IsUnderWay reports whether the upgrade has begun to change the world, and has not stalled.
 func (u *Upgrade) IsUnderWay(now time.Time) bool { return within(u.progressAt, maxSilence, now) }
-
-func (u *Upgrade) isRecent(now time.Time) bool {
-	return within(u.progressAt, upgradeStall, now) && within(u.firstAt, maxUpgradeTime, now)
-}

@@ -142,8 +142,8 @@ func TestActivity(t *testing.T) {
 		"a port that closes after the notice":    {Sample{World: true}, stops, 5, seconds{saving: 900}},
 		"a freeze long after the notice":         {Sample{World: true}, stops, 60, seconds{}},
 		"the save of an ephemeral server":        {Sample{SaveAnnounced: true}, stops, 0, seconds{}},
-		"an upgrade that repeats its count":      {Sample{}, upgrades(101), 0, seconds{upgrading: 160}},
-		"an upgrade that never ends":             {Sample{}, upgrades(total), 0, seconds{upgrading: 24 * 3600}},
+		"an upgrade that repeats its count":      {Sample{}, upgrades(101), 0, seconds{upgrading: 400}},
+		"an upgrade that never ends":             {Sample{}, upgrades(total), 0, seconds{upgrading: total}},
 	} {
 		var activity Activity
 		var got seconds
@@ -152,7 +152,7 @@ func TestActivity(t *testing.T) {
 			test.sample.Now, test.sample.Ready = at(second), second < test.readyFor
 			activity.Add(test.log(second), at(second))
 			seen := activity.Observe(test.sample)
-			got = seconds{got.saving + one[seen.GetSaving()], got.upgrading + one[seen.GetUpgrading()], got.dead + one[seen.GetDead()]}
+			got = seconds{got.saving + one[seen.GetSaving()], got.upgrading + one[activity.Upgrade.IsUnderWay(at(second))], got.dead + one[seen.GetDead()]}
 		}
 		if got != test.want {
 			t.Errorf("%s: got %+v, want %+v", name, got, test.want)

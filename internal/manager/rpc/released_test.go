@@ -4,11 +4,7 @@ package rpc
 
 import (
 	"context"
-	"crypto/tls"
 	"encoding/json"
-	"net"
-	"net/http"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -74,8 +70,7 @@ func (c releasedSession) send(text string) {
 }
 
 // expect reads orders (messages from the manager) until one has the given kind and contains all
-// fragments. The test fails on an order that the released version does not know. The manager must
-// not send such an order, because the client did not announce the capability for it.
+// fragments. The test fails on an order that the released version does not know.
 func (c releasedSession) expect(kind string, fragments ...string) string {
 	c.Helper()
 	for {
@@ -99,7 +94,7 @@ func TestAgentsOfReleasedVersionsAreServed(t *testing.T) {
 			Server: "pod-a", Group: "lobby", DisplayName: "The Lobby", MaxPlayers: 20, PlayableSlots: new(int32(12)), EnforcePlayableSlots: true,
 		})
 		agent := f.dialAsRelease(release, channeltest.ServerSession, "spawnery-server/a")
-		agent.send(`{"hello":{"version":"0.1.0"}}`)
+		agent.send(`{"hello":{"version":"0.7.0","capabilities":["watchers","closing"]}}`)
 		agent.expect("welcome", `"version":"test"`, `"reportIntervalSeconds":5`)
 		agent.expect("settings", `"server":"pod-a"`, `"group":"lobby"`, `"displayName":"The Lobby"`, `"maxPlayers":20`, `"playableSlots":12`)
 		now := time.Now().UTC().Format(time.RFC3339Nano)
@@ -107,16 +102,15 @@ func TestAgentsOfReleasedVersionsAreServed(t *testing.T) {
 			"online":2,"players":[{"name":"Ada"},{"name":"Ben"}],"slots":20,"joinsOpen":true,"seatsPending":1}}`)
 		poll.Until(f, "the report", func() bool { return f.store.Server("a").Freshness == sessions.Fresh })
 		state, counts := f.store.Server("a"), f.store.CountPlayers(types.NamespacedName{Namespace: "minecraft", Name: "lobby"}, map[string]types.UID{"pod-a": "a"})
-		if state.Version != "0.1.0" || state.Report.GetSlots() != 20 || !state.Report.GetJoinsOpen() || counts.Seated["pod-a"] != 2 {
+		if state.Version != "0.7.0" || state.Report.GetSlots() != 20 || !state.Report.GetJoinsOpen() || counts.Seated["pod-a"] != 2 {
 			t.Errorf("state = %+v, counts = %+v, want the values of the report", state, counts)
 		}
 
-		// A proxy reports a spectator. This agent did not announce CapabilityWatchers, so the next
-		// call of expect fails if the manager sends it the list of spectators.
 		f.reportSpectator("Ada")
 		poll.Until(f, "the proxy", func() bool {
 			return f.store.Presence(types.NamespacedName{Namespace: "minecraft", Name: "pod-a"}).Online == 2
 		})
+		agent.expect("watchers", `"name":"Ada"`)
 		var saving sync.WaitGroup
 		saving.Go(func() {
 			if err := f.save(t.Context(), "a"); err != nil {
@@ -150,7 +144,8 @@ func TestProxiesOfReleasedVersionsAreServed(t *testing.T) {
 		groups := []*agentv1alpha1.DirectoryGroup{{Name: "lobby", DisplayName: "The Lobby"}}
 		f.store.SetDirectory(production, sessions.Directory{Servers: []*agentv1alpha1.DirectoryServer{server}, Groups: groups, Players: 2})
 		proxy := f.dialAsRelease(release, channeltest.ProxySession, "spawnery-proxy/p")
-		proxy.send(`{"hello":{"version":"0.1.0"}}`)
+		proxy.send(`{"hello":{"version":"0.7.0","capabilities":["connect","labels","config","newcomers","parties","rule-deltas","errands",
+			"roster-deltas","join-rules","address-bans","queues","sleep","entries","private-worlds","pass-through","known-hosts"]}}`)
 		proxy.expect("welcome", `"version":"test"`)
 		proxy.expect("settings", `"onlineMode":true`, `"fallbackGroups":["lobby"]`, `"strategy":"ROUTING_STRATEGY_SPREAD"`, `"holdSeconds":120`, `"permissions":["spawnery.cloud.*"]`)
 		proxy.expect("directory", `"full":true`, `"door":"DOOR_STATE_OPEN"`, `"address":"10.0.0.7:25565"`, `"seatAddress":"10.0.0.7:9357"`, `"players":2`,
@@ -173,95 +168,10 @@ func TestProxiesOfReleasedVersionsAreServed(t *testing.T) {
 			t.Errorf("waiting = %d, want 1", waiting)
 		}
 
-		// The manager ignores the outdated report, and must not send ResendRoster for it. The next
-		// whole roster replaces the first.
+		// The manager ignores the outdated report, and asks for the whole roster, which replaces the first.
 		proxy.send(`{"report":{"sentAt":"` + sent.Add(-time.Second).Format(time.RFC3339Nano) + `"}}`)
-		f.store.SetDirectory(production, sessions.Directory{Groups: groups, Players: 1})
-		proxy.expect("directory", `"networkPlayers":1`)
+		proxy.expect("resend_roster")
 		proxy.send(`{"report":{"sampledAt":"` + now + `","sentAt":"` + now + `","roster":[{"player":{"name":"Ben"},"server":"pod-a"}]}}`)
 		poll.Until(f, "the second roster", func() bool { return f.store.Presence(on) == sessions.Presence{Online: 1} })
-	})
-}
-
-// TestAgentWorksWithReleasedManagers runs the current agent and a game against an
-// older manager. The agent must become ready, grant seats and save, and must send nothing that the
-// manager does not know.
-func TestAgentWorksWithReleasedManagers(t *testing.T) {
-	eachRelease(t, func(t *testing.T, release *channeltest.Schema) {
-		f, pod := newFixture(t, Limits{}, clock.RealClock{}), newServerPod(t)
-		manager := release.NewManager(
-			`{"welcome":{"version":"0.1.0","reportIntervalSeconds":1}}`,
-			`{"settings":{"server":"pod-a","group":"lobby","maxPlayers":20,"playableSlots":1}}`,
-			`{"save":{"id":"one"}}`,
-		)
-		f.address = f.serveWith(manager.ServerOption())
-		pod.mount(f)
-		pod.startAgent()
-		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-		defer cancel()
-		await := func(kind string, fragments ...string) {
-			t.Helper()
-			if err := manager.WaitFor(ctx, kind, fragments...); err != nil {
-				t.Fatal(err)
-			}
-		}
-		await("hello", `"version":"1.2.3"`)
-		await("save_result", `"id":"one"`)
-		await("report", `"gameState":"GAME_STATE_READY"`, `"slots":20`, `"joinsOpen":true`, `"sampledAt":`, `"sentAt":`)
-		poll.Until(f, "a seat", func() bool {
-			_, err := pod.requestSeat("Ada", false)
-			return err == nil
-		})
-		await("report", `"seatsPending":1`)
-		pod.join("Ada")
-		await("report", `"online":1`, `"name":"Ada"`)
-		pod.closeDoor()
-		await("report", `"online":1`, `!"joinsOpen"`)
-	})
-}
-
-// closeDoor calls the agent's plugin API to close the server to new players.
-func (pod *serverPod) closeDoor() {
-	pod.Helper()
-	request, err := http.NewRequestWithContext(pod.Context(), http.MethodPut, "http://"+net.JoinHostPort(pod.ip, "9358")+"/v1/joins", strings.NewReader(`{"joins":"Closed"}`))
-	if err != nil {
-		pod.Fatal(err)
-	}
-	request.Header.Set("Content-Type", "application/json")
-	response, err := http.DefaultClient.Do(request)
-	if err != nil {
-		pod.Fatal(err)
-	}
-	defer func() { _ = response.Body.Close() }()
-	if response.StatusCode != http.StatusOK {
-		pod.Errorf("closing the door: %s", response.Status)
-	}
-}
-
-// serveWith starts a gRPC server for the given fake manager, with the fixture's certificate, and
-// returns its address.
-func (f *fixture) serveWith(manager grpc.ServerOption) string {
-	f.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		f.Fatal(err)
-	}
-	server := grpc.NewServer(manager, grpc.Creds(credentials.NewTLS(&tls.Config{MinVersion: tls.VersionTLS13, GetCertificate: f.authority.Certificate})))
-	go func() { _ = server.Serve(listener) }()
-	f.Cleanup(server.Stop)
-	return listener.Addr().String()
-}
-
-// A proxy from before the strategy Adaptive reads it as an unknown number, for which it uses Spread.
-func TestProxiesOfReleasedVersionsAcceptAdaptive(t *testing.T) {
-	eachRelease(t, func(t *testing.T, release *channeltest.Schema) {
-		f := newFixture(t, Limits{}, clock.RealClock{})
-		f.store.SetProxySettings("p", &agentv1alpha1.ProxySettings{Network: "production", Strategy: agentv1alpha1.RoutingStrategy_ROUTING_STRATEGY_ADAPTIVE})
-		f.store.SetDirectory(types.NamespacedName{Namespace: "minecraft", Name: "production"},
-			sessions.Directory{Groups: []*agentv1alpha1.DirectoryGroup{{Name: "lobby", StayingServers: 2}}})
-		proxy := f.dialAsRelease(release, channeltest.ProxySession, "spawnery-proxy/p")
-		proxy.send(`{"hello":{"version":"0.1.0"}}`)
-		proxy.expect("settings", `"network":"production"`, `"strategy":"ROUTING_STRATEGY_ADAPTIVE"`)
-		proxy.expect("directory", `"name":"lobby"`)
 	})
 }

@@ -233,7 +233,7 @@ const (
 	CommandRetired        Key = "spawnery.command.retired"
 	CommandUnretired      Key = "spawnery.command.unretired"
 	CommandNoManager      Key = "spawnery.command.manager.none"
-	CommandOldManager     Key = "spawnery.command.manager.old"
+	CommandOldManager     Key = "spawnery.command.manager.old" // Never shown. A translation with an unknown key is refused.
 	CommandManagerTimeout Key = "spawnery.command.manager.late"
 	CommandInfoServer     Key = "spawnery.command.info.server"
 	CommandDoorOpen       Key = "spawnery.command.door.open"

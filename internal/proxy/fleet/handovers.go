@@ -107,7 +107,7 @@ func (h *Handovers) takeLocal(id uuid.UUID) *agentv1alpha1.Handover {
 
 func (h *Handovers) request(ctx context.Context, id string, message *agentv1alpha1.ProxyMessage) (*agentv1alpha1.ProxyOrder, error) {
 	return h.manager.Do(ctx, Request{
-		ID: id, Capability: agentv1alpha1.CapabilityHandovers, Message: message,
+		ID: id, Message: message,
 		Timeout: handoverTimeout, ResendInterval: resendInterval, OnDisconnect: channel.FailAtResend,
 	})
 }

@@ -25,7 +25,7 @@ const resendInterval = 500 * time.Millisecond
 
 var (
 	// ErrNoTicketManager means that tickets used at other proxies cannot be detected.
-	ErrNoTicketManager = errors.New("no manager is connected, or the manager does not track transfer tickets")
+	ErrNoTicketManager = errors.New("no manager is connected")
 	// errUnknownTicketState means that the manager's response is neither "first use" nor "used".
 	errUnknownTicketState = errors.New("the manager returned an unknown ticket state")
 )
@@ -53,8 +53,8 @@ func (m *Manager) Peer(report func() *agentv1alpha1.ProxyMessage, orders *Orders
 	return channel.ProxyPeer{
 		Report: report, Changed: m.changed,
 		OnOrder: func(ctx context.Context, order *agentv1alpha1.ProxyOrder, send func(*agentv1alpha1.ProxyMessage)) {
-			if welcome := order.GetWelcome(); welcome != nil {
-				m.Connect(welcome, send)
+			if order.GetWelcome() != nil {
+				m.Connect(send)
 			}
 			if id := responseID(order); id != "" {
 				m.Deliver(id, order)
@@ -89,7 +89,7 @@ func (m *Manager) RequestReport() { waiting.Wake(m.changed) }
 func (m *Manager) MarkUsed(ctx context.Context, id uuid.UUID) (bool, error) {
 	use := &agentv1alpha1.TicketUse{Id: uuid.NewString(), Ticket: id[:]}
 	response, err := m.Do(ctx, Request{
-		ID: use.GetId(), Capability: agentv1alpha1.CapabilityTickets,
+		ID:             use.GetId(),
 		Message:        &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_TicketUse{TicketUse: use}},
 		ResendInterval: resendInterval, OnDisconnect: channel.FailAtResend,
 	})

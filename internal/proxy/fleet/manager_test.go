@@ -15,27 +15,24 @@ import (
 )
 
 func TestTicketCheckIsResentUntilAnswered(t *testing.T) {
-	capable := &agentv1alpha1.Welcome{Capabilities: []string{agentv1alpha1.CapabilityTickets}}
 	for name, row := range map[string]struct {
-		welcome *agentv1alpha1.Welcome
-		lost    int // number of requests to drop; a negative value disconnects the manager
-		state   agentv1alpha1.TicketState
-		first   bool
-		err     error
+		lost  int // number of requests to drop; a negative value disconnects the manager
+		state agentv1alpha1.TicketState
+		first bool
+		err   error
 	}{
-		"first use":                            {capable, 0, agentv1alpha1.TicketState_TICKET_STATE_FIRST, true, nil},
-		"already used":                         {capable, 0, agentv1alpha1.TicketState_TICKET_STATE_USED, false, nil},
-		"requests are lost":                    {capable, 2, agentv1alpha1.TicketState_TICKET_STATE_USED, false, nil},
-		"the manager lacks the capability":     {&agentv1alpha1.Welcome{}, 0, 0, false, ErrNoTicketManager},
-		"the manager never responds":           {capable, 1000, 0, false, context.DeadlineExceeded},
-		"the manager disconnects":              {capable, -1, 0, false, ErrNoTicketManager},
-		"the manager returns an unknown state": {capable, 0, 99, false, errUnknownTicketState},
+		"first use":                            {0, agentv1alpha1.TicketState_TICKET_STATE_FIRST, true, nil},
+		"already used":                         {0, agentv1alpha1.TicketState_TICKET_STATE_USED, false, nil},
+		"requests are lost":                    {2, agentv1alpha1.TicketState_TICKET_STATE_USED, false, nil},
+		"the manager never responds":           {1000, 0, false, context.DeadlineExceeded},
+		"the manager disconnects":              {-1, 0, false, ErrNoTicketManager},
+		"the manager returns an unknown state": {0, 99, false, errUnknownTicketState},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			m := NewManager(clock.RealClock{})
 			uses := map[string]int{}
-			m.Connect(row.welcome, func(message *agentv1alpha1.ProxyMessage) {
+			m.Connect(func(message *agentv1alpha1.ProxyMessage) {
 				use := message.GetTicketUse()
 				uses[use.GetId()]++
 				switch {

@@ -77,12 +77,12 @@ func Await(ctx context.Context, call *Call) *agentv1alpha1.RelayResponse {
 // calls. If the request cannot be sent, Start returns a failed result with the reason.
 func (r *Relay) Start(request *agentv1alpha1.RelayRequest) (*Call, *agentv1alpha1.RelayResponse) {
 	unavailable := &agentv1alpha1.RelayResponse{
-		Result: agentv1alpha1.Result_RESULT_FAILED, Detail: "no manager is connected, or the manager does not relay requests to other proxies",
+		Result: agentv1alpha1.Result_RESULT_FAILED, Detail: "no manager is connected",
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	// Check first, so that a request that cannot be sent does not use up the rate limit.
-	if r.manager.Check(agentv1alpha1.CapabilityErrands) != nil {
+	if !r.manager.Available() {
 		return nil, unavailable
 	}
 	if !r.limiter.AllowN(r.clock.Now(), 1) {
@@ -94,7 +94,7 @@ func (r *Relay) Start(request *agentv1alpha1.RelayRequest) (*Call, *agentv1alpha
 	r.lastID++
 	request.Id = r.prefix + strconv.Itoa(r.lastID)
 	call, err := r.manager.Start(Request{
-		ID: request.GetId(), Capability: agentv1alpha1.CapabilityErrands, Timeout: relayTimeout,
+		ID: request.GetId(), Timeout: relayTimeout,
 		Message: &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_RelayRequest{RelayRequest: request}},
 	})
 	if err != nil {

@@ -36,7 +36,7 @@ func (s Switches) Offer(ctx context.Context, profile protocol.Profile, login *ag
 	// With this precedence, a proxy that does not know switches keeps its player.
 	claim := &agentv1alpha1.LoginClaim{Id: uuid.NewString(), Player: who, Precedence: agentv1alpha1.Precedence_PRECEDENCE_OLDER_STAYS, UpstreamSwitch: login}
 	response, err := s.Manager.Do(ctx, Request{
-		ID: claim.GetId(), Capability: agentv1alpha1.CapabilityNewcomers,
+		ID:      claim.GetId(),
 		Message: &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_LoginClaim{LoginClaim: claim}},
 		Timeout: switchTimeout, ResendInterval: resendInterval, OnDisconnect: channel.FailImmediately,
 	})

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package channeltest simulates the agents, proxies and managers of released Spawnery versions in
+// Package channeltest simulates the agents and proxies of released Spawnery versions in
 // tests. It uses that version's protobuf schema of the channel (the gRPC API of the manager), so it
 // does not know messages and fields that were added later.
 package channeltest
@@ -10,6 +10,8 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
+	"strings"
 
 	"google.golang.org/grpc"
 	"google.golang.org/protobuf/encoding/protojson"
@@ -40,16 +42,11 @@ func SchemaFor(version string) (*Schema, error) {
 	return &Schema{version: version, service: file.Services().ByName("Channel")}, nil
 }
 
-// Session is one side of a gRPC stream of the channel. It uses the schema of a released version.
+// Session is the client side of a gRPC stream of the channel. It uses the schema of a released version.
 type Session struct {
 	version string
-	stream  stream
+	stream  grpc.ClientStream
 	out, in protoreflect.MessageDescriptor
-}
-
-type stream interface {
-	SendMsg(message any) error
-	RecvMsg(message any) error
 }
 
 // Message is a received message.
@@ -59,6 +56,11 @@ type Message struct {
 	Kind string
 	// Text is the message as compact JSON, without the fields that this version does not know.
 	Text string
+}
+
+// Matches reports whether the message has the kind and contains all substrings.
+func (m Message) Matches(kind string, substrings ...string) bool {
+	return m.Kind == kind && !slices.ContainsFunc(substrings, func(substring string) bool { return !strings.Contains(m.Text, substring) })
 }
 
 // Dial opens a gRPC stream as an agent or proxy of the schema's version. session is ServerSession

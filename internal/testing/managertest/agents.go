@@ -59,7 +59,7 @@ func (m *Manager) ServerSession(session agentv1alpha1.Channel_ServerSessionServe
 		}
 		ended <- err
 	}()
-	order := &agentv1alpha1.ServerOrder{Order: &agentv1alpha1.ServerOrder_Welcome{Welcome: m.welcome()}}
+	order := &agentv1alpha1.ServerOrder{Order: &agentv1alpha1.ServerOrder_Welcome{Welcome: welcome()}}
 	for {
 		if err := session.Send(order); err != nil {
 			return err

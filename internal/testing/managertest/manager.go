@@ -24,20 +24,16 @@ import (
 
 // Hooks change what a Manager does. All are optional.
 type Hooks struct {
-	// Capabilities returns what the next Welcome announces.
-	Capabilities func() []string
 	// OnAgentMessage gets each message of an agent, in order.
 	OnAgentMessage func(*agentv1alpha1.ServerMessage)
 	// AgentSession serves a whole session instead of the Manager. Sessions are numbered from 1.
 	AgentSession func(number int, session agentv1alpha1.Channel_ServerSessionServer) error
 	// ProxySession serves a whole session instead of the Manager.
 	ProxySession func(agentv1alpha1.Channel_ProxySessionServer) error
-	// Released replaces the current schema with that of a release. See package channeltest.
-	Released grpc.ServerOption
 }
 
 // Manager is a fake manager. It welcomes agents and proxies over TLS, sends them what a test
-// specifies, and records a proxy's reports.
+// specifies, grants logins, and records a proxy's reports.
 type Manager struct {
 	agentv1alpha1.UnimplementedChannelServer
 	// Address and CA are the contents of the files endpoint and ca.crt.
@@ -76,12 +72,8 @@ func Start(dir string, hooks Hooks) (*Manager, error) {
 		}
 	}
 	withTLS := grpc.Creds(credentials.NewTLS(&tls.Config{MinVersion: tls.VersionTLS13, Certificates: certSource.TLS.Certificates}))
-	if hooks.Released != nil {
-		m.server = grpc.NewServer(withTLS, hooks.Released)
-	} else {
-		m.server = grpc.NewServer(withTLS)
-		agentv1alpha1.RegisterChannelServer(m.server, m)
-	}
+	m.server = grpc.NewServer(withTLS)
+	agentv1alpha1.RegisterChannelServer(m.server, m)
 	go func() { _ = m.server.Serve(listener) }()
 	return m, nil
 }
@@ -97,13 +89,7 @@ func StartFor(t testing.TB, dir string, hooks Hooks) *Manager {
 	return m
 }
 
-func (m *Manager) welcome() *agentv1alpha1.Welcome {
-	welcome := &agentv1alpha1.Welcome{Version: "1.2.3"}
-	if m.hooks.Capabilities != nil {
-		welcome.Capabilities = m.hooks.Capabilities()
-	}
-	return welcome
-}
+func welcome() *agentv1alpha1.Welcome { return &agentv1alpha1.Welcome{Version: "1.2.3"} }
 
 // Stop ends all sessions and stops the server.
 func (m *Manager) Stop() { m.server.Stop() }
@@ -167,6 +153,7 @@ func (m *Manager) ProxySession(session agentv1alpha1.Channel_ProxySessionServer)
 		return fmt.Errorf("the first message is not a Hello: %w", err)
 	}
 	m.update(func() { m.hello = first.GetHello() })
+	responses := make(chan *agentv1alpha1.ProxyOrder)
 	go func() {
 		for {
 			message, err := session.Recv()
@@ -175,17 +162,38 @@ func (m *Manager) ProxySession(session agentv1alpha1.Channel_ProxySessionServer)
 			}
 			if report := message.GetReport(); report != nil {
 				m.update(func() { m.report = report })
+			} else if response := respond(message); response != nil {
+				select {
+				case responses <- response:
+				case <-session.Context().Done():
+				}
 			}
 		}
 	}()
-	if err := session.Send(&agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_Welcome{Welcome: m.welcome()}}); err != nil {
+	if err := session.Send(&agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_Welcome{Welcome: welcome()}}); err != nil {
 		return err
 	}
-	return m.sendUpdates(session)
+	return m.sendUpdates(session, responses)
 }
 
-// sendUpdates sends changed settings, directories and new orders until the session ends.
-func (m *Manager) sendUpdates(session agentv1alpha1.Channel_ProxySessionServer) error {
+// respond answers a request as if the network had no other proxy. It returns nil for other messages.
+func respond(message *agentv1alpha1.ProxyMessage) *agentv1alpha1.ProxyOrder {
+	switch body := message.GetMessage().(type) {
+	case *agentv1alpha1.ProxyMessage_LoginClaim:
+		free := &agentv1alpha1.LoginClaimResponse{Id: body.LoginClaim.GetId(), Result: agentv1alpha1.LoginClaimResult_LOGIN_CLAIM_RESULT_FREE}
+		return &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_LoginClaimResponse{LoginClaimResponse: free}}
+	case *agentv1alpha1.ProxyMessage_TicketUse:
+		first := &agentv1alpha1.TicketResponse{Id: body.TicketUse.GetId(), State: agentv1alpha1.TicketState_TICKET_STATE_FIRST}
+		return &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_TicketResponse{TicketResponse: first}}
+	case *agentv1alpha1.ProxyMessage_RelayRequest:
+		nobody := &agentv1alpha1.RelayResponse{Id: body.RelayRequest.GetId(), Result: agentv1alpha1.Result_RESULT_NOT_FOUND}
+		return &agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_RelayResponse{RelayResponse: nobody}}
+	}
+	return nil
+}
+
+// sendUpdates sends changed settings, directories, new orders and responses until the session ends.
+func (m *Manager) sendUpdates(session agentv1alpha1.Channel_ProxySessionServer, responses <-chan *agentv1alpha1.ProxyOrder) error {
 	var settings *agentv1alpha1.ProxySettings
 	var directory *agentv1alpha1.Directory
 	sent := 0
@@ -210,6 +218,10 @@ func (m *Manager) sendUpdates(session agentv1alpha1.Channel_ProxySessionServer) 
 		}
 		select {
 		case <-changed:
+		case response := <-responses:
+			if err := session.Send(response); err != nil {
+				return err
+			}
 		case <-session.Context().Done():
 			return session.Context().Err()
 		}

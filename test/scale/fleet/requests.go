@@ -20,8 +20,8 @@ const (
 
 // handleOrder passes on the responses to a plugin's requests.
 func (a *agent) handleOrder(_ context.Context, order *agentv1alpha1.ServerOrder, send func(*agentv1alpha1.ServerMessage)) {
-	if welcome := order.GetWelcome(); welcome != nil {
-		a.requests.Connect(welcome, send)
+	if order.GetWelcome() != nil {
+		a.requests.Connect(send)
 	}
 	// A request that may succeed later stays pending, so that it is sent again.
 	answer := order.GetPluginResponse()
@@ -38,7 +38,7 @@ func (f *Fleet) AssignWorld(ctx context.Context, server int, request *agentv1alp
 	ask := &agentv1alpha1.PluginRequest{Id: uuid.NewString(), Request: &agentv1alpha1.PluginRequest_AssignWorld{AssignWorld: request}}
 	answer, err := a.requests.Do(ctx, channel.Request[agentv1alpha1.ServerMessage, agentv1alpha1.PluginResponse]{
 		ID: ask.GetId(), Message: &agentv1alpha1.ServerMessage{Message: &agentv1alpha1.ServerMessage_PluginRequest{PluginRequest: ask}},
-		Capability: agentv1alpha1.CapabilityPrivateWorlds, Timeout: requestTimeout, ResendInterval: resendInterval,
+		Timeout: requestTimeout, ResendInterval: resendInterval,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("asking for the world %s from %s: %w", request.GetTitle(), a.server, err)

@@ -36,7 +36,7 @@ func (m *Manager) Ask(ctx context.Context, by permissions.Player, request *agent
 		request.By.Uuid = id[:]
 	}
 	response, err := m.Channel.Do(ctx, fleet.Request{
-		ID: request.GetId(), Capability: agentv1alpha1.CapabilityCloud,
+		ID:      request.GetId(),
 		Message: &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_CommandRequest{CommandRequest: request}},
 	})
 	if errors.Is(err, channel.ErrUnavailable) {

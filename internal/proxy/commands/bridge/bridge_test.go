@@ -26,8 +26,7 @@ func TestCloudRequestFailsWhenManagerIsUnavailable(t *testing.T) {
 		t.Errorf("request without a manager = %v, want ErrNoManager", got)
 	}
 	sent := 0
-	send := func(*agentv1alpha1.ProxyMessage) { sent++ }
-	m.Channel.Connect(&agentv1alpha1.Welcome{Capabilities: []string{agentv1alpha1.CapabilityCloud}}, send)
+	m.Channel.Connect(func(*agentv1alpha1.ProxyMessage) { sent++ })
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Millisecond)
 	defer cancel()
 	if _, err := m.Ask(ctx, permissions.Player{Name: "Ada"}, &agentv1alpha1.CommandRequest{}); err == nil || sent != 1 || m.Channel.Pending() != 0 {

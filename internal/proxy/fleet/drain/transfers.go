@@ -10,7 +10,6 @@ import (
 
 	"golang.org/x/time/rate"
 
-	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/proxy/player"
 )
 
@@ -84,7 +83,7 @@ func (d *Drainer) transferPlayers(ctx context.Context, cordonedAt time.Time, lim
 // had time to remove this proxy. Behind an upstream proxy, players return to their servers only
 // with the manager's help.
 func (d *Drainer) CanTransfer(cordonedAt time.Time) bool {
-	if d.BehindUpstream && d.Manager.Check(agentv1alpha1.CapabilityHandovers) != nil {
+	if d.BehindUpstream && !d.Manager.Available() {
 		return false
 	}
 	transfer := d.Store.Settings().GetTransfer()

@@ -140,7 +140,7 @@ func (a *Admission) claimLogin(ctx context.Context, p *player.Player, rule agent
 		Id: uuid.NewString(), Player: &agentv1alpha1.Player{Uuid: profile.ID[:], Name: profile.Name}, Precedence: rule,
 	}
 	response, err := a.Manager.Do(ctx, fleet.Request{
-		ID: claim.GetId(), Capability: agentv1alpha1.CapabilityNewcomers,
+		ID:      claim.GetId(),
 		Message: &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_LoginClaim{LoginClaim: claim}},
 		Timeout: cmp.Or(a.ClaimTimeout, loginClaimTimeout), ResendInterval: loginClaimResendInterval,
 		OnDisconnect: channel.FailImmediately, Abort: p.Disconnecting(),
