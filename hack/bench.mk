@@ -24,7 +24,7 @@ SCALE_OUT = $(abspath $(or $(OUT),$(BIN)/scale$(if $(MANAGER),-other)))
 SCALE_FLAGS = -out $(SCALE_OUT) $(if $(PHASES),-phases '$(PHASES)') $(if $(WINDOW),-window '$(WINDOW)') \
 	$(if $(MEMORY),-memory '$(MEMORY)') $(if $(MANAGER),-manager $(abspath $(MANAGER))) $(if $(filter-out 0,$(PROFILE)),-profile)
 SCALE_EXTRAS = $(if $(BANS),-bans '$(BANS)') $(if $(WORLDS),-asleep '$(WORLDS)') \
-	$(if $(filter-out 0,$(WHOLE_ROSTERS)),-whole-rosters) $(if $(MILLICORES),-millicores '$(MILLICORES)')
+	$(if $(MILLICORES),-millicores '$(MILLICORES)')
 
 # Each size runs in a new process, also after a failure. GOGC makes the API
 # server and the benchmark cheaper. The manager does not inherit it.

@@ -224,7 +224,7 @@ const (
 	ReasonConfigMapIncomplete = "ConfigMapIncomplete"
 )
 
-// Reasons of the RoutesAllowed condition. It also uses ReasonProxiesOutdated and ReasonNoRoute.
+// Reasons of the RoutesAllowed condition. It also uses ReasonNoRoute.
 const (
 	ReasonRoutesAllowed        = "RoutesAllowed"
 	ReasonRouteNotAllowed      = "RouteNotAllowed"
@@ -285,8 +285,7 @@ const (
 	ReasonWorldsArePrivate  = "WorldsArePrivate"
 )
 
-// Reasons of the EntriesReady condition. It also uses ReasonGroupNotFound, ReasonRouteNotAllowed and
-// ReasonProxiesOutdated.
+// Reasons of the EntriesReady condition. It also uses ReasonGroupNotFound and ReasonRouteNotAllowed.
 const (
 	ReasonPortsOpen   = "PortsOpen"
 	ReasonPortNotOpen = "PortNotOpen"
@@ -299,7 +298,6 @@ const (
 	ReasonLuckPermsUnreachable   = "LuckPermsUnreachable"
 	ReasonLuckPermsKeyRefused    = "LuckPermsKeyRefused"
 	ReasonLuckPermsNoEvents      = "LuckPermsNoEvents"
-	ReasonLuckPermsUnsupported   = "LuckPermsUnsupported"
 )
 
 // Reasons of the BackedUp and RestartScheduled conditions, and of a Server that waits for a backup.
@@ -316,8 +314,8 @@ const (
 	ReasonRestartMissed     = "RestartMissed"
 )
 
-// Reasons of the condition AssignmentsEnforced. It also uses ReasonClaimOfAnotherWorld,
-// ReasonOrdinalOutOfRange and ReasonProxiesOutdated.
+// Reasons of the condition AssignmentsEnforced. It also uses ReasonClaimOfAnotherWorld and
+// ReasonOrdinalOutOfRange.
 const (
 	ReasonAssignmentsValid = "AssignmentsValid"
 	ReasonDuplicateTitle   = "DuplicateTitle"
@@ -334,7 +332,6 @@ const (
 const (
 	ReasonWorldsMaySleep    = "WorldsMaySleep"
 	ReasonInvalidAnnotation = "InvalidAnnotation"
-	ReasonProxiesCannotWake = "ProxiesCannotWake"
 	ReasonClaimLost         = "ClaimLost"
 	ReasonWakeFailed        = "WakeFailed"
 	ReasonStartOutlastsHold = "StartOutlastsHold"
@@ -375,8 +372,9 @@ const (
 	ReasonAgentsReporting      = "AgentsReporting"
 )
 
-// Reasons of the condition TicketKeyEnforced. It also uses ReasonProxiesOutdated.
+// Reasons of the condition TicketKeyEnforced.
 const (
+	ReasonProxiesOutdated = "ProxiesOutdated"
 	ReasonKeyRequired     = "KeyRequired"
 	ReasonTicketsExpiring = "TicketsExpiring"
 )
@@ -387,7 +385,6 @@ const (
 	ReasonTooManyRules     = "TooManyRules"
 	ReasonRulesNotSaved    = "RulesNotSaved"
 	ReasonRulesNotRestored = "RulesNotRestored"
-	ReasonProxiesOutdated  = "ProxiesOutdated"
 	ReasonInvalidRule      = "InvalidRule"
 	ReasonBypassConfirmed  = "BypassConfirmed"
 )
@@ -430,8 +427,7 @@ const (
 	ReasonVersionHeld        = "VersionHeld"
 )
 
-// Reasons that concern a game that logs its players in. Such a group also uses ReasonConfirmationRequired
-// and ReasonProxiesOutdated.
+// Reasons that concern a game that logs its players in. Such a group also uses ReasonConfirmationRequired.
 const (
 	ReasonAuthenticationUnsupported = "AuthenticationUnsupported"
 	ReasonAuthenticationHeld        = "AuthenticationHeld"

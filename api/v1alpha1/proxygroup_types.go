@@ -89,7 +89,6 @@ type Routing struct {
 
 	// refuseUnknownHosts refuses logins and server list requests whose host name does not match an entry
 	// of forcedHosts. Connected players are not affected. The field has no effect with spec.upstream.
-	// The RoutesAllowed condition names proxies that are too old to support it.
 	//
 	// +optional
 	RefuseUnknownHosts *bool `json:"refuseUnknownHosts,omitempty"`

@@ -83,8 +83,8 @@ type WorldStatus struct {
 	State WorldState `json:"state,omitempty"`
 
 	// reason says why an Awake or Waking world runs: Players, Window, Requested, Plugin, FirstStart,
-	// ProxiesOutdated, InvalidSchedule or Idle. It is unset if the group has no spec.sleep. Later
-	// versions may add values.
+	// InvalidSchedule or Idle. It is unset if the group has no spec.sleep. Later versions may add
+	// values.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1
@@ -199,8 +199,6 @@ const (
 	AwakePlugin AwakeReason = "Plugin"
 	// AwakeFirstStart means that a new world starts once, so that a wrong spec shows at once.
 	AwakeFirstStart AwakeReason = "FirstStart"
-	// AwakeProxiesOutdated means that a proxy is too old to wake a world.
-	AwakeProxiesOutdated AwakeReason = "ProxiesOutdated"
 	// AwakeInvalidSchedule means that a window of spec.sleep.awake cannot be read.
 	AwakeInvalidSchedule AwakeReason = "InvalidSchedule"
 	// AwakeIdle means that the world is empty, and waits for spec.sleep.afterSeconds to pass.

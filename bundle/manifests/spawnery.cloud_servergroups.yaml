@@ -4303,8 +4303,8 @@ spec:
                     reason:
                       description: |-
                         reason says why an Awake or Waking world runs: Players, Window, Requested, Plugin, FirstStart,
-                        ProxiesOutdated, InvalidSchedule or Idle. It is unset if the group has no spec.sleep. Later
-                        versions may add values.
+                        InvalidSchedule or Idle. It is unset if the group has no spec.sleep. Later versions may add
+                        values.
                       maxLength: 64
                       minLength: 1
                       type: string

@@ -45,9 +45,6 @@ type Sessions interface {
 	DropDirectory(network types.NamespacedName)
 	// NetworkPlayers returns the number of players on all proxies of a network.
 	NetworkPlayers(network types.NamespacedName) int
-	// ProxiesWithoutRules returns the connected proxies that are too old to enforce JoinRules. With
-	// addresses, that includes those that cannot ban an address.
-	ProxiesWithoutRules(network types.NamespacedName, addresses bool) []string
 }
 
 // Reconciler reconciles Networks.

@@ -9,8 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"sigs.k8s.io/controller-runtime/pkg/client"
-
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
@@ -40,8 +38,6 @@ func (r *Reconciler) observeRules(ctx context.Context, network *v1alpha1.Network
 			observed.recheck = model.Earliest(observed.recheck, expiry.Time)
 		}
 	}
-	addresses := slices.ContainsFunc(observed.rules, func(rule v1alpha1.JoinRule) bool { return rule.Spec.Type == v1alpha1.JoinRuleBanAddress })
-	observed.proxiesWithoutRules = r.Sessions.ProxiesWithoutRules(client.ObjectKeyFromObject(network), addresses)
 	return nil
 }
 
@@ -59,8 +55,6 @@ func reportRules(conditions *status.Conditions, network *v1alpha1.Network, obser
 			reasons, problems = append(reasons, reason), append(problems, fmt.Sprintf(format, summarizeNames(names)))
 		}
 	}
-	report(v1alpha1.ReasonProxiesOutdated, observed.proxiesWithoutRules,
-		"some proxies are too old to enforce all JoinRules (%s); restart their ProxyGroup with the "+v1alpha1.AnnotationRestartedAt+" annotation")
 	report(v1alpha1.ReasonTooManyRules, acted.omittedRules,
 		"some JoinRules are not enforced (%s), because the rules exceed the limit of "+joinrules.Limit+"; delete rules that you no longer need")
 	report(v1alpha1.ReasonInvalidRule, invalidRules(observed.rules),

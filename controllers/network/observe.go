@@ -44,8 +44,6 @@ type observation struct {
 	privateWorlds []*agentv1alpha1.PrivateWorld
 	// assignedGroups are the groups that the namespace's WorldAssignments name.
 	assignedGroups []string
-	// proxiesWithoutRules are the connected proxies that are too old to enforce rules.
-	proxiesWithoutRules []string
 	// signers are the proxies that may lack the ticket key.
 	signers ticketSigners
 	// players is the number of players on the Network's proxies, and of those who have joined without one.

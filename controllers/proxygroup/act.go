@@ -71,11 +71,12 @@ func (r *Reconciler) sendSettings(group *v1alpha1.ProxyGroup, observed observati
 	for _, target := range decided.uncordon {
 		cordoned[target.name] = false
 	}
-	targets, entries := observed.transferTargets(cordoned), observed.usableEntries(group)
+	targets, entries := observed.transferTargets(cordoned), usableEntries(group)
 	for _, pod := range observed.pods {
 		settings := buildSettings(group, observed.Network)
-		settings.Withdrawn = cordoned[pod.Name]
-		if slices.Contains(decided.spared, pod.Name) {
+		// An outdated proxy has no servers, so load balancers must not send it players.
+		settings.Withdrawn = cordoned[pod.Name] || pod.state.Pod.Outdated
+		if slices.Contains(decided.spared, pod.Name) || pod.state.Pod.Outdated && pod.DeletionTimestamp == nil {
 			// The proxy would otherwise warn its players of a disconnect that never comes.
 			settings.DrainSeconds = math.MaxInt32
 		} else if running, ok := decided.drains[pod.Name]; ok {

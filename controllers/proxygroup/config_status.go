@@ -94,8 +94,7 @@ func (o observation) configProblems(group *v1alpha1.ProxyGroup) ([]*agentv1alpha
 	var problems []*agentv1alpha1.ConfigProblem
 	reporting := 0
 	for _, pod := range o.pods {
-		if pod.Annotations[naming.AnnotationPodHash] != desired || pod.state.Freshness != sessions.Fresh ||
-			!slices.Contains(pod.state.Capabilities, agentv1alpha1.CapabilityConfig) {
+		if pod.Annotations[naming.AnnotationPodHash] != desired || pod.state.Freshness != sessions.Fresh {
 			continue
 		}
 		reporting++

@@ -48,6 +48,8 @@ type proxy struct {
 	reason replaceReason
 	// available is true if the proxy is ready, is reporting, and has received the list of servers.
 	available bool
+	// unserved is true if the proxy is given no servers, because it is too old. It is never available.
+	unserved bool
 	// availableAt is set instead while only update.minReadySeconds has not passed.
 	availableAt time.Time
 	// unschedulableSince is the time at which the pod became unschedulable. It is zero if the pod
@@ -158,6 +160,11 @@ func decide(g groupState) plan {
 	for _, member := range g.proxies {
 		switch member.state {
 		case stateServing:
+			if member.unserved && member.reason != upToDate {
+				// It admits nobody, so its replacement need not wait for its turn.
+				p.cordon = append(p.cordon, action{member.name, "it is too old to be given servers"})
+				continue
+			}
 			sets.inService = append(sets.inService, member)
 			sets.count++
 			p.recheck = model.Earliest(p.recheck, member.availableAt)

@@ -13,12 +13,8 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 )
 
-// usableEntries returns the entries of allowed groups for the proxies' settings. It returns none while a
-// proxy is too old, because that proxy would take a switch for a second login and disconnect the player.
-func (o observation) usableEntries(group *v1alpha1.ProxyGroup) []*agentv1alpha1.UpstreamEntry {
-	if len(o.proxiesWithout(agentv1alpha1.CapabilityEntries)) > 0 {
-		return nil
-	}
+// usableEntries returns the entries of allowed groups for the proxies' settings.
+func usableEntries(group *v1alpha1.ProxyGroup) []*agentv1alpha1.UpstreamEntry {
 	var entries []*agentv1alpha1.UpstreamEntry
 	for _, entry := range group.Spec.Upstream.Entries {
 		if group.Spec.Routing.Allows(entry.Group) {
@@ -26,17 +22,6 @@ func (o observation) usableEntries(group *v1alpha1.ProxyGroup) []*agentv1alpha1.
 		}
 	}
 	return entries
-}
-
-// proxiesWithout names the proxies that have reported and lack a capability.
-func (o observation) proxiesWithout(capability string) []string {
-	var names []string
-	for _, pod := range o.pods {
-		if pod.state.Report != nil && !slices.Contains(pod.state.Capabilities, capability) {
-			names = append(names, pod.Name)
-		}
-	}
-	return names
 }
 
 // portProblems returns the reasons why proxies cannot open the ports of entries.
@@ -61,11 +46,8 @@ func reportEntries(conditions *status.Conditions, group *v1alpha1.ProxyGroup, ob
 	}
 	missing := entriesExcept(group, func(name string) bool { return observed.groups[name] })
 	excluded := entriesExcept(group, group.Spec.Routing.Allows)
-	outdated, closed := observed.proxiesWithout(agentv1alpha1.CapabilityEntries), observed.portProblems()
+	closed := observed.portProblems()
 	switch {
-	case len(outdated) > 0:
-		conditions.False(condition, v1alpha1.ReasonProxiesOutdated, fmt.Sprintf("the ports of spec.upstream.entries stay closed, because these proxies are too old: %s; %s",
-			shorten.Join(outdated, maxListedProblems), upgradeAdvice(group)))
 	case len(closed) > 0:
 		conditions.False(condition, v1alpha1.ReasonPortNotOpen, shorten.Join(closed, maxListedProblems)+
 			"; choose another port in spec.upstream.entries and in velocity.toml")

@@ -33,10 +33,6 @@ func reportLuckPerms(conditions *status.Conditions, group *v1alpha1.ProxyGroup, 
 		conditions.Keep(condition)
 		return
 	}
-	if slices.Contains(reports, nil) {
-		conditions.False(condition, v1alpha1.ReasonLuckPermsUnsupported, "the proxies ignore the permissions that LuckPerms grants or denies, because their image is too old; "+upgradeAdvice(group))
-		return
-	}
 	// The states are numbered by severity. Comparing the causes keeps the message stable.
 	worst := slices.MaxFunc(reports, func(a, b *agentv1alpha1.LuckPermsStatus) int {
 		return cmp.Or(cmp.Compare(a.GetState(), b.GetState()), cmp.Compare(a.GetCause(), b.GetCause()))
@@ -65,8 +61,7 @@ func reportLuckPerms(conditions *status.Conditions, group *v1alpha1.ProxyGroup, 
 	}
 }
 
-// luckPermsReports returns the LuckPerms status of each up-to-date proxy with a fresh report. It is
-// nil for a proxy that does not know LuckPerms.
+// luckPermsReports returns the LuckPerms status of each up-to-date proxy with a fresh report.
 func (o observation) luckPermsReports(group *v1alpha1.ProxyGroup) []*agentv1alpha1.LuckPermsStatus {
 	desired := podspec.ProxyDigest(podspec.ResolveProxy(o.Network, group))
 	var reports []*agentv1alpha1.LuckPermsStatus

@@ -209,7 +209,8 @@ func (o observation) groupState(group *v1alpha1.ProxyGroup) groupState {
 func (o observation) proxyOf(pod observedPod) proxy {
 	member := proxy{
 		name: pod.Name, reason: pod.reason, players: playersOn(pod), createdAt: pod.CreationTimestamp.Time,
-		available: podstatus.Available(pod.Pod) && pod.state.Freshness == sessions.Fresh && pod.state.HasDirectory,
+		available: podstatus.Available(pod.Pod) && pod.state.Freshness == sessions.Fresh && pod.state.HasDirectory && !pod.state.Pod.Outdated,
+		unserved:  pod.state.Pod.Outdated,
 	}
 	if at := podstatus.Condition(pod.Pod, corev1.PodReady).LastTransitionTime.Add(o.minReady); member.available && o.minReady > 0 && o.now.Before(at) {
 		member.available, member.availableAt = false, at

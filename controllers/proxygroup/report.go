@@ -138,7 +138,10 @@ func reportProgress(conditions *status.Conditions, group *v1alpha1.ProxyGroup, o
 		conditions.False(v1alpha1.ConditionAvailable, v1alpha1.ReasonMinimumReplicasUnready, message)
 	}
 	rolloutMessage := fmt.Sprintf("%s, %d to be replaced: %s", message, decided.rollout.remaining, decided.rollout.note)
-	switch state := decided.rollout.state; {
+	switch state, unserved := decided.rollout.state, observed.listUnserved(); {
+	case unserved != "":
+		conditions.False(v1alpha1.ConditionProgressing, v1alpha1.ReasonAgentOutdated,
+			"these proxies are too old to enforce all rules, so they are given no servers and admit no players: "+unserved+upgradeAdvice(group))
 	case state == noFreeNode:
 		conditions.False(v1alpha1.ConditionProgressing, v1alpha1.ReasonNoNodeToSurge, rolloutMessage)
 	case state != settled:
@@ -146,18 +149,29 @@ func reportProgress(conditions *status.Conditions, group *v1alpha1.ProxyGroup, o
 	case ready < desired || decided.create > 0:
 		conditions.True(v1alpha1.ConditionProgressing, v1alpha1.ReasonScalingUp, message)
 	case observed.outdated != "":
-		conditions.False(v1alpha1.ConditionProgressing, v1alpha1.ReasonAgentOutdated, observed.outdated+"; to replace them, "+upgradeAdvice(group))
+		conditions.False(v1alpha1.ConditionProgressing, v1alpha1.ReasonAgentOutdated, observed.outdated+upgradeAdvice(group))
 	default:
 		conditions.False(v1alpha1.ConditionProgressing, v1alpha1.ReasonSettled, message)
 	}
 }
 
-// upgradeAdvice returns advice on how to upgrade the group's proxies to the operator's version.
+// listUnserved lists the proxies that are given no servers, and that no rollout replaces.
+func (o observation) listUnserved() string {
+	var names []string
+	for _, pod := range o.pods {
+		if pod.state.Pod.Outdated && pod.reason == upToDate && pod.DeletionTimestamp == nil {
+			names = append(names, pod.Name)
+		}
+	}
+	return shorten.Join(names, maxListedProblems)
+}
+
+// upgradeAdvice returns the end of a message about outdated proxies.
 func upgradeAdvice(group *v1alpha1.ProxyGroup) string {
 	if group.Spec.Image != "" {
-		return "set a newer spec.image, or remove that field"
+		return "; to replace them, set a newer spec.image, or remove that field"
 	}
-	return "change this group's " + v1alpha1.AnnotationRestartedAt + " annotation"
+	return fmt.Sprintf("; to replace them, run: kubectl spawnery restart proxygroup/%s -n %s", group.Name, group.Namespace)
 }
 
 // reportNodes sets the NodeDraining condition, which lists the proxies on leaving nodes.

@@ -6,33 +6,23 @@ import (
 	"fmt"
 	"slices"
 
-	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/base/shorten"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
-	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
 // reportRoutes sets the RoutesAllowed condition. A proxy that is more open than the spec says comes first.
 func reportRoutes(conditions *status.Conditions, group *v1alpha1.ProxyGroup, observed observation) {
 	const condition, field = v1alpha1.ConditionRoutesAllowed, "spec.routing.refuseUnknownHosts"
 	routing := &group.Spec.Routing
-	silent := slices.ContainsFunc(observed.pods, func(pod observedPod) bool { return podstatus.Available(pod.Pod) && pod.state.Report == nil })
-	switch outdated := observed.proxiesWithout(agentv1alpha1.CapabilityKnownHosts); {
+	switch {
 	case !routing.RefusesUnknownHosts():
 		reportAllowedGroups(conditions, routing, observed.groups)
 	case len(group.Spec.Upstream.TrustedCIDRs) > 0:
 		conditions.False(condition, v1alpha1.ReasonBehindUpstream, field+" has no effect with spec.upstream; remove the field, and configure "+
 			"Velocity to refuse the unwanted host names")
-	case len(outdated) > 0:
-		conditions.False(condition, v1alpha1.ReasonProxiesOutdated, fmt.Sprintf("these proxies are too old to support %s, so they accept every host name: %s; "+
-			"to replace them, %s",
-			field, shorten.Join(outdated, maxListedProblems), upgradeAdvice(group)))
 	case len(routing.ForcedHosts) == 0:
 		conditions.False(condition, v1alpha1.ReasonNoRoute, "no player can join, because "+field+" is set without forcedHosts; add the host names, or remove the field")
-	case silent:
-		// The proxy may be an old one.
-		conditions.Keep(condition)
 	case len(routing.AllowedGroups) > 0:
 		reportAllowedGroups(conditions, routing, observed.groups)
 	default:

@@ -93,7 +93,8 @@ func startMore(replicas int32) *agentv1alpha1.CommandRequest {
 
 func TestEveryCloudRequestIsHandled(t *testing.T) {
 	f := newStaffFixture(t, v1alpha1.GroupEphemeral)
-	session := f.OpenProxy(sessions.ProxyPod{UID: "p", Pod: types.NamespacedName{Namespace: "one", Name: "edge-a"}, Network: "production"}, &agentv1alpha1.Hello{})
+	session := f.OpenProxy(sessions.ProxyPod{UID: "p", Pod: types.NamespacedName{Namespace: "one", Name: "edge-a"}, Network: "production"},
+		&agentv1alpha1.Hello{Capabilities: agentv1alpha1.RequiredProxyCapabilities()})
 	if got := f.roundTrip(session, &agentv1alpha1.CommandRequest{Id: "unknown"}); got.GetDetail() != unsupportedRequest {
 		t.Fatalf("response to an unknown request = %v, want %q", got, unsupportedRequest)
 	}

@@ -123,7 +123,7 @@ func (h *Handler) addRule(ctx context.Context, sender staffRequest, change *agen
 			return nil, err
 		}
 	}
-	response := responseTo(plan, warningsAbout(sender, subject)...)
+	response := responseTo(plan, warningsAbout(subject)...)
 	response.Rules = []*agentv1alpha1.JoinRule{joinrules.Convert(plan.Rule)}
 	return response, nil
 }
@@ -164,11 +164,8 @@ func describeNewRule(sender staffRequest, subject joinrules.Subject, rule *v1alp
 	return note
 }
 
-func warningsAbout(sender staffRequest, subject joinrules.Subject) []string {
+func warningsAbout(subject joinrules.Subject) []string {
 	var warnings []string
-	if outdated := sender.Rule.OutdatedProxies; len(outdated) > 0 {
-		warnings = append(warnings, "these proxies are too old to enforce the rule and must be restarted: "+strings.Join(outdated, ", "))
-	}
 	if subject.MistakesAddress() {
 		warnings = append(warnings, "the argument is treated as a player name, not an address; "+
 			"to ban the address, run "+cloudCommand("ban-ip", subject.Entry))

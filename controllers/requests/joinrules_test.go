@@ -68,7 +68,7 @@ func (f *staffFixture) banEveOnline() *agentv1alpha1.CommandResponse {
 	request.Id, request.By = "repeated", &agentv1alpha1.Player{Name: "Ada"}
 	response, err := f.handler.dispatchStaffRequest(f.Context(), staffRequest{sessions.Request{
 		Cloud: request, Proxy: sessions.ProxyPod{UID: "p", Pod: types.NamespacedName{Namespace: "one", Name: "edge-a"}, Network: "production"},
-		Rule: sessions.RuleContext{Online: &agentv1alpha1.Player{Name: "Eve", Uuid: id[:]}, OutdatedProxies: []string{"edge-old"}},
+		Rule: sessions.RuleContext{Online: &agentv1alpha1.Player{Name: "Eve", Uuid: id[:]}},
 	}})
 	if err != nil {
 		f.Fatal(err)
@@ -79,8 +79,8 @@ func (f *staffFixture) banEveOnline() *agentv1alpha1.CommandResponse {
 func TestRepeatedBanCreatesOneRuleWithTheUUID(t *testing.T) {
 	f := newRuleFixture(t, nil)
 	f.banEveOnline()
-	if response := f.banEveOnline(); len(response.GetRules()) != 1 || !strings.Contains(response.GetDetail(), "edge-old") {
-		t.Errorf("response = %v, want the rule and a warning about edge-old", response)
+	if response := f.banEveOnline(); len(response.GetRules()) != 1 {
+		t.Errorf("response = %v, want the rule", response)
 	}
 	rules := f.rules()
 	if len(rules) != 1 || !slices.Equal(rules[0].Spec.Players, []string{"Eve", evesID}) || rules[0].Spec.ExpiresAt == nil || len(rules[0].OwnerReferences) > 0 {

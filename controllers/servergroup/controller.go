@@ -51,8 +51,6 @@ type Sessions interface {
 	QueueLength(group types.NamespacedName) int
 	// AwaitedWorlds returns the names of the group's worlds that players wait for.
 	AwaitedWorlds(group types.NamespacedName) []string
-	// Proxy returns the state of the proxy in a pod.
-	Proxy(pod types.UID) sessions.ProxyState
 	// ProxiesOf returns the proxies that may send players to a group.
 	ProxiesOf(group types.NamespacedName) []sessions.ProxyAccess
 }

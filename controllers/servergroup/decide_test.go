@@ -47,7 +47,8 @@ func newFixture(t *testing.T, servers ...string) *fixture {
 		},
 		Status: v1alpha1.ServerGroupStatus{FirstRegisteredAt: &metav1.Time{Time: now.Add(-time.Hour)}},
 	}
-	f.proxy = f.store.OpenProxy(sessions.ProxyPod{UID: "front", Pod: types.NamespacedName{Namespace: "minecraft", Name: "front"}}, &agentv1alpha1.Hello{})
+	f.proxy = f.store.OpenProxy(sessions.ProxyPod{UID: "front", Pod: types.NamespacedName{Namespace: "minecraft", Name: "front"}},
+		&agentv1alpha1.Hello{Capabilities: agentv1alpha1.RequiredProxyCapabilities()})
 	for _, name := range servers {
 		f.agents[name] = f.store.OpenServer(sessions.ServerPod{
 			UID: types.UID(name), Server: types.NamespacedName{Namespace: "minecraft", Name: name}, Group: "hub",

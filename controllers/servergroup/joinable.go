@@ -30,7 +30,7 @@ func reportJoinable(conditions *status.Conditions, group *v1alpha1.ServerGroup, 
 	}
 	if observed.holds.group.GameAuthenticates() {
 		// This problem is the most serious, so it replaces any other.
-		joinable.ReportRoutes(conditions, group, observed.proxyGroups, observed.proxies)
+		joinable.ReportRoutes(conditions, group, observed.proxyGroups)
 	}
 	return game
 }

@@ -183,7 +183,7 @@ func (r *Reconciler) observeServers(ctx context.Context, group *v1alpha1.ServerG
 		observe.ApplyPending(&server, object, observed.pending)
 		observed.servers = append(observed.servers, server)
 	}
-	observed.outdated = observe.OutdatedAgents(r.Version, group, r.agentVersions(observed.objects))
+	observed.outdated = observe.OutdatedPeers(r.Version, r.agentVersions(observed.objects))
 	r.countPlayers(client.ObjectKeyFromObject(group), observed)
 	return r.observeNodes(ctx, group, observed)
 }

@@ -75,7 +75,7 @@ func nextStatus(
 	reportAccepted(conditions, group, observed, outcome)
 	observed.memory.failing.Report(conditions, outcome.Err)
 	reportIgnoredFields(conditions, group)
-	reportSize(conditions, observed, decided)
+	reportSize(conditions, group, observed, decided)
 	reportBlocked(conditions, group, observed, decided)
 	reportFailures(conditions, decided)
 	reportCrashing(conditions, group, decided)
@@ -201,7 +201,7 @@ func reportAccepted(conditions *status.Conditions, group *v1alpha1.ServerGroup, 
 	}
 }
 
-func reportSize(conditions *status.Conditions, observed observation, decided plan.Plan) {
+func reportSize(conditions *status.Conditions, group *v1alpha1.ServerGroup, observed observation, decided plan.Plan) {
 	count := countServers(observed)
 	message := withUnready(fmt.Sprintf("ready servers: %d, minimum: %d", count.ready, decided.Floor), decided)
 	if count.ready >= decided.Floor {
@@ -234,7 +234,7 @@ func reportSize(conditions *status.Conditions, observed observation, decided pla
 	}
 	if observed.outdated != "" {
 		conditions.False(v1alpha1.ConditionProgressing, v1alpha1.ReasonAgentOutdated, fmt.Sprintf(
-			"%s; to replace them, change this group's %s annotation", observed.outdated, v1alpha1.AnnotationRestartedAt))
+			"%s; to replace them, run: kubectl spawnery restart servergroup/%s -n %s", observed.outdated, group.Name, group.Namespace))
 		return
 	}
 	conditions.False(v1alpha1.ConditionProgressing, v1alpha1.ReasonSettled, fmt.Sprintf("servers: %d, none starting", len(observed.servers)))

@@ -7,14 +7,11 @@ import (
 	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	clocktesting "k8s.io/utils/clock/testing"
-	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
-	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
 func TestOnlyAWaitForAWorldSkipsTheMergeOfTriggers(t *testing.T) {
@@ -23,7 +20,8 @@ func TestOnlyAWaitForAWorldSkipsTheMergeOfTriggers(t *testing.T) {
 	key := func(name string) types.NamespacedName {
 		return types.NamespacedName{Namespace: "minecraft", Name: name}
 	}
-	proxy := store.OpenProxy(sessions.ProxyPod{UID: "1", Pod: key("front-a"), Network: "production"}, &agentv1alpha1.Hello{})
+	proxy := store.OpenProxy(sessions.ProxyPod{UID: "1", Pod: key("front-a"), Network: "production"},
+		&agentv1alpha1.Hello{Capabilities: agentv1alpha1.RequiredProxyCapabilities()})
 	err := proxy.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_Report{Report: &agentv1alpha1.ProxyReport{
 		SampledAt: timestamppb.New(clock.Now()),
 		Waiting:   []*agentv1alpha1.WaitingPlayers{{Group: "survival", Server: "survival-0", Players: 1}, {Group: "hub", Players: 1}},
@@ -34,17 +32,6 @@ func TestOnlyAWaitForAWorldSkipsTheMergeOfTriggers(t *testing.T) {
 	for group, want := range map[string]bool{"survival": true, "hub": false} {
 		if got := (&Reconciler{Sessions: store}).needsServer(key(group)); got != want {
 			t.Errorf("%s needs a server: %t, want %t", group, got, want)
-		}
-	}
-}
-
-func TestOnlyTheDeletionOfAProxyTriggersSleepingGroups(t *testing.T) {
-	for role, want := range map[naming.Role]bool{naming.RoleProxy: true, naming.RoleServer: false} {
-		pod := &corev1.Pod{}
-		pod.Labels = map[string]string{naming.LabelRole: string(role)}
-		deleted, updated := proxyDeleted().Delete(event.DeleteEvent{Object: pod}), proxyDeleted().Update(event.UpdateEvent{ObjectOld: pod, ObjectNew: pod})
-		if deleted != want || updated {
-			t.Errorf("a %s pod triggers on deletion: %t, and on update: %t", role, deleted, updated)
 		}
 	}
 }

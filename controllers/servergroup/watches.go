@@ -15,7 +15,6 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -63,7 +62,6 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes, seats source.Sour
 		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(groupForWaitingPod)).
 		Watches(&corev1.Pod{}, kube.EnqueueNamed(groupOfFilesPod)).
 		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(r.persistentGroupOfPod), builder.WithPredicates(occupancyChanged())).
-		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(r.groupsThatNeedProxies), builder.WithPredicates(proxyDeleted())).
 		Watches(&v1alpha1.ProxyGroup{}, handler.EnqueueRequestsFromMapFunc(r.groupsThatNeedProxies), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		Watches(&v1alpha1.JoinRule{}, handler.EnqueueRequestsFromMapFunc(r.groupsForAllowlist)).
 		Watches(&v1alpha1.ScaleBoost{}, kube.EnqueueNamed(func(boost *v1alpha1.ScaleBoost) string { return boost.Spec.GroupRef.Name })).
@@ -132,16 +130,7 @@ func withoutResync() predicate.Predicate {
 	return kube.Changed(func(_, after *v1alpha1.ServerGroup) bool { return !after.IsEphemeral() })
 }
 
-// proxyDeleted accepts the deletion of a proxy pod, which may have kept the worlds awake.
-func proxyDeleted() predicate.Predicate {
-	deleted := predicate.NewPredicateFuncs(func(client.Object) bool { return false })
-	deleted.DeleteFunc = func(e event.DeleteEvent) bool {
-		return e.Object.GetLabels()[naming.LabelRole] == string(naming.RoleProxy)
-	}
-	return deleted
-}
-
-// groupsThatNeedProxies enqueues the groups whose conditions depend on a proxy or a ProxyGroup.
+// groupsThatNeedProxies enqueues the groups whose conditions depend on a ProxyGroup.
 func (r *Reconciler) groupsThatNeedProxies(ctx context.Context, changed client.Object) []reconcile.Request {
 	return r.groupsBeside(ctx, changed, func(group *v1alpha1.ServerGroup) bool {
 		return group.Sleeps() || authentication.InEffect(group).GameAuthenticates()

@@ -327,16 +327,15 @@ func TestFailedLoginOfMemberIsReportedAndReleasesSeat(t *testing.T) {
 	f.expectNoPendingSeat()
 }
 
-func TestOlderAgentSeatsNoMember(t *testing.T) {
+func TestPartySkipsAnAgentThatFails(t *testing.T) {
 	f := newPartyFixture(newPatientNetwork(t), nil, "Ada", "Ben")
 	old := f.startServer("arena-a", serverOptions{playable: 4}) // The fake agent has no route for parties.
 	f.list(old)
-	f.expectRefused(f.move(partyRequest("arena", "Ada", "Ben")), "the agent of arena-a is too old for parties")
+	f.addArena("arena-b", 4)
+	f.expectMoved(f.move(partyRequest("arena", "Ada", "Ben")), "arena-b")
 	if got := old.agent.Pending(); got != 0 {
 		t.Errorf("pending seats = %d, want 0", got)
 	}
-	f.addArena("arena-b", 4)
-	f.expectMoved(f.move(partyRequest("arena", "Ada", "Ben")), "arena-b")
 }
 
 func TestPartyDoesNotPassQueue(t *testing.T) {

@@ -151,13 +151,7 @@ func (p *Proxy) Run(ctx context.Context) error {
 // channelConfig returns the channel's configuration with the features that this proxy announces.
 func (p *Proxy) channelConfig() channel.Config {
 	config := p.config.Channel
-	config.Capabilities = []string{
-		agentv1alpha1.CapabilityConnect, agentv1alpha1.CapabilityLabels, agentv1alpha1.CapabilityConfig, agentv1alpha1.CapabilityNewcomers,
-		agentv1alpha1.CapabilityParties, agentv1alpha1.CapabilityRuleDeltas,
-		agentv1alpha1.CapabilityErrands, agentv1alpha1.CapabilityRosterDeltas, agentv1alpha1.CapabilityJoinRules,
-		agentv1alpha1.CapabilityAddressBans, agentv1alpha1.CapabilityQueues, agentv1alpha1.CapabilitySleep,
-		agentv1alpha1.CapabilityEntries, agentv1alpha1.CapabilityPrivateWorlds, agentv1alpha1.CapabilityPassThrough, agentv1alpha1.CapabilityKnownHosts,
-	}
+	config.Capabilities = agentv1alpha1.RequiredProxyCapabilities()
 	if p.keys.HasTicketKey() {
 		config.Capabilities = append(config.Capabilities, agentv1alpha1.CapabilityTicketKey)
 	}

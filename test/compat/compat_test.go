@@ -8,6 +8,7 @@ package compat_test
 
 import (
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -17,8 +18,11 @@ import (
 
 const root = "../.."
 
-// announced maps each break to the text of its upgrade step in the changelog.
-var announced = map[string]string{}
+// announced maps a pattern for breaks to the text of their upgrade step in the changelog.
+var announced = map[string]string{
+	`^metric spawnery_servergroup_unjoinable\{reason="ProxiesOutdated"`: "Alert on `AgentOutdated` instead.",
+	`^route \S+ \S+ 501\b`: "Code that handles 501 needs no change.",
+}
 
 func TestTreeKeepsWhatTheLastReleaseDocumented(t *testing.T) {
 	baseline, err := compat.Load(filepath.Join(root, compat.Baseline))
@@ -27,15 +31,14 @@ func TestTreeKeepsWhatTheLastReleaseDocumented(t *testing.T) {
 	}
 	current := read(t, root)
 	breaks := baseline.BrokenBy(current)
-	for _, broken := range breaks {
-		if announced[broken] == "" {
-			t.Error(broken)
+	for pattern := range announced {
+		before := len(breaks)
+		if breaks = slices.DeleteFunc(breaks, regexp.MustCompile(pattern).MatchString); len(breaks) == before {
+			t.Errorf("remove this entry from announced, it is no longer reported: %s", pattern)
 		}
 	}
-	for broken := range announced {
-		if !slices.Contains(breaks, broken) {
-			t.Errorf("remove this entry from announced, it is no longer reported: %s", broken)
-		}
+	for _, broken := range breaks {
+		t.Error(broken)
 	}
 	// If a source file moves or changes its format, Read silently finds nothing in it, and the next
 	// baseline would be incomplete.

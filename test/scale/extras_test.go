@@ -20,10 +20,9 @@ import (
 
 // These flags make the benchmark harder. Each has a variable in hack/bench.mk.
 var (
-	bansFlag         = flag.Int("bans", 0, "number of bans beside the servers (BANS)")
-	asleepFlag       = flag.Int("asleep", 0, "number of sleeping worlds beside the servers (WORLDS)")
-	wholeRostersFlag = flag.Bool("whole-rosters", false, "send all players in each report, as old proxies do (WHOLE_ROSTERS)")
-	cpuFlag          = flag.Int64("millicores", 0, "CPU limit of the manager while players move (MILLICORES)")
+	bansFlag   = flag.Int("bans", 0, "number of bans beside the servers (BANS)")
+	asleepFlag = flag.Int("asleep", 0, "number of sleeping worlds beside the servers (WORLDS)")
+	cpuFlag    = flag.Int64("millicores", 0, "CPU limit of the manager while players move (MILLICORES)")
 )
 
 const (
@@ -36,7 +35,7 @@ func describeExtras() string {
 	var set []string
 	flag.Visit(func(f *flag.Flag) {
 		switch f.Name {
-		case "bans", "asleep", "whole-rosters", "millicores":
+		case "bans", "asleep", "millicores":
 			set = append(set, f.Name+"="+f.Value.String())
 		}
 	})

@@ -88,7 +88,7 @@ func startTestbed(ctx context.Context, t testing.TB, size fleet.Size, options ma
 
 	var err error
 	b.fleet, err = fleet.Start(ctx, fleet.Config{
-		Size: size, Namespace: gameNamespace, Client: b.client, Directory: t.TempDir(), Version: projectVersion(t), OnFailure: fail, WholeRosters: *wholeRostersFlag,
+		Size: size, Namespace: gameNamespace, Client: b.client, Directory: t.TempDir(), Version: projectVersion(t), OnFailure: fail,
 		ManagerAddress: b.manager.channelAddress, ServerName: rpc.ServiceName + "." + managerNamespace + ".svc", CA: b.waitForCA(ctx, t),
 	})
 	must(t, err)

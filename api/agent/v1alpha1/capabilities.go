@@ -4,8 +4,8 @@
 // communicate with the manager. It is generated from channel.proto.
 package agentv1alpha1
 
-// Capabilities that a peer can announce in Hello or Welcome. A feature is used only if the peer has
-// announced its capability. A new optional field does not need a capability.
+// Capabilities that a peer can announce in Hello or Welcome. Pods and managers of 0.7.0 stop using
+// whatever is not announced, so all of these stay. A new optional field does not need a capability.
 const (
 	// CapabilityWatchers means that an agent accepts Watchers, the list of spectators.
 	CapabilityWatchers = "watchers"
@@ -70,3 +70,13 @@ const (
 	// CapabilityKnownHosts means that a proxy obeys ProxySettings.refuse_unknown_hosts.
 	CapabilityKnownHosts = "known-hosts"
 )
+
+// RequiredProxyCapabilities returns what every proxy since 0.5.0 announces. A proxy that lacks one of them
+// is given no servers. Add a later capability only when every supported release has it.
+func RequiredProxyCapabilities() []string {
+	return []string{
+		CapabilityConnect, CapabilityLabels, CapabilityConfig, CapabilityNewcomers, CapabilityParties, CapabilityRuleDeltas,
+		CapabilityErrands, CapabilityRosterDeltas, CapabilityJoinRules, CapabilityAddressBans, CapabilityQueues, CapabilitySleep,
+		CapabilityEntries, CapabilityPrivateWorlds, CapabilityPassThrough, CapabilityKnownHosts,
+	}
+}

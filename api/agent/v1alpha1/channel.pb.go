@@ -9334,8 +9334,7 @@ type DirectoryGroup struct {
 	// in WaitingPlayers.server.
 	Sleeps bool `protobuf:"varint,100,opt,name=sleeps,proto3" json:"sleeps,omitempty"`
 	// True if the group's worlds are private. Only those in JoinRules.private_worlds exist, and a proxy
-	// sends only their members there. A proxy without the capability "private-worlds" gets the group with
-	// max_servers 0, and its servers without addresses.
+	// sends only their members there.
 	PrivateWorlds bool `protobuf:"varint,140,opt,name=private_worlds,json=privateWorlds,proto3" json:"private_worlds,omitempty"`
 	// The worlds that are stopped. They do not wake, and no player waits for them.
 	StoppedOrdinals []int32 `protobuf:"varint,101,rep,packed,name=stopped_ordinals,json=stoppedOrdinals,proto3" json:"stopped_ordinals,omitempty"`
@@ -9353,7 +9352,7 @@ type DirectoryGroup struct {
 	// missing entry or 0 lets every client wake it.
 	WorldProtocols []int32 `protobuf:"varint,105,rep,packed,name=world_protocols,json=worldProtocols,proto3" json:"world_protocols,omitempty"`
 	// True if the group's world logs its players in. This is the mode of its joinable server, or else of
-	// its next one. A proxy without the capability "pass-through" gets the group with max_servers 0.
+	// its next one.
 	GameAuthenticates bool `protobuf:"varint,170,opt,name=game_authenticates,json=gameAuthenticates,proto3" json:"game_authenticates,omitempty"`
 	// The MOTD in the group's spec, if it has one, and the player limit of its game. They are set only with
 	// game_authenticates, for the server list while the game does not run.
@@ -9707,8 +9706,7 @@ type DirectoryServer struct {
 	// The time at which the server stops, even if it still has players. It is set only while the door
 	// is ADMISSION_STATE_MOVING. An older proxy that ignores this field does not warn the players.
 	DrainDeadline *timestamppb.Timestamp `protobuf:"bytes,11,opt,name=drain_deadline,json=drainDeadline,proto3" json:"drain_deadline,omitempty"`
-	// True if the game logs its players in. A proxy without the capability "pass-through" gets the server
-	// without addresses.
+	// True if the game logs its players in.
 	GameAuthenticates bool `protobuf:"varint,170,opt,name=game_authenticates,json=gameAuthenticates,proto3" json:"game_authenticates,omitempty"`
 	// True if a rollout prefers other servers of the group. The server gets a player only if those have
 	// no playable seat. An older proxy ignores this field.
@@ -9974,8 +9972,8 @@ type GameActivity struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// True while a persistent world has announced a save or its shutdown, for at most 15 minutes.
 	Saving bool `protobuf:"varint,1,opt,name=saving,proto3" json:"saving,omitempty"`
-	// True for a minute after a world upgrade has made progress, for at most 24 hours. A manager that
-	// knows the field upgrade prefers that field.
+	// True for a minute after a world upgrade has made progress, for at most 24 hours. Only agents
+	// before 0.8.0 send it, and the manager prefers the field upgrade.
 	Upgrading bool `protobuf:"varint,2,opt,name=upgrading,proto3" json:"upgrading,omitempty"`
 	// True if the game has written a crash report, and its port has been closed and its log unchanged for
 	// 30 seconds.

@@ -671,7 +671,6 @@ spec:
                     description: |-
                       refuseUnknownHosts refuses logins and server list requests whose host name does not match an entry
                       of forcedHosts. Connected players are not affected. The field has no effect with spec.upstream.
-                      The RoutesAllowed condition names proxies that are too old to support it.
                     type: boolean
                   strategy:
                     default: Spread

@@ -46,10 +46,6 @@ func (s *State) reportPool(conditions *status.Conditions) {
 		}
 		conditions.False(kind, pool.Invalid[0].Reason, strings.Join(shorten.List(messages, maxListedAssignments), "; "))
 	case !s.Group.HasPrivateWorlds(), !s.assignmentsKnown:
-	case len(s.sleep.OutdatedProxies) > 0:
-		conditions.False(kind, v1alpha1.ReasonProxiesOutdated, fmt.Sprintf(
-			"the players of these proxies cannot reach their worlds, because the proxies are too old: %s. To replace them, change the %s annotation of their ProxyGroup",
-			shorten.Join(s.sleep.OutdatedProxies, maxListedServers), v1alpha1.AnnotationRestartedAt))
 	default:
 		conditions.True(kind, v1alpha1.ReasonAssignmentsValid, fmt.Sprintf(
 			"assigned worlds: %d, free: %d, with a claim and no assignment: %d", len(pool.Valid), len(pool.Free), pool.Kept))

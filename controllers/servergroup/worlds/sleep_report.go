@@ -40,10 +40,6 @@ func (s *State) reportSleep(conditions *status.Conditions, decided plan.Plan) {
 		conditions.False(kind, v1alpha1.ReasonWakeFailed, fmt.Sprintf(
 			"the last server of %s has failed. The StartBlocked and BackingOff conditions give the cause and the next attempt. "+
 				"Fix the cause, then edit the group or change its %s annotation", failed, v1alpha1.AnnotationRetry))
-	case len(s.sleep.OutdatedProxies) > 0 && !group.HasPrivateWorlds():
-		conditions.False(kind, v1alpha1.ReasonProxiesCannotWake, fmt.Sprintf(
-			"all worlds stay awake, because these proxies are too old to wake them: %s. To replace them, change the %s annotation of their ProxyGroup",
-			shorten.Join(s.sleep.OutdatedProxies, maxListedServers), v1alpha1.AnnotationRestartedAt))
 	case worlds.InvalidRequest != "":
 		conditions.False(kind, v1alpha1.ReasonInvalidAnnotation, worlds.InvalidRequest+". Correct or remove it")
 	case slow != "":
@@ -122,7 +118,6 @@ var wakeNotes = map[v1alpha1.AwakeReason]string{
 	v1alpha1.AwakeWindow:          "waking, because a window of spec.sleep.awake is open",
 	v1alpha1.AwakeRequested:       "waking, because an " + v1alpha1.AnnotationAwakePrefix + "WORLD annotation requests it",
 	v1alpha1.AwakeFirstStart:      "starting, because a world must start successfully once before it can sleep",
-	v1alpha1.AwakeProxiesOutdated: "waking, because a proxy is too old to wake worlds",
 	v1alpha1.AwakeInvalidSchedule: "waking, because a window of spec.sleep.awake is invalid",
 }
 

@@ -33,7 +33,6 @@ const maxListedServers = 5
 // Sessions is the part of the session store that says who wants a world.
 type Sessions interface {
 	Server(pod types.UID) sessions.ServerState
-	Proxy(pod types.UID) sessions.ProxyState
 	AwaitedWorlds(group types.NamespacedName) []string
 }
 

@@ -166,9 +166,6 @@ func (c *Client) doWithKey(ctx context.Context, k key, dest endpoint, body []byt
 	}
 	var refusal Refusal
 	if err := json.Unmarshal(response, &refusal); err != nil || refusal.Reason == "" {
-		if resp.StatusCode == http.StatusNotFound {
-			return nil, fmt.Errorf("unexpected response %s: %w", resp.Status, ErrUnknownRoute)
-		}
 		return nil, fmt.Errorf("unexpected response %s", resp.Status)
 	}
 	return nil, &refusal

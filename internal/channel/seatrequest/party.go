@@ -5,17 +5,12 @@ package seatrequest
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net/http"
 )
 
-// PartyPath is the URL path to which a PartyRequest is posted. It is a route of its own, because an
-// older agent would ignore a list in a Request, and seat one player.
+// PartyPath is the URL path to which a PartyRequest is posted.
 const PartyPath = "/v1/party-seats"
-
-// ErrUnknownRoute means that the agent is too old for the request.
-var ErrUnknownRoute = errors.New("the agent does not support the request")
 
 // PartyRequest asks for a playable seat for each of the players, or for none.
 type PartyRequest struct {
@@ -36,7 +31,7 @@ type PartySeats struct {
 	Taken int32 `json:"taken"`
 }
 
-// ReserveParty is Reserve for a party. The error wraps ErrUnknownRoute if the agent is too old.
+// ReserveParty is Reserve for a party.
 func (c *Client) ReserveParty(ctx context.Context, address string, request PartyRequest) (PartySeats, error) {
 	body, err := json.Marshal(request)
 	if err != nil {

@@ -72,9 +72,6 @@ func checkPeers(facts *Facts, found *findings) {
 			if message := group.reported(v1alpha1.ReasonAgentOutdated); message != "" {
 				found.fail(group.object, "The manager reports that "+sentence(message), replacePods)
 			}
-			if message := group.reported(v1alpha1.ReasonProxiesCannotWake); message != "" {
-				found.warn(group.object, "The manager reports that "+sentence(message), replacePods)
-			}
 		}
 	}
 }

@@ -26,7 +26,6 @@ var awakeCauses = map[v1alpha1.AwakeReason]string{
 	v1alpha1.AwakeRequested:       "a user asked for it",
 	v1alpha1.AwakePlugin:          "a plugin asked for it",
 	v1alpha1.AwakeFirstStart:      "a new world starts once",
-	v1alpha1.AwakeProxiesOutdated: "a proxy is too old to wake a world",
 	v1alpha1.AwakeInvalidSchedule: "a window of spec.sleep.awake is invalid",
 	v1alpha1.AwakeIdle:            "a world must first be empty for spec.sleep.afterSeconds",
 }
@@ -199,7 +198,7 @@ func (e *explainer) suggestForWorld(world cluster.World) {
 		// The group's problems and the retry say what helps.
 	case status.Reason == v1alpha1.AwakeRequested:
 		e.suggest("You can end the request that keeps the world awake.", "spawnery wake "+name+" --end")
-	case status.Reason == v1alpha1.AwakeProxiesOutdated, status.Reason == v1alpha1.AwakeInvalidSchedule:
+	case status.Reason == v1alpha1.AwakeInvalidSchedule:
 		e.suggest("Its group reports what must change before the world can sleep.", "spawnery why servergroup/"+world.Group.Name)
 	case status.Reason != "":
 		e.suggest(fmt.Sprintf("The world sleeps after %d s without players. You can keep it awake.", world.Group.SleepSeconds()), "spawnery wake "+name)

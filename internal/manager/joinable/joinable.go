@@ -74,7 +74,7 @@ var builtIn = sync.OnceValue(func() sessions.ProxyAccess {
 	return sessions.ProxyAccess{Protocols: table.Numbers(), Releases: table.Releases()}
 })
 
-// unreported reports whether builtIn must stand in for a proxy: one that is too old to report its versions, or
+// unreported reports whether builtIn must stand in for a proxy: one that has not reported its versions, or
 // one that has not connected yet.
 func (p Proxies) unreported() bool {
 	return len(p) == 0 || slices.ContainsFunc(p, func(proxy sessions.ProxyAccess) bool { return len(proxy.Protocols) == 0 })
@@ -113,30 +113,14 @@ func Report(conditions *status.Conditions, proxies Proxies, servers []Server) {
 	}
 }
 
-// ReportRoutes sets the condition Joinable if the players of a game that logs them in have no way to it, or
-// if a proxy on their way is too old.
-func ReportRoutes(conditions *status.Conditions, group *v1alpha1.ServerGroup, proxyGroups []v1alpha1.ProxyGroup, proxies Proxies) {
-	var routed, outdated []string
-	for i := range proxyGroups {
-		if authentication.PassesTo(&proxyGroups[i], group.Name) {
-			routed = append(routed, proxyGroups[i].Name)
-		}
-	}
-	for _, proxy := range proxies {
-		if !proxy.PassesThrough && slices.Contains(routed, proxy.Group) {
-			outdated = append(outdated, proxy.Name)
-		}
-	}
-	switch {
-	case len(routed) == 0 && !authentication.IsExposed(group):
+// ReportRoutes sets the condition Joinable if the players of a game that logs them in have no way to it.
+func ReportRoutes(conditions *status.Conditions, group *v1alpha1.ServerGroup, proxyGroups []v1alpha1.ProxyGroup) {
+	routed := slices.ContainsFunc(proxyGroups, func(proxies v1alpha1.ProxyGroup) bool { return authentication.PassesTo(&proxies, group.Name) })
+	if !routed && !authentication.IsExposed(group) {
 		conditions.False(v1alpha1.ConditionJoinable, v1alpha1.ReasonNoRoute, fmt.Sprintf(
 			"no player can join, because a server that authenticates players itself needs its own address. Make %s the first group of a forced host "+
 				"or the first fallback group of a ProxyGroup without spec.upstream, or set spec.expose. "+
 				"With routing.refuseUnknownHosts, only a forced host can route players to this server", group.Name))
-	case len(outdated) > 0:
-		conditions.False(v1alpha1.ConditionJoinable, v1alpha1.ReasonProxiesOutdated, fmt.Sprintf(
-			"these proxies are too old for server.authentication: Game, and do not send players to this group: %s. To replace the proxies, change the %s annotation of their ProxyGroup",
-			shorten.Join(outdated, maxListed), v1alpha1.AnnotationRestartedAt))
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 
 const (
 	// maxMinorSkew is the number of minor versions that a peer may be behind the manager.
-	maxMinorSkew = 2
+	maxMinorSkew = 1
 	// maxListedPeers limits the number of peers in the message.
 	maxListedPeers = 5
 )
@@ -28,7 +28,7 @@ type Peer struct {
 }
 
 // OutdatedPeers returns a condition message that lists the unsupported peers, or "" if there are
-// none. A peer is unsupported if it is more than two minor versions behind the manager or has an
+// none. A peer is unsupported if it is more than one minor version behind the manager or has an
 // earlier major version. Versions that cannot be parsed, such as "dev", are ignored.
 func OutdatedPeers(manager string, peers []Peer) string {
 	managerVersion, err := version.ParseGeneric(manager)
@@ -36,32 +36,23 @@ func OutdatedPeers(manager string, peers []Peer) string {
 		return ""
 	}
 	oldest := version.MajorMinor(managerVersion.Major(), max(managerVersion.Minor(), maxMinorSkew)-maxMinorSkew)
-	pods, _ := peersBefore(oldest, manager, peers)
-	if pods == "" {
-		return ""
-	}
-	return fmt.Sprintf("operator %s supports agents and proxies of version %s or later, but older versions run in %s", manager, oldest, pods)
-}
-
-// peersBefore names the peers that are older than limit, and returns the oldest of their versions. The
-// version accepted is known not to be older.
-func peersBefore(limit *version.Version, accepted string, peers []Peer) (string, *version.Version) {
 	var names []string
-	oldest := limit
+	accepted := manager
 	for _, peer := range peers {
 		// Parsing is slow, and most peers have the same version.
 		if peer.Version == accepted {
 			continue
 		}
 		peerVersion, err := version.ParseGeneric(peer.Version)
-		if err != nil || peerVersion.AtLeast(limit) {
+		if err != nil || peerVersion.AtLeast(oldest) {
 			accepted = peer.Version
 			continue
 		}
 		names = append(names, fmt.Sprintf("%s (%d.%d)", peer.Pod, peerVersion.Major(), peerVersion.Minor()))
-		if peerVersion.LessThan(oldest) {
-			oldest = peerVersion
-		}
 	}
-	return strings.Join(shorten.List(names, maxListedPeers), ", "), oldest
+	if len(names) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("operator %s supports agents and proxies of version %s or later, but older versions run in %s",
+		manager, oldest, strings.Join(shorten.List(names, maxListedPeers), ", "))
 }

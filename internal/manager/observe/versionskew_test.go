@@ -15,8 +15,8 @@ func TestOutdatedPeersAreListed(t *testing.T) {
 		peers   []string
 		want    string
 	}{
-		"two behind":                         {"0.5.3", []string{"0.3.0", "0.5.3"}, ""},
-		"three behind":                       {"0.5.0", []string{"0.5.0", "v0.2.9"}, "of version 0.3 or later, but older versions run in hub-1 (0.2)"},
+		"one behind":                         {"0.5.3", []string{"0.4.0", "0.5.3"}, ""},
+		"two behind":                         {"0.5.0", []string{"0.5.0", "v0.3.9"}, "of version 0.4 or later, but older versions run in hub-1 (0.3)"},
 		"ahead":                              {"0.5.0", []string{"0.9.0", "1.0.0"}, ""},
 		"a manager with a low minor version": {"0.1.0", []string{"0.0.1"}, ""},
 		"an earlier major version":           {"1.1.0", []string{"0.9.0"}, "of version 1.0 or later, but older versions run in hub-0 (0.9)"},

@@ -24,10 +24,6 @@ import (
 type Sleep struct {
 	// Awaited names the worlds that players wait for. Pods names the group's pods.
 	Awaited, Pods []string
-	// OutdatedProxies names the proxies that are too old to wake a world.
-	OutdatedProxies []string
-	// UnknownProxies is the number of proxies that have not connected to this manager yet.
-	UnknownProxies int
 	// Titles has the title of each private world that has a valid assignment, by ordinal.
 	Titles map[int]string
 	// PartlyPublic is true if the group lacks spec.privateWorlds, but has assignments or claims with a
@@ -66,13 +62,8 @@ func (p *Plan) readWorlds(in Input) ordinals.Worlds {
 		return worlds
 	}
 	worlds.WindowEnd = p.Worlds.readWindows(in)
-	switch {
-	case p.Worlds.InvalidWindow != "":
+	if p.Worlds.InvalidWindow != "" {
 		worlds.AllAwake = v1alpha1.AwakeInvalidSchedule
-	case len(in.Sleep.OutdatedProxies) > 0:
-		worlds.AllAwake = v1alpha1.AwakeProxiesOutdated
-	case in.Sleep.UnknownProxies > 0:
-		worlds.ProxiesKnownAt = in.LeaderSince.Add(model.LeaderSyncTimeout)
 	}
 	return worlds
 }

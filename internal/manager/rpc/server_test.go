@@ -165,7 +165,9 @@ func serverHello() *agentv1alpha1.ServerMessage {
 }
 
 func proxyHello() *agentv1alpha1.ProxyMessage {
-	return &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_Hello{Hello: &agentv1alpha1.Hello{Version: "1"}}}
+	return &agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_Hello{Hello: &agentv1alpha1.Hello{
+		Version: "1", Capabilities: agentv1alpha1.RequiredProxyCapabilities(),
+	}}}
 }
 
 // openServer opens a server session and sends a Hello. It returns the stream's error if the manager

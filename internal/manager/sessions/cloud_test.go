@@ -43,7 +43,7 @@ func cloudDone(detail string) *agentv1alpha1.CommandResponse {
 
 func TestRepeatedCloudRequestIsHandledOnce(t *testing.T) {
 	f := newFixture(t)
-	session := f.OpenProxy(proxyPod("p"), &agentv1alpha1.Hello{})
+	session := f.OpenProxy(proxyPod("p"), currentProxy)
 	f.sendCloudRequest(session, stopBoosts("a", "lobby"))
 	f.sendCloudRequest(session, stopBoosts("a", "lobby"))
 	request := f.nextRequest()
@@ -64,7 +64,7 @@ func TestRepeatedCloudRequestIsHandledOnce(t *testing.T) {
 
 func TestCloudAndPluginRequestsOfOneGroupAreSerialized(t *testing.T) {
 	f := newFixture(t)
-	session := f.OpenProxy(proxyPod("p"), &agentv1alpha1.Hello{})
+	session := f.OpenProxy(proxyPod("p"), currentProxy)
 	server := f.openServer(serverPod("1"))
 	f.sendCloudRequest(session, stopBoosts("a", "lobby"))
 	first := f.nextRequest()
@@ -123,7 +123,7 @@ func TestCloudRequestLimits(t *testing.T) {
 	} {
 		t.Run("the name of "+name, func(t *testing.T) {
 			f := newFixture(t)
-			session := f.OpenProxy(proxyPod("p"), &agentv1alpha1.Hello{})
+			session := f.OpenProxy(proxyPod("p"), currentProxy)
 			f.sendCloudRequest(session, tt.request)
 			if got := f.cloudResponse(session); got.GetResult() != agentv1alpha1.Result_RESULT_MALFORMED || got.GetDetail() != tt.want {
 				t.Errorf("response = %v, want MALFORMED with %q", got, tt.want)
@@ -133,7 +133,7 @@ func TestCloudRequestLimits(t *testing.T) {
 	}
 	t.Run("the rate", func(t *testing.T) {
 		f := newFixture(t)
-		session := f.OpenProxy(proxyPod("p"), &agentv1alpha1.Hello{})
+		session := f.OpenProxy(proxyPod("p"), currentProxy)
 		for i := range cloudBurst + 1 {
 			f.sendCloudRequest(session, stopBoosts(strconv.Itoa(i), "lobby"))
 		}
@@ -149,7 +149,7 @@ func TestCloudRequestLimits(t *testing.T) {
 	})
 	t.Run("the size of the log", func(t *testing.T) {
 		f := newFixture(t)
-		session := f.OpenProxy(proxyPod("p"), &agentv1alpha1.Hello{})
+		session := f.OpenProxy(proxyPod("p"), currentProxy)
 		for i := range 2 * maxLoggedRequests {
 			f.sendCloudRequest(session, stopBoosts(strconv.Itoa(i), "lobby"))
 		}
@@ -159,7 +159,7 @@ func TestCloudRequestLimits(t *testing.T) {
 	})
 	t.Run("the ID", func(t *testing.T) {
 		f := newFixture(t)
-		session := f.OpenProxy(proxyPod("p"), &agentv1alpha1.Hello{})
+		session := f.OpenProxy(proxyPod("p"), currentProxy)
 		for _, id := range []string{"", strings.Repeat("a", maxRequestIDLength+1)} {
 			request := &agentv1alpha1.ProxyMessage_CommandRequest{CommandRequest: stopBoosts(id, "lobby")}
 			if err := session.Receive(&agentv1alpha1.ProxyMessage{Message: request}); err == nil {
@@ -171,11 +171,11 @@ func TestCloudRequestLimits(t *testing.T) {
 
 func TestPlayerListCoversOnlyRequestersNetwork(t *testing.T) {
 	f := newFixture(t)
-	f.populate(supportsConnect)
+	f.populate(currentProxy)
 	for uid, network := range map[types.UID]string{"q": "production", "r": "other"} {
 		pod := proxyPod(uid)
 		pod.Network = network
-		f.proxyReport(f.OpenProxy(pod, supportsConnect), &agentv1alpha1.ProxyReport{Roster: []*agentv1alpha1.RosterEntry{
+		f.proxyReport(f.OpenProxy(pod, currentProxy), &agentv1alpha1.ProxyReport{Roster: []*agentv1alpha1.RosterEntry{
 			{Player: &agentv1alpha1.Player{Name: "of " + network}, Server: "lobby-a"},
 		}})
 	}
@@ -194,7 +194,7 @@ func TestPlayerListIsTruncated(t *testing.T) {
 	for i := range maxListedPlayers + 1 {
 		roster = append(roster, &agentv1alpha1.RosterEntry{Player: &agentv1alpha1.Player{Name: fmt.Sprint("player", i)}, Server: "lobby-a"})
 	}
-	f.proxyReport(f.OpenProxy(proxyPod("p"), supportsConnect), &agentv1alpha1.ProxyReport{Roster: roster})
+	f.proxyReport(f.OpenProxy(proxyPod("p"), currentProxy), &agentv1alpha1.ProxyReport{Roster: roster})
 	got := f.ListPlayers(Request{Proxy: proxyPod("p"), Cloud: &agentv1alpha1.CommandRequest{}})
 	if len(got.GetPlayers()) != maxListedPlayers || got.GetDetail() != "only the first 1000 players are listed" {
 		t.Errorf("listed %d players with detail %q, want 1000 and a note about the limit", len(got.GetPlayers()), got.GetDetail())

@@ -124,7 +124,10 @@ type peer struct {
 
 func (p *peer) connected() bool { return len(p.connections) > 0 }
 
-func (p *peer) supports(capability string) bool { return slices.Contains(p.capabilities, capability) }
+// supports reports whether the peer has announced all of these capabilities.
+func (p *peer) supports(capabilities ...string) bool {
+	return !slices.ContainsFunc(capabilities, func(capability string) bool { return !slices.Contains(p.capabilities, capability) })
+}
 
 func (p *peer) isFresh(now time.Time) bool { return freshness(p.sampledAt, now) == Fresh }
 

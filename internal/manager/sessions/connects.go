@@ -121,7 +121,7 @@ func (s *Store) planConnect(request Request) (*pendingConnect, *agentv1alpha1.Pl
 	if refusal := entry.proxy.refuseConnect(from, to); refusal != "" {
 		return nil, newAnswer(agentv1alpha1.Result_RESULT_REFUSED, refusal)
 	}
-	if refusal := cmp.Or(dir.refusePrivate(request), entry.proxy.refuseLabels(spec.GetLabels())); refusal != nil {
+	if refusal := cmp.Or(dir.refusePrivate(request), refuseLabels(spec.GetLabels())); refusal != nil {
 		return nil, refusal
 	}
 	pending := newConnect(entry, &agentv1alpha1.ConnectOrder{Id: string(request.Pod.UID) + "/" + request.Ask.GetId(), To: to, Labels: spec.GetLabels()})
@@ -142,24 +142,19 @@ func (d *directory) refuseIfGameAuthenticates(from string) *agentv1alpha1.Plugin
 // refuseConnect says why the proxy cannot move a player between two servers, or returns "".
 func (p *proxy) refuseConnect(from, to string) string {
 	switch {
+	case p.pod.Outdated:
+		return p.outdatedRefusal()
 	case to == from:
 		return "the player is already on " + from
-	case !p.supports(agentv1alpha1.CapabilityConnect):
-		return p.tooOldToMove()
 	case p.scope().excludes(to):
 		return fmt.Sprintf("the player joined through ProxyGroup %s, whose routing.allowedGroups do not include %s", p.pod.Group, to)
-	case p.lacksPrivateWorlds(p.scope().directory, to):
-		return p.tooOldForPrivateWorlds()
 	}
 	return ""
 }
 
-// tooOld returns the message for a proxy that lacks a feature. purpose continues "too old".
-func (p *proxy) tooOld(purpose string) string {
-	return fmt.Sprintf("proxy %s (version %s) is too old %s; try again after the proxy is replaced", p.pod.Pod.Name, p.version, purpose)
+func (p *proxy) outdatedRefusal() string {
+	return fmt.Sprintf("proxy %s (version %s) is outdated and has no servers; try again after the proxy is replaced", p.pod.Pod.Name, p.version)
 }
-
-func (p *proxy) tooOldToMove() string { return p.tooOld("to move players on request") }
 
 // recentMoveRetention is how long a server's move order is remembered.
 const recentMoveRetention = time.Minute

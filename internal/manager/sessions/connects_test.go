@@ -11,8 +11,6 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 )
 
-var supportsConnect = &agentv1alpha1.Hello{Version: "2", Capabilities: []string{agentv1alpha1.CapabilityConnect}}
-
 func connectRequest(player *agentv1alpha1.Player, to string) Request {
 	return Request{Pod: serverPod("1"), Ask: &agentv1alpha1.PluginRequest{
 		Id: "a", Request: &agentv1alpha1.PluginRequest_Connect{Connect: &agentv1alpha1.Connect{Player: player, To: to}},
@@ -48,7 +46,7 @@ func (f *fixture) connectOrder(session *ProxySession) *agentv1alpha1.ConnectOrde
 
 func TestConnectUsesPlayersProxy(t *testing.T) {
 	f := newFixture(t)
-	session := f.populate(supportsConnect)
+	session := f.populate(currentProxy)
 	responses := make(chan *agentv1alpha1.PluginResponse)
 	go func() {
 		response, moved := f.Connect(f.Context(), connectRequest(&agentv1alpha1.Player{Name: "ada"}, "duels"))
@@ -61,7 +59,7 @@ func TestConnectUsesPlayersProxy(t *testing.T) {
 	if order.GetPlayer().GetName() != "Ada" || len(order.GetPlayer().GetUuid()) != 16 || order.GetFrom() != "lobby-a" || order.GetTo() != "duels" {
 		t.Errorf("order = %v, want Ada from lobby-a to duels", order)
 	}
-	renewed := f.OpenProxy(proxyPod("p"), supportsConnect)
+	renewed := f.OpenProxy(proxyPod("p"), currentProxy)
 	session.Close()
 	if again := f.connectOrder(renewed); again.GetId() != order.GetId() {
 		t.Errorf("order in the renewed session = %v, want the same order", again)
@@ -92,16 +90,16 @@ func TestConnectRejectsInvalidRequests(t *testing.T) {
 		want       agentv1alpha1.Result
 		wantDetail string
 	}{
-		"unknown target":                      {ada, "skywars", supportsConnect, missing, `no server and no group "skywars"`},
-		"empty target":                        {ada, "", supportsConnect, missing, `no group ""`},
-		"target is the current server":        {ada, "lobby-a", supportsConnect, refused, "is already on lobby-a"},
-		"player of another server":            {&agentv1alpha1.Player{Name: "Ben"}, "lobby", supportsConnect, missing, `player "Ben" was not found on lobby-a`},
-		"unknown player":                      {&agentv1alpha1.Player{Name: "Eve"}, "duels", supportsConnect, missing, `player "Eve" was not found on lobby-a`},
-		"unknown UUID":                        {&agentv1alpha1.Player{Uuid: []byte("fedcba9876543210"), Name: "Ada"}, "duels", supportsConnect, missing, "on lobby-a"},
-		"empty name":                          {&agentv1alpha1.Player{}, "duels", supportsConnect, missing, "on lobby-a"},
-		"player already in the target group":  {&agentv1alpha1.Player{Name: "Ben"}, "duels", supportsConnect, missing, `player "Ben" was not found on lobby-a`},
-		"player already on the target server": {&agentv1alpha1.Player{Name: "Ben"}, "duels-a", supportsConnect, missing, `player "Ben" was not found on lobby-a`},
-		"outdated proxy":                      {ada, "duels", &agentv1alpha1.Hello{Version: "1"}, refused, "(version 1) is too old to move players"},
+		"unknown target":                      {ada, "skywars", currentProxy, missing, `no server and no group "skywars"`},
+		"empty target":                        {ada, "", currentProxy, missing, `no group ""`},
+		"target is the current server":        {ada, "lobby-a", currentProxy, refused, "is already on lobby-a"},
+		"player of another server":            {&agentv1alpha1.Player{Name: "Ben"}, "lobby", currentProxy, missing, `player "Ben" was not found on lobby-a`},
+		"unknown player":                      {&agentv1alpha1.Player{Name: "Eve"}, "duels", currentProxy, missing, `player "Eve" was not found on lobby-a`},
+		"unknown UUID":                        {&agentv1alpha1.Player{Uuid: []byte("fedcba9876543210"), Name: "Ada"}, "duels", currentProxy, missing, "on lobby-a"},
+		"empty name":                          {&agentv1alpha1.Player{}, "duels", currentProxy, missing, "on lobby-a"},
+		"player already in the target group":  {&agentv1alpha1.Player{Name: "Ben"}, "duels", currentProxy, missing, `player "Ben" was not found on lobby-a`},
+		"player already on the target server": {&agentv1alpha1.Player{Name: "Ben"}, "duels-a", currentProxy, missing, `player "Ben" was not found on lobby-a`},
+		"outdated proxy":                      {ada, "duels", outdatedProxy, refused, "(version 2) is outdated"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(t)
@@ -119,7 +117,7 @@ func TestConnectRejectsInvalidRequests(t *testing.T) {
 
 func TestConnectTimesOut(t *testing.T) {
 	f := newFixture(t)
-	f.populate(supportsConnect)
+	f.populate(currentProxy)
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Millisecond)
 	defer cancel()
 	got, _ := f.Connect(ctx, connectRequest(&agentv1alpha1.Player{Name: "Ada"}, "duels"))
@@ -131,7 +129,7 @@ func TestConnectTimesOut(t *testing.T) {
 func TestRepeatedConnectSucceedsOnlyForSameServer(t *testing.T) {
 	f := newFixture(t)
 	f.openServer(serverPod("1"))
-	session := f.populate(supportsConnect)
+	session := f.populate(currentProxy)
 	timeout, cancel := context.WithCancel(t.Context())
 	cancel()
 	f.Connect(timeout, connectRequest(&agentv1alpha1.Player{Name: "Ada"}, "duels"))
@@ -161,7 +159,7 @@ func TestRepeatedConnectSucceedsOnlyForSameServer(t *testing.T) {
 
 func TestConnectReturnsMovedPlayer(t *testing.T) {
 	f := newFixture(t)
-	session := f.populate(supportsConnect)
+	session := f.populate(currentProxy)
 	// This request has Ada's UUID but a wrong name. Connect must return the name that the proxy
 	// reported, not the name in the request.
 	request := connectRequest(&agentv1alpha1.Player{Uuid: []byte("0123456789abcdef"), Name: "Eve"}, "duels")

@@ -15,9 +15,7 @@ import (
 type ProxyAccess struct {
 	// Name is that of the pod, and Group that of its ProxyGroup.
 	Name, Group string
-	// PassesThrough is false for a proxy that is too old for games that log their players in.
-	PassesThrough bool
-	// Protocols and Releases are the clients that the proxy admits. An older proxy reports none.
+	// Protocols and Releases are the clients that the proxy admits.
 	Protocols   []int32
 	Releases    []string
 	Unreachable []*agentv1alpha1.UnreachableServer
@@ -32,7 +30,7 @@ func (s *Store) ProxiesOf(group types.NamespacedName) []ProxyAccess {
 	for _, p := range proxies {
 		if p.isFresh(now) && p.scope().hasGroup(group.Name) {
 			list = append(list, ProxyAccess{
-				Name: p.pod.Pod.Name, Group: p.pod.Group, PassesThrough: p.supports(agentv1alpha1.CapabilityPassThrough),
+				Name: p.pod.Pod.Name, Group: p.pod.Group,
 				Protocols: p.report.GetProtocols(), Releases: p.report.GetReleases(), Unreachable: p.report.GetUnreachable(),
 			})
 		}

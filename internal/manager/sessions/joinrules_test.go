@@ -11,11 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/ruledelta"
 )
-
-func rulesHello() *agentv1alpha1.Hello {
-	return &agentv1alpha1.Hello{Capabilities: []string{agentv1alpha1.CapabilityJoinRules}}
-}
 
 func banOfEve() *agentv1alpha1.JoinRules {
 	return &agentv1alpha1.JoinRules{Rules: []*agentv1alpha1.JoinRule{{Players: []string{"Eve"}}}}
@@ -23,7 +20,7 @@ func banOfEve() *agentv1alpha1.JoinRules {
 
 func TestRulesAreSentBeforeTheDirectoryAndOnlyOnChange(t *testing.T) {
 	f := newFixture(t)
-	session := f.OpenProxy(proxyPod("p"), rulesHello())
+	session := f.OpenProxy(proxyPod("p"), currentProxy)
 	network := session.proxy.pod.network()
 	f.proxyOrder(session)
 	// A new manager must not clear a proxy's saved rules before it has read the Network.
@@ -35,17 +32,16 @@ func TestRulesAreSentBeforeTheDirectoryAndOnlyOnChange(t *testing.T) {
 	f.SetDirectory(network, Directory{Rules: banOfEve()})
 	f.wantIdle(anyOrder(session.pick))
 	f.SetDirectory(network, Directory{})
-	if got := f.proxyOrder(session); !proto.Equal(got.GetJoinRules(), &agentv1alpha1.JoinRules{}) {
-		t.Errorf("order = %v, want an empty list of rules", got)
+	if got := f.proxyOrder(session); !proto.Equal(got.GetJoinRulesDelta(), ruledelta.Between(banOfEve(), &agentv1alpha1.JoinRules{})) {
+		t.Errorf("order = %v, want the removal of the ban", got)
 	}
 }
 
 // bytesOfOneChange returns what a proxy is sent for one more ban and one more assignment.
-func bytesOfOneChange(t *testing.T, size int, capabilities ...string) int {
+func bytesOfOneChange(t *testing.T, size int) int {
 	t.Helper()
 	f := newFixture(t)
-	capabilities = append(capabilities, agentv1alpha1.CapabilityJoinRules, agentv1alpha1.CapabilityPrivateWorlds)
-	session := f.OpenProxy(proxyPod("p"), &agentv1alpha1.Hello{Capabilities: capabilities})
+	session := f.OpenProxy(proxyPod("p"), currentProxy)
 	publish := func(size int) {
 		list := &agentv1alpha1.JoinRules{}
 		for i := range size {
@@ -64,12 +60,11 @@ func bytesOfOneChange(t *testing.T, size int, capabilities ...string) int {
 }
 
 func TestOneBanOrAssignmentCostsTheSameInAnyNetwork(t *testing.T) {
-	small, large := bytesOfOneChange(t, 100, agentv1alpha1.CapabilityRuleDeltas), bytesOfOneChange(t, 1000, agentv1alpha1.CapabilityRuleDeltas)
-	oldSmall, oldLarge := bytesOfOneChange(t, 100), bytesOfOneChange(t, 1000)
-	t.Logf("with 100 and 1,000 of each: %d and %d bytes, and %d and %d for an older proxy", small, large, oldSmall, oldLarge)
+	small, large := bytesOfOneChange(t, 100), bytesOfOneChange(t, 1000)
+	t.Logf("with 100 and 1,000 of each: %d and %d bytes", small, large)
 	// Each of the two positions needs one more byte.
-	if large > small+2 || oldLarge < 9*oldSmall {
-		t.Error("want the same bytes at both sizes, and whole lists for an older proxy")
+	if large > small+2 {
+		t.Error("want the same bytes at both sizes")
 	}
 }
 
@@ -86,28 +81,13 @@ func TestRulesOfAnotherNetworkWakeNoRequest(t *testing.T) {
 	}
 }
 
-func TestOldProxyGetsNoRulesAndIsNamed(t *testing.T) {
+func TestRequestForARuleHasThePlayerOfAnotherProxy(t *testing.T) {
 	f := newFixture(t)
-	old, current := f.OpenProxy(proxyPod("old"), &agentv1alpha1.Hello{}), f.OpenProxy(proxyPod("new"), rulesHello())
-	f.SetDirectory(old.proxy.pod.network(), Directory{Rules: banOfEve()})
-	f.proxyOrder(old)
-	if got := f.proxyOrder(old); got.GetDirectory() == nil {
-		t.Errorf("order = %v, want the directory", got)
-	}
+	other, current := f.OpenProxy(proxyPod("p"), currentProxy), f.OpenProxy(proxyPod("q"), currentProxy)
 	id := []byte("0123456789abcdef")
-	f.proxyReport(old, &agentv1alpha1.ProxyReport{Roster: []*agentv1alpha1.RosterEntry{{Player: &agentv1alpha1.Player{Name: "Eve", Uuid: id}}}})
+	f.proxyReport(other, &agentv1alpha1.ProxyReport{Roster: []*agentv1alpha1.RosterEntry{{Player: &agentv1alpha1.Player{Name: "Eve", Uuid: id}}}})
 	f.sendCloudRequest(current, &agentv1alpha1.CommandRequest{Id: "a", Request: &agentv1alpha1.CommandRequest_AddRule{AddRule: &agentv1alpha1.RuleChange{Player: "eve"}}})
-	if got := f.nextRequest().Rule; !slices.Equal(got.Online.GetUuid(), id) || !slices.Equal(got.OutdatedProxies, []string{old.proxy.pod.Pod.Name}) {
-		t.Errorf("context = %v, want Eve's UUID and the old proxy", got)
-	}
-}
-
-func TestProxyWithoutAddressBansIsNamedToStaff(t *testing.T) {
-	f := newFixture(t)
-	old := f.OpenProxy(proxyPod("old"), rulesHello())
-	change := &agentv1alpha1.RuleChange{Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_BAN_ADDRESS, Address: "203.0.113.7"}
-	f.sendCloudRequest(old, &agentv1alpha1.CommandRequest{Id: "a", Request: &agentv1alpha1.CommandRequest_AddRule{AddRule: change}})
-	if got := f.nextRequest().Rule.OutdatedProxies; !slices.Equal(got, []string{old.proxy.pod.Pod.Name}) {
-		t.Errorf("outdated proxies = %q, want the old one", got)
+	if got := f.nextRequest().Rule; !slices.Equal(got.Online.GetUuid(), id) {
+		t.Errorf("context = %v, want Eve's UUID", got)
 	}
 }

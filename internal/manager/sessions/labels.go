@@ -16,14 +16,10 @@ func (q *triggerQueue) forLabels(srv *server, before *agentv1alpha1.ServerReport
 	}
 }
 
-// refuseLabels returns the response to a move by labels that the proxy cannot make, or nil. An older
-// proxy would ignore the labels and choose any server.
-func (p *proxy) refuseLabels(labels map[string]string) *agentv1alpha1.PluginResponse {
+// refuseLabels returns the response to a move by invalid labels, or nil.
+func refuseLabels(labels map[string]string) *agentv1alpha1.PluginResponse {
 	if err := agentv1alpha1.ValidateLabels(labels); err != nil {
 		return newAnswer(agentv1alpha1.Result_RESULT_MALFORMED, err.Error())
-	}
-	if len(labels) > 0 && !p.supports(agentv1alpha1.CapabilityLabels) {
-		return newAnswer(agentv1alpha1.Result_RESULT_REFUSED, p.tooOld("to choose a server by labels"))
 	}
 	return nil
 }

@@ -3,7 +3,6 @@
 package sessions
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -32,19 +31,12 @@ func TestChangeOfLabelsWakesTheServerAndTheDirectory(t *testing.T) {
 	}
 }
 
-func TestSelectorGoesOnlyToAProxyThatObeysIt(t *testing.T) {
+func TestValidSelectorGoesToTheProxy(t *testing.T) {
 	request := connectRequest(&agentv1alpha1.Player{Name: "Ada"}, "duels")
 	request.Ask.GetConnect().Labels = map[string]string{"map": "dojo"}
 
-	old := newFixture(t)
-	old.populate(supportsConnect)
-	if got, _ := old.Connect(t.Context(), request); got.GetResult() != agentv1alpha1.Result_RESULT_REFUSED ||
-		!strings.Contains(got.GetDetail(), "(version 2) is too old to choose a server by labels") {
-		t.Errorf("response = %v, want a refusal that names the proxy's version", got)
-	}
-
 	f := newFixture(t)
-	f.populate(&agentv1alpha1.Hello{Capabilities: []string{agentv1alpha1.CapabilityConnect, agentv1alpha1.CapabilityLabels}})
+	f.populate(currentProxy)
 	if pending, response := f.planConnect(request); response != nil || pending.order.GetLabels()["map"] != "dojo" {
 		t.Errorf("planConnect() = %v, %v, want an order with the label", pending, response)
 	}

@@ -3,7 +3,6 @@
 package sessions
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -145,9 +144,6 @@ func (c *loginClaims) handle(request *agentv1alpha1.LoginClaim, now time.Time) e
 		}
 	}
 	for other := range from.peers {
-		if !other.supports(agentv1alpha1.CapabilityNewcomers) {
-			continue
-		}
 		claim.evictions = append(claim.evictions, &eviction{proxy: other, deadline: now.Add(other.responseTimeoutFor(claim, now))})
 		other.send(&agentv1alpha1.ProxyOrder{Order: &agentv1alpha1.ProxyOrder_EvictSession{EvictSession: &agentv1alpha1.EvictSession{
 			Id: claim.orderID(), Player: claim.player, Precedence: claim.precedence, UpstreamSwitch: request.GetUpstreamSwitch(),
@@ -158,24 +154,15 @@ func (c *loginClaims) handle(request *agentv1alpha1.LoginClaim, now time.Time) e
 	return nil
 }
 
-// blockingPlayer returns the name of a player on this proxy who prevents a login, or "". It finds
-// only the conflicts that need no eviction order: an unresolved claim for the same player, or a roster
-// entry of a proxy that lacks CapabilityNewcomers. With precedence NEWEST_WINS, nothing prevents
-// the login, and the older claims for the player are resolved as OVERTAKEN.
+// blockingPlayer returns the name in an unresolved claim of this proxy for the same player, or "". With
+// precedence NEWEST_WINS, nothing prevents the login, and such claims are resolved as OVERTAKEN.
 func (c *loginClaims) blockingPlayer(claim *loginClaim, now time.Time) string {
-	p, newest := c.proxy, claim.precedence == agentv1alpha1.Precedence_PRECEDENCE_NEWEST_WINS
+	newest := claim.precedence == agentv1alpha1.Precedence_PRECEDENCE_NEWEST_WINS
 	for other := c.pendingFor(claim.player); other != nil; other = c.pendingFor(claim.player) {
 		if !newest {
 			return other.player.GetName()
 		}
 		other.resolve(agentv1alpha1.LoginClaimResult_LOGIN_CLAIM_RESULT_OVERTAKEN, "", now)
-	}
-	if newest || p.supports(agentv1alpha1.CapabilityNewcomers) || !p.isFresh(now) {
-		return ""
-	}
-	// A game server does not allow two players with the same UUID or the same name.
-	if entry := cmp.Or(p.roster.find(claim.player), p.roster.findByName(claim.player.GetName())); entry != nil {
-		return entry.name
 	}
 	return ""
 }

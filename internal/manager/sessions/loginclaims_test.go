@@ -25,8 +25,7 @@ const (
 	overtaken = agentv1alpha1.LoginClaimResult_LOGIN_CLAIM_RESULT_OVERTAKEN
 )
 
-// proxyFixture is a fixture with several proxies. The proxy "old" cannot detect duplicate sessions
-// (it lacks CapabilityNewcomers), and the proxy "elsewhere" belongs to another network.
+// proxyFixture is a fixture with several proxies. The proxy "elsewhere" belongs to another network.
 type proxyFixture struct {
 	*fixture
 	proxies map[string]*ProxySession
@@ -43,15 +42,11 @@ func newProxyFixture(t *testing.T, proxies ...string) *proxyFixture {
 
 func (d *proxyFixture) open(name string) {
 	d.Helper()
-	hello := &agentv1alpha1.Hello{Capabilities: []string{agentv1alpha1.CapabilityNewcomers}}
-	if name == "old" {
-		hello = &agentv1alpha1.Hello{}
-	}
 	pod := proxyPod(types.UID(name))
 	if name == "elsewhere" {
 		pod.Network = "another"
 	}
-	d.proxies[name] = d.OpenProxy(pod, hello)
+	d.proxies[name] = d.OpenProxy(pod, currentProxy)
 	d.proxyReport(d.proxies[name], &agentv1alpha1.ProxyReport{})
 	d.orders(name)
 }
@@ -243,7 +238,7 @@ func TestEvictionIsResentOnlyWhilePending(t *testing.T) {
 func (d *proxyFixture) renew(name string) {
 	d.Helper()
 	before := d.proxies[name]
-	d.proxies[name] = d.OpenProxy(before.proxy.pod, &agentv1alpha1.Hello{Capabilities: []string{agentv1alpha1.CapabilityNewcomers}})
+	d.proxies[name] = d.OpenProxy(before.proxy.pod, currentProxy)
 	before.Close()
 }
 
@@ -263,27 +258,6 @@ func TestRetriedLoginReplacesPendingClaim(t *testing.T) {
 	d.respond("b", "a", "1", taken, "Ada")
 	d.respond("b", "a", "2", free, "")
 	d.want("a", "2: LOGIN_CLAIM_RESULT_FREE")
-}
-
-func TestClaimUsesRosterOfOutdatedProxy(t *testing.T) {
-	for name, row := range map[string]struct {
-		rule agentv1alpha1.Precedence
-		age  time.Duration
-		want string
-	}{
-		"a player in the roster blocks the login": {olderStays, 0, "1: LOGIN_CLAIM_RESULT_TAKEN Ada"},
-		"an authenticated login is not blocked":   {newestWins, 0, "1: LOGIN_CLAIM_RESULT_FREE"},
-		"a stale roster does not block the login": {olderStays, MaxSampleAge + time.Second, "1: LOGIN_CLAIM_RESULT_FREE"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			d := newProxyFixture(t, "a", "old")
-			d.proxyReport(d.proxies["old"], &agentv1alpha1.ProxyReport{Roster: []*agentv1alpha1.RosterEntry{playerOn("Ada", "lobby-a", "")}})
-			d.clock.Step(row.age)
-			d.claim("a", "1", "aDA", row.rule)
-			d.want("a", row.want)
-			d.want("old")
-		})
-	}
 }
 
 func TestInvalidClaimIDEndsSession(t *testing.T) {
@@ -335,10 +309,9 @@ type flood struct {
 
 func newFlood(b *testing.B, since time.Duration) *flood {
 	b.Helper()
-	hello := &agentv1alpha1.Hello{Capabilities: []string{agentv1alpha1.CapabilityNewcomers}}
 	f := &flood{clock: clocktesting.NewFakeClock(time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC))}
 	f.store = New(Config{Version: "1.2.3", Clock: f.clock})
-	f.a, f.b = f.store.OpenProxy(proxyPod("a"), hello), f.store.OpenProxy(proxyPod("b"), hello)
+	f.a, f.b = f.store.OpenProxy(proxyPod("a"), currentProxy), f.store.OpenProxy(proxyPod("b"), currentProxy)
 	for began := f.clock.Now(); f.clock.Since(began) < since; {
 		f.claim(b)
 	}

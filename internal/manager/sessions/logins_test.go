@@ -26,7 +26,7 @@ func refusedAt(at time.Time, players ...string) *agentv1alpha1.ProxyReport {
 
 func TestRefusalsUseTheManagersClockAndOutlastTheirProxy(t *testing.T) {
 	f := newFixture(t)
-	first, second := f.OpenProxy(proxyPod("1"), &agentv1alpha1.Hello{}), f.OpenProxy(proxyPod("2"), &agentv1alpha1.Hello{})
+	first, second := f.OpenProxy(proxyPod("1"), currentProxy), f.OpenProxy(proxyPod("2"), currentProxy)
 	ahead := start.Add(time.Hour)
 	f.receiveProxy(first, refusedAt(ahead.Add(-time.Minute), "ada"), ahead)
 	f.Forget("1")
@@ -50,7 +50,7 @@ func TestAPlayerAnywhereInTheNetworkEndsALockout(t *testing.T) {
 		return func(f *fixture) {
 			pod := proxyPod("2")
 			pod.Group = "other"
-			f.proxyReport(f.OpenProxy(pod, &agentv1alpha1.Hello{}), report)
+			f.proxyReport(f.OpenProxy(pod, currentProxy), report)
 		}
 	}
 	inGame := func(pod ServerPod) func(*fixture) {
@@ -72,7 +72,7 @@ func TestAPlayerAnywhereInTheNetworkEndsALockout(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(t)
-			session, report := f.OpenProxy(proxyPod("1"), &agentv1alpha1.Hello{}), refusedAt(start.Add(-time.Minute), "ada")
+			session, report := f.OpenProxy(proxyPod("1"), currentProxy), refusedAt(start.Add(-time.Minute), "ada")
 			f.proxyReport(session, report)
 			f.takeTriggers()
 			tt.play(f)

@@ -55,7 +55,7 @@ func TestOnlyLastingMismatchIsReported(t *testing.T) {
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(t)
-			agent, proxy := f.OpenServer(serverPod("u"), &agentv1alpha1.Hello{}), f.OpenProxy(proxyPod("1"), &agentv1alpha1.Hello{})
+			agent, proxy := f.OpenServer(serverPod("u"), &agentv1alpha1.Hello{}), f.OpenProxy(proxyPod("1"), currentProxy)
 			for i, sample := range test.samples {
 				if i > 0 {
 					f.clock.Step(ReportInterval)
@@ -80,7 +80,7 @@ func TestMissingReportIsNotMismatch(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(t)
-			agent, proxy := f.OpenServer(serverPod("u"), &agentv1alpha1.Hello{}), f.OpenProxy(proxyPod("1"), &agentv1alpha1.Hello{})
+			agent, proxy := f.OpenServer(serverPod("u"), &agentv1alpha1.Hello{}), f.OpenProxy(proxyPod("1"), currentProxy)
 			for range 8 {
 				f.report(agent, &agentv1alpha1.ServerReport{Online: 2}, 0, 0)
 				f.proxyReport(proxy, &agentv1alpha1.ProxyReport{})
@@ -99,7 +99,7 @@ func TestMissingReportIsNotMismatch(t *testing.T) {
 
 func TestMismatchTriggersServerOnce(t *testing.T) {
 	f := newFixture(t)
-	agent, proxy := f.OpenServer(serverPod("u"), &agentv1alpha1.Hello{}), f.OpenProxy(proxyPod("1"), &agentv1alpha1.Hello{})
+	agent, proxy := f.OpenServer(serverPod("u"), &agentv1alpha1.Hello{}), f.OpenProxy(proxyPod("1"), currentProxy)
 	triggers := 0
 	for i := range 20 {
 		f.report(agent, &agentv1alpha1.ServerReport{Online: 2}, 0, 0)

@@ -73,16 +73,14 @@ func (s *Store) planMoves(request Request) ([]*pendingConnect, *agentv1alpha1.Co
 	}
 	var moves []*pendingConnect
 	var alreadyThere bool
-	var tooOld string
+	var refusal string
 	for _, entry := range s.visiblePlayers(request.Proxy, spec) {
 		switch {
 		case dir.matchesTarget(entry.serverName(), spec.GetTo()):
 			alreadyThere = true
 		case entry.server == nil:
-		case !entry.proxy.supports(agentv1alpha1.CapabilityConnect):
-			tooOld = entry.proxy.tooOldToMove()
-		case entry.proxy.lacksPrivateWorlds(dir, spec.GetTo()):
-			tooOld = entry.proxy.tooOldForPrivateWorlds()
+		case entry.proxy.pod.Outdated:
+			refusal = entry.proxy.outdatedRefusal()
 		default:
 			id := fmt.Sprintf("%s/%s/%d", request.Proxy.UID, request.Cloud.GetId(), len(moves))
 			moves = append(moves, newConnect(entry, &agentv1alpha1.ConnectOrder{Id: id, To: spec.GetTo(), SkipQueue: true}))
@@ -91,8 +89,8 @@ func (s *Store) planMoves(request Request) ([]*pendingConnect, *agentv1alpha1.Co
 	switch {
 	case len(moves) > 0:
 		return moves, nil
-	case tooOld != "":
-		return nil, noMoveResponse(agentv1alpha1.Result_RESULT_REFUSED, tooOld)
+	case refusal != "":
+		return nil, noMoveResponse(agentv1alpha1.Result_RESULT_REFUSED, refusal)
 	case alreadyThere:
 		return nil, noMoveResponse(agentv1alpha1.Result_RESULT_DONE, "the selected players are already on "+spec.GetTo())
 	case spec.GetPlayer() != nil:

@@ -31,7 +31,7 @@ func onePlayer(name string) *agentv1alpha1.MovePlayers {
 // Dan on no server. It returns both sessions.
 func (f *fixture) twoProxies(hello *agentv1alpha1.Hello) (*ProxySession, *ProxySession) {
 	f.Helper()
-	first := f.populate(supportsConnect)
+	first := f.populate(currentProxy)
 	second := f.OpenProxy(proxyPod("q"), hello)
 	f.proxyReport(second, &agentv1alpha1.ProxyReport{Roster: []*agentv1alpha1.RosterEntry{
 		{Player: &agentv1alpha1.Player{Name: "Cem"}, Server: "lobby-a"}, {Player: &agentv1alpha1.Player{Name: "Dan"}},
@@ -53,7 +53,7 @@ func TestMovePlayersUsesEachPlayersProxy(t *testing.T) {
 	for name, selector := range map[string]*agentv1alpha1.MovePlayers{"all players": wholeNetwork(), "the players of a server": onServer("lobby-a")} {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(t)
-			first, second := f.twoProxies(supportsConnect)
+			first, second := f.twoProxies(currentProxy)
 			go f.respondToConnect(first, done, "")
 			go f.respondToConnect(second, refused, "This round is full.")
 			response, moved := f.MovePlayers(t.Context(), moveRequest("duels", selector))
@@ -70,7 +70,7 @@ func TestMovePlayersUsesEachPlayersProxy(t *testing.T) {
 	}
 	t.Run("a player on another proxy, ignoring case", func(t *testing.T) {
 		f := newFixture(t)
-		_, second := f.twoProxies(supportsConnect)
+		_, second := f.twoProxies(currentProxy)
 		go f.respondToConnect(second, refused, "You may not join duels.")
 		response, moved := f.MovePlayers(t.Context(), moveRequest("duels", onePlayer("cem")))
 		if response.GetResult() != refused || response.GetDetail() != "You may not join duels." || moved != nil {
@@ -81,20 +81,19 @@ func TestMovePlayersUsesEachPlayersProxy(t *testing.T) {
 
 func TestMovePlayersExplainsWhyNoPlayerMoved(t *testing.T) {
 	const done, refused, missing = agentv1alpha1.Result_RESULT_DONE, agentv1alpha1.Result_RESULT_REFUSED, agentv1alpha1.Result_RESULT_NOT_FOUND
-	old := &agentv1alpha1.Hello{Version: "0.1.0"}
 	for name, tt := range map[string]struct {
 		request    Request
 		hello      *agentv1alpha1.Hello
 		want       agentv1alpha1.Result
 		wantDetail string
 	}{
-		"unknown target":       {moveRequest("nowhere", wholeNetwork()), supportsConnect, missing, `there is no server and no group "nowhere" in this network`},
-		"unknown player":       {moveRequest("duels", onePlayer("Eve")), supportsConnect, missing, `player "Eve" was not found on any server`},
-		"player on no server":  {moveRequest("duels", onePlayer("Dan")), supportsConnect, missing, `player "Dan" was not found on any server`},
-		"player already there": {moveRequest("duels", onePlayer("Ben")), supportsConnect, done, "the selected players are already on duels"},
-		"empty server":         {moveRequest("duels", onServer("lobby-b")), supportsConnect, missing, "there are no players to move"},
-		"no selector":          {moveRequest("duels", &agentv1alpha1.MovePlayers{}), supportsConnect, missing, "there are no players to move"},
-		"outdated proxy":       {moveRequest("duels", onePlayer("Cem")), old, refused, "proxy front-proxy-q (version 0.1.0) is too old to move players on request; try again after the proxy is replaced"},
+		"unknown target":       {moveRequest("nowhere", wholeNetwork()), currentProxy, missing, `there is no server and no group "nowhere" in this network`},
+		"unknown player":       {moveRequest("duels", onePlayer("Eve")), currentProxy, missing, `player "Eve" was not found on any server`},
+		"player on no server":  {moveRequest("duels", onePlayer("Dan")), currentProxy, missing, `player "Dan" was not found on any server`},
+		"player already there": {moveRequest("duels", onePlayer("Ben")), currentProxy, done, "the selected players are already on duels"},
+		"empty server":         {moveRequest("duels", onServer("lobby-b")), currentProxy, missing, "there are no players to move"},
+		"no selector":          {moveRequest("duels", &agentv1alpha1.MovePlayers{}), currentProxy, missing, "there are no players to move"},
+		"outdated proxy":       {moveRequest("duels", onePlayer("Cem")), outdatedProxy, refused, "proxy front-proxy-q (version 2) is outdated and has no servers; try again after the proxy is replaced"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(t)
@@ -109,10 +108,10 @@ func TestMovePlayersExplainsWhyNoPlayerMoved(t *testing.T) {
 
 func TestMovePlayersIgnoresOtherNetworks(t *testing.T) {
 	f := newFixture(t)
-	f.populate(supportsConnect)
+	f.populate(currentProxy)
 	pod := proxyPod("q")
 	pod.Network = "other"
-	f.proxyReport(f.OpenProxy(pod, supportsConnect), &agentv1alpha1.ProxyReport{Roster: []*agentv1alpha1.RosterEntry{
+	f.proxyReport(f.OpenProxy(pod, currentProxy), &agentv1alpha1.ProxyReport{Roster: []*agentv1alpha1.RosterEntry{
 		{Player: &agentv1alpha1.Player{Name: "Eve"}, Server: "lobby-a"},
 	}})
 	moves, _ := f.planMoves(moveRequest("duels", wholeNetwork()))
@@ -123,7 +122,7 @@ func TestMovePlayersIgnoresOtherNetworks(t *testing.T) {
 
 func TestMovePlayersTimesOut(t *testing.T) {
 	f := newFixture(t)
-	_, second := f.twoProxies(supportsConnect)
+	_, second := f.twoProxies(currentProxy)
 	ctx, cancel := context.WithCancel(t.Context())
 	go func() {
 		defer cancel()

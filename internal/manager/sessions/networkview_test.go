@@ -44,7 +44,7 @@ func (f *fixture) setServers(all ...*agentv1alpha1.DirectoryServer) {
 
 func TestNetworkViewOmitsAddresses(t *testing.T) {
 	f := newFixture(t)
-	proxy := f.OpenProxy(proxyPod("p"), &agentv1alpha1.Hello{})
+	proxy := f.OpenProxy(proxyPod("p"), currentProxy)
 	f.proxyReport(proxy, &agentv1alpha1.ProxyReport{Roster: []*agentv1alpha1.RosterEntry{{Player: &agentv1alpha1.Player{Name: "Ada"}}}})
 	f.setServers(serverWithAddresses("a", 1), serverWithAddresses("b", 2))
 	session := f.OpenServer(serverPod("1"), &agentv1alpha1.Hello{})
@@ -128,7 +128,7 @@ func TestNewSubscriptionGetsFullView(t *testing.T) {
 func TestDropDirectoryRemovesNetwork(t *testing.T) {
 	f := newFixture(t)
 	f.setServers(serverWithAddresses("a", 1))
-	session := f.OpenProxy(proxyPod("p"), &agentv1alpha1.Hello{})
+	session := f.OpenProxy(proxyPod("p"), currentProxy)
 	before := f.proxyDirectory(session)
 	f.DropDirectory(objectKey("production"))
 	if len(f.networks) != 0 {

@@ -76,7 +76,7 @@ func (s *Store) beginParty(request Request) (*party, *agentv1alpha1.PluginRespon
 	for _, player := range wanted.GetPlayers() {
 		entry, refusal := s.findMember(request, player)
 		if refusal == nil {
-			refusal = cmp.Or(dir.refusePrivate(request), s.parties.admit(p, entry), entry.proxy.refuseLabels(p.labels))
+			refusal = cmp.Or(dir.refusePrivate(request), s.parties.admit(p, entry), refuseLabels(p.labels))
 		}
 		if refusal != nil {
 			return nil, refusal
@@ -122,9 +122,7 @@ func (all *parties) admit(p *party, entry *rosterEntry) *agentv1alpha1.PluginRes
 		return newAnswer(agentv1alpha1.Result_RESULT_MALFORMED, entry.name+" is listed twice")
 	case other != nil:
 		refusal = "the player is in a party that is already on its way to " + other.to
-	case !entry.proxy.supports(agentv1alpha1.CapabilityParties):
-		refusal = entry.proxy.tooOld("for parties")
-	case entry.serverName() != p.to:
+	case entry.serverName() != p.to, entry.proxy.pod.Outdated:
 		refusal = entry.proxy.refuseConnect(entry.serverName(), p.to)
 	}
 	if refusal == "" {

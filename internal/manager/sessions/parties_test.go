@@ -13,8 +13,6 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 )
 
-var supportsParties = &agentv1alpha1.Hello{Version: "3", Capabilities: []string{agentv1alpha1.CapabilityConnect, agentv1alpha1.CapabilityParties}}
-
 func partyRequest(to string, names ...string) Request {
 	request, party := connectRequest(nil, to), &agentv1alpha1.Party{}
 	for _, name := range names {
@@ -32,7 +30,7 @@ func TestPartyIsRefusedBeforeAnyOrder(t *testing.T) {
 	}{
 		"a member is on another server": {partyRequest("duels", "Ada", "Ben"), agentv1alpha1.Result_RESULT_NOT_FOUND, `player "Ben" was not found on lobby-a`},
 		"a member is offline":           {partyRequest("duels", "Ada", "Dee"), agentv1alpha1.Result_RESULT_NOT_FOUND, `player "Dee" was not found on lobby-a`},
-		"a member's proxy is old":       {partyRequest("duels", "Ada", "Cy"), agentv1alpha1.Result_RESULT_REFUSED, "(version 2) is too old for parties"},
+		"a member's proxy is old":       {partyRequest("duels", "Ada", "Cy"), agentv1alpha1.Result_RESULT_REFUSED, "(version 2) is outdated"},
 		"a member is repeated":          {partyRequest("duels", "Ada", "ada"), agentv1alpha1.Result_RESULT_MALFORMED, "Ada is listed twice"},
 		"too many members":              {partyRequest("duels", make([]string, 33)...), agentv1alpha1.Result_RESULT_MALFORMED, "1 to 32"},
 		"the party is there":            {partyRequest("lobby-a", "Ada"), agentv1alpha1.Result_RESULT_REFUSED, "already on lobby-a"},
@@ -40,8 +38,8 @@ func TestPartyIsRefusedBeforeAnyOrder(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(t)
-			f.populate(supportsParties)
-			f.proxyReport(f.OpenProxy(proxyPod("old"), supportsConnect), &agentv1alpha1.ProxyReport{Roster: []*agentv1alpha1.RosterEntry{
+			f.populate(currentProxy)
+			f.proxyReport(f.OpenProxy(proxyPod("old"), outdatedProxy), &agentv1alpha1.ProxyReport{Roster: []*agentv1alpha1.RosterEntry{
 				{Player: &agentv1alpha1.Player{Name: "Cy"}, Server: "lobby-a"},
 			}})
 			_, got := f.beginParty(test.request)
@@ -54,7 +52,7 @@ func TestPartyIsRefusedBeforeAnyOrder(t *testing.T) {
 
 func TestPartyDoesNotLeaveAllowedGroups(t *testing.T) {
 	f := newFixture(t)
-	f.populate(supportsParties)
+	f.populate(currentProxy)
 	f.SetAllowedGroups("p", []string{"lobby"})
 	if _, got := f.beginParty(partyRequest("duels", "Ada")); !strings.Contains(got.GetDetail(), "allowedGroups") {
 		t.Errorf("response = %v, want a refusal that names allowedGroups", got)
@@ -63,7 +61,7 @@ func TestPartyDoesNotLeaveAllowedGroups(t *testing.T) {
 
 func TestPartyStopsCountingWhenAgentReportsItsSeats(t *testing.T) {
 	f := newFixture(t)
-	f.populate(supportsParties)
+	f.populate(currentProxy)
 	p, refusal := f.beginParty(partyRequest("duels", "Ada"))
 	if refusal != nil {
 		t.Fatal(refusal)

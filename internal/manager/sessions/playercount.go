@@ -210,7 +210,7 @@ func (c *playerCounter) countWaiting(p *proxy) int {
 	sum := 0
 	for _, held := range p.waiting[c.group] {
 		if len(held.players) == 0 {
-			// Older proxies report only a number, without names.
+			// A proxy reports only a number for a long queue and for passed connections.
 			sum += held.count
 			continue
 		}

@@ -34,8 +34,8 @@ type countFixture struct {
 func newCountFixture(t *testing.T) *countFixture {
 	t.Helper()
 	n := &countFixture{fixture: newFixture(t), agents: map[string]*ServerSession{}}
-	n.front = n.OpenProxy(proxyPod("1"), &agentv1alpha1.Hello{})
-	n.second = n.OpenProxy(proxyPod("2"), &agentv1alpha1.Hello{})
+	n.front = n.OpenProxy(proxyPod("1"), currentProxy)
+	n.second = n.OpenProxy(proxyPod("2"), currentProxy)
 	for name, uid := range lobbies {
 		n.agents[name] = n.OpenServer(ServerPod{UID: uid, Server: objectKey(name), Group: "lobby", Network: "production"}, &agentv1alpha1.Hello{})
 	}

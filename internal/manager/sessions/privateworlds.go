@@ -76,10 +76,3 @@ func (d *directory) refusePrivate(request Request) *agentv1alpha1.PluginResponse
 	}
 	return nil
 }
-
-// lacksPrivateWorlds reports whether the proxy is too old to send a player to a target.
-func (p *proxy) lacksPrivateWorlds(dir *directory, target string) bool {
-	return !p.supports(agentv1alpha1.CapabilityPrivateWorlds) && dir.isPrivate(target)
-}
-
-func (p *proxy) tooOldForPrivateWorlds() string { return p.tooOld("for private worlds") }

@@ -22,44 +22,13 @@ func (f *fixture) setIslands(group *agentv1alpha1.DirectoryGroup, worlds ...*age
 }
 
 var (
-	publicIslands  = &agentv1alpha1.DirectoryGroup{Name: "islands", Type: "Persistent", MaxServers: 9, Sleeps: true}
 	privateIslands = &agentv1alpha1.DirectoryGroup{Name: "islands", Type: "Persistent", MaxServers: 9, Sleeps: true, PrivateWorlds: true}
 	adasIsland     = &agentv1alpha1.PrivateWorld{Name: "islands-7", Group: "islands", Title: "ada", Players: []string{"Ada"}}
-
-	supportsPrivateWorlds = &agentv1alpha1.Hello{Capabilities: []string{
-		agentv1alpha1.CapabilityConnect, agentv1alpha1.CapabilityParties, agentv1alpha1.CapabilityLabels,
-		agentv1alpha1.CapabilityJoinRules, agentv1alpha1.CapabilityPrivateWorlds,
-	}}
 )
-
-func TestOldProxyCannotReachPrivateWorlds(t *testing.T) {
-	f := newFixture(t)
-	session := f.populate(supportsConnect)
-	f.setIslands(publicIslands)
-	f.proxyDirectory(session)
-	// The entry of the server does not change.
-	f.setIslands(privateIslands, adasIsland)
-	f.clock.Step(minDeltaInterval)
-	got := f.proxyDirectory(session)
-	if group := got.GetGroups()[0]; group.GetMaxServers() != 0 || group.GetSleeps() || len(got.GetServers()) != 2 {
-		t.Fatalf("directory = %v, want a closed group and all servers", got)
-	}
-	island, lobby := got.GetServers()[0], got.GetServers()[1]
-	if island.GetAddress()+island.GetSeatAddress() != "" || island.GetDoor() != agentv1alpha1.AdmissionState_ADMISSION_STATE_CLOSED || lobby.GetAddress() == "" {
-		t.Errorf("servers = %v, want only the island closed and without addresses", got.GetServers())
-	}
-	response, _ := f.Connect(f.Context(), connectRequest(&agentv1alpha1.Player{Name: "Ada"}, "islands/ada"))
-	if !strings.Contains(response.GetDetail(), "is too old for private worlds") {
-		t.Errorf("response = %v, want a refusal that names the proxy's age", response)
-	}
-	if staff, _ := f.MovePlayers(f.Context(), moveRequest("islands/ada", onePlayer("Ada"))); staff.GetDetail() != response.GetDetail() {
-		t.Errorf("response to staff = %v, want the same refusal", staff)
-	}
-}
 
 func TestConnectWaitsForAWorldThatWasJustAssigned(t *testing.T) {
 	f := newFixture(t)
-	session := f.populate(supportsPrivateWorlds)
+	session := f.populate(currentProxy)
 	f.setIslands(privateIslands)
 	if got := f.proxyDirectory(session).GetServers()[0]; got.GetAddress() == "" {
 		t.Errorf("entry = %v, want an address for a new proxy", got)
@@ -79,18 +48,16 @@ func TestRequestThatDoesNotSuitAPrivateWorldIsRefused(t *testing.T) {
 	}
 	for name, test := range map[string]struct {
 		request Request
-		hello   *agentv1alpha1.Hello
 		want    string
 	}{
-		"a title and labels":           {withLabels(connectRequest(ada, "islands/ada")), supportsPrivateWorlds, "omit the labels"},
-		"a party, a title and labels":  {withLabels(partyRequest("islands/ada", "Ada")), supportsPrivateWorlds, "omit the labels"},
-		"a party without a title":      {partyRequest("islands", "Ada"), supportsPrivateWorlds, "name the party's world as islands/TITLE"},
-		"a party on an old proxy":      {partyRequest("islands/ada", "Ada"), supportsParties, "is too old for private worlds"},
-		"a title in an ordinary group": {connectRequest(ada, "lobby/ada"), supportsPrivateWorlds, `there is no private world "lobby/ada"`},
+		"a title and labels":           {withLabels(connectRequest(ada, "islands/ada")), "omit the labels"},
+		"a party, a title and labels":  {withLabels(partyRequest("islands/ada", "Ada")), "omit the labels"},
+		"a party without a title":      {partyRequest("islands", "Ada"), "name the party's world as islands/TITLE"},
+		"a title in an ordinary group": {connectRequest(ada, "lobby/ada"), `there is no private world "lobby/ada"`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(t)
-			f.populate(test.hello)
+			f.populate(currentProxy)
 			f.setIslands(privateIslands, adasIsland)
 			var got *agentv1alpha1.PluginResponse
 			if party, _ := test.request.Party(); party != nil {
@@ -107,7 +74,7 @@ func TestRequestThatDoesNotSuitAPrivateWorldIsRefused(t *testing.T) {
 
 func TestLimitedProxyReachesOnlyThePrivateWorldsOfItsGroups(t *testing.T) {
 	f := newFixture(t)
-	session := f.limitedProxy(supportsPrivateWorlds)
+	session := f.limitedProxy(currentProxy)
 	f.setIslands(privateIslands, adasIsland)
 	if orders := f.pendingOrders(session); strings.Contains(orders, "islands") {
 		t.Errorf("orders = %s, want nothing about islands", orders)

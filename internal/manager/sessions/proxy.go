@@ -143,8 +143,8 @@ func (s *Store) OpenProxy(pod ProxyPod, hello *agentv1alpha1.Hello) *ProxySessio
 		session.proxy.fullRevision = 0
 	}
 	session.proxy.open(session.connection, hello)
+	session.proxy.pod.Outdated = !session.proxy.supports(agentv1alpha1.RequiredProxyCapabilities()...)
 	s.triggers.forProxy(pod)
-	s.triggers.forDependentGroups(pod.Pod.Namespace, s.networks[pod.network()].directory)
 	return session
 }
 
@@ -255,13 +255,9 @@ func (s *ProxySession) pickDirectory(now time.Time) (*agentv1alpha1.Directory, t
 	if wanted == nil {
 		return nil, ResyncInterval
 	}
-	if !s.proxy.supports(agentv1alpha1.CapabilityPrivateWorlds) && changesPrivacy(s.directory.sent, wanted) {
-		s.directory = directoryCursor{}
-	}
 	before := s.directory.sent
 	order, wait := s.directory.advance(wanted, minDeltaInterval, now)
 	s.scope.filterDirectory(order, before)
-	s.proxy.hideUnsupported(order)
 	if order.GetFull() && s.proxy.fullRevision == 0 {
 		s.proxy.fullRevision = wanted.revision
 		if s.proxy.hasDirectory() {

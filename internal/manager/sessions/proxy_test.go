@@ -24,8 +24,8 @@ func steveOn(server, destination string) *agentv1alpha1.RosterEntry {
 
 func TestProxyReportsAreSummed(t *testing.T) {
 	f := newFixture(t)
-	first := f.OpenProxy(proxyPod("1"), &agentv1alpha1.Hello{})
-	second := f.OpenProxy(proxyPod("2"), &agentv1alpha1.Hello{})
+	first := f.OpenProxy(proxyPod("1"), currentProxy)
+	second := f.OpenProxy(proxyPod("2"), currentProxy)
 	f.proxyReport(first, &agentv1alpha1.ProxyReport{
 		Roster:  []*agentv1alpha1.RosterEntry{steveOn("lobby-a", ""), steveOn("lobby-a", "game-a"), steveOn("", "")},
 		Waiting: []*agentv1alpha1.WaitingPlayers{{Group: "game", Players: 2}, {Group: "lobby", Players: -4}},
@@ -76,7 +76,7 @@ func TestRosterOfDisconnectedProxyExpires(t *testing.T) {
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(t)
-			session := f.OpenProxy(proxyPod("1"), &agentv1alpha1.Hello{})
+			session := f.OpenProxy(proxyPod("1"), currentProxy)
 			f.proxyReport(session, &agentv1alpha1.ProxyReport{
 				Roster:  []*agentv1alpha1.RosterEntry{steveOn("lobby-a", "")},
 				Waiting: []*agentv1alpha1.WaitingPlayers{{Group: "game", Players: 2}},
@@ -103,7 +103,7 @@ func TestRosterOfDisconnectedProxyExpires(t *testing.T) {
 
 func TestReconnectedPlayersArePrunedFromStaleRoster(t *testing.T) {
 	f := newFixture(t)
-	first, second := f.OpenProxy(proxyPod("1"), &agentv1alpha1.Hello{}), f.OpenProxy(proxyPod("2"), &agentv1alpha1.Hello{})
+	first, second := f.OpenProxy(proxyPod("1"), currentProxy), f.OpenProxy(proxyPod("2"), currentProxy)
 	entry := func(name, server string) *agentv1alpha1.RosterEntry {
 		return &agentv1alpha1.RosterEntry{Player: &agentv1alpha1.Player{Name: name}, Server: server}
 	}
@@ -125,7 +125,7 @@ func TestReconnectedPlayersArePrunedFromStaleRoster(t *testing.T) {
 		}, 0, 2, 2},
 		{"pruned players stay pruned after they quit", func() { f.proxyReport(second, &agentv1alpha1.ProxyReport{}) }, 0, 0, 0},
 		{"a new report replaces the pruned roster", func() {
-			first = f.OpenProxy(proxyPod("1"), &agentv1alpha1.Hello{})
+			first = f.OpenProxy(proxyPod("1"), currentProxy)
 			f.proxyReport(first, &agentv1alpha1.ProxyReport{Roster: []*agentv1alpha1.RosterEntry{entry("Ada", "lobby-a")}})
 		}, 1, 0, 1},
 	}
@@ -183,7 +183,7 @@ func TestEmptySinceRequiresAllProxies(t *testing.T) {
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(t)
-			a, b := f.OpenProxy(proxyPod("1"), &agentv1alpha1.Hello{}), f.OpenProxy(proxyPod("2"), &agentv1alpha1.Hello{})
+			a, b := f.OpenProxy(proxyPod("1"), currentProxy), f.OpenProxy(proxyPod("2"), currentProxy)
 			f.proxyReport(a, &agentv1alpha1.ProxyReport{})
 			f.proxyReport(b, &agentv1alpha1.ProxyReport{})
 			test.change(f, a, b)
@@ -203,7 +203,7 @@ func TestWaitingPlayersTriggerTheirGroup(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(t)
-			session := f.OpenProxy(proxyPod("1"), &agentv1alpha1.Hello{})
+			session := f.OpenProxy(proxyPod("1"), currentProxy)
 			report := &agentv1alpha1.ProxyReport{Waiting: []*agentv1alpha1.WaitingPlayers{{Group: "game", Players: 1, Names: []string{"Ada"}}}}
 			f.proxyReport(session, report)
 			f.takeTriggers()
@@ -232,9 +232,8 @@ func TestDirectoryIsSentInFullThenAsDeltas(t *testing.T) {
 	network := objectKey("production")
 	groups := []*agentv1alpha1.DirectoryGroup{{Name: "lobby"}}
 	f.SetDirectory(network, Directory{Servers: []*agentv1alpha1.DirectoryServer{lobbyServer("a", 1), lobbyServer("b", 2)}, Groups: groups, Players: 3})
-	session := f.OpenProxy(proxyPod("1"), &agentv1alpha1.Hello{})
-	f.proxyOrder(session)
-	first := f.proxyOrder(session).GetDirectory()
+	session := f.OpenProxy(proxyPod("1"), currentProxy)
+	first := f.proxyDirectory(session)
 	want := &agentv1alpha1.Directory{
 		Revision: first.GetRevision(), Full: true, NetworkPlayers: 3, Groups: groups,
 		Servers: []*agentv1alpha1.DirectoryServer{lobbyServer("a", 1), lobbyServer("b", 2)},
@@ -272,9 +271,8 @@ func TestDirectoryIsSentInFullThenAsDeltas(t *testing.T) {
 func TestProxyHasDirectoryAfterConfirmingIt(t *testing.T) {
 	f := newFixture(t)
 	f.SetDirectory(objectKey("production"), Directory{Servers: []*agentv1alpha1.DirectoryServer{lobbyServer("a", 1)}})
-	session := f.OpenProxy(proxyPod("1"), &agentv1alpha1.Hello{})
-	f.proxyOrder(session)
-	revision := f.proxyOrder(session).GetDirectory().GetRevision()
+	session := f.OpenProxy(proxyPod("1"), currentProxy)
+	revision := f.proxyDirectory(session).GetRevision()
 	f.proxyReport(session, &agentv1alpha1.ProxyReport{DirectoryRevision: revision - 1})
 	if f.Proxy("1").HasDirectory {
 		t.Error("the proxy has the directory after confirming an older revision, want false")
@@ -283,13 +281,13 @@ func TestProxyHasDirectoryAfterConfirmingIt(t *testing.T) {
 	if !f.Proxy("1").HasDirectory {
 		t.Error("the proxy has no directory after confirming the sent revision, want true")
 	}
-	renewed := f.OpenProxy(proxyPod("1"), &agentv1alpha1.Hello{})
+	renewed := f.OpenProxy(proxyPod("1"), currentProxy)
 	session.Close()
 	if !f.Proxy("1").HasDirectory {
 		t.Error("the proxy has no directory after a renewal, want true")
 	}
 	renewed.Close()
-	f.OpenProxy(proxyPod("1"), &agentv1alpha1.Hello{})
+	f.OpenProxy(proxyPod("1"), currentProxy)
 	if f.Proxy("1").HasDirectory {
 		t.Error("the proxy has the directory right after reconnecting, want false")
 	}
@@ -302,7 +300,7 @@ func TestDeltasReproduceDirectory(t *testing.T) {
 	t.Logf("seed %d", seed)
 	random := rand.New(rand.NewPCG(seed, 0))
 	f := newFixture(t)
-	session := f.OpenProxy(proxyPod("1"), &agentv1alpha1.Hello{})
+	session := f.OpenProxy(proxyPod("1"), currentProxy)
 	f.proxyOrder(session)
 	local := map[string]*agentv1alpha1.DirectoryServer{}
 	for range 500 {
@@ -354,7 +352,7 @@ func applyOrders(f *fixture, session *ProxySession, local map[string]*agentv1alp
 
 func TestNextReturnsWhenSessionIsTerminated(t *testing.T) {
 	f := newFixture(t)
-	session := f.OpenProxy(proxyPod("1"), &agentv1alpha1.Hello{})
+	session := f.OpenProxy(proxyPod("1"), currentProxy)
 	f.proxyOrder(session)
 	ended := make(chan error, 1)
 	go func() {
@@ -400,7 +398,7 @@ func TestPruningIgnoresOtherNetworks(t *testing.T) {
 	f := newFixture(t)
 	pod := proxyPod("2")
 	pod.Network = "staging"
-	dead, other := f.OpenProxy(proxyPod("1"), &agentv1alpha1.Hello{}), f.OpenProxy(pod, &agentv1alpha1.Hello{})
+	dead, other := f.OpenProxy(proxyPod("1"), currentProxy), f.OpenProxy(pod, currentProxy)
 	f.proxyReport(dead, &agentv1alpha1.ProxyReport{Roster: []*agentv1alpha1.RosterEntry{playerOn("Ada", "lobby-a", "")}})
 	dead.Close()
 	f.clock.Step(time.Second)
@@ -422,7 +420,7 @@ func TestTransferredPlayersCountAsIncoming(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(t)
-			session := f.OpenProxy(proxyPod("1"), &agentv1alpha1.Hello{})
+			session := f.OpenProxy(proxyPod("1"), currentProxy)
 			f.SetProxySettings("1", &agentv1alpha1.ProxySettings{Transfer: &agentv1alpha1.Transfer{Takers: row.takers}})
 			f.proxyReport(session, &agentv1alpha1.ProxyReport{Roster: []*agentv1alpha1.RosterEntry{steveOn("lobby-a", "")}})
 			f.clock.Step(time.Second)

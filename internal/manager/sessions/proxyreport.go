@@ -71,10 +71,8 @@ func (s *ProxySession) requestRoster() {
 	if p.deltas.session == s.connection {
 		p.deltas.session = nil
 	}
-	if p.supports(agentv1alpha1.CapabilityRosterDeltas) {
-		p.deltas.resend = true
-		p.notify()
-	}
+	p.deltas.resend = true
+	p.notify()
 }
 
 // pickResend returns the order to send the whole roster if it is due, or else how long to wait.

@@ -12,8 +12,6 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 )
 
-var supportsDeltas = &agentv1alpha1.Hello{Capabilities: []string{agentv1alpha1.CapabilityRosterDeltas}}
-
 // joins returns a delta in which one player joins lobby-a.
 func joins(name string, sequence uint64, players int32) *agentv1alpha1.ProxyReport {
 	return &agentv1alpha1.ProxyReport{RosterDelta: &agentv1alpha1.RosterDelta{
@@ -33,7 +31,7 @@ func (f *fixture) takeResends(session *ProxySession) int {
 }
 
 func TestUnusableDeltaIsRepaired(t *testing.T) {
-	renew := func(f *fixture) *ProxySession { return f.OpenProxy(proxyPod("1"), supportsDeltas) }
+	renew := func(f *fixture) *ProxySession { return f.OpenProxy(proxyPod("1"), currentProxy) }
 	ada := playerOn("Ada", "lobby-a", "")
 	// Each case starts with Ada in a whole roster, and returns the newest session.
 	tests := map[string]struct {
@@ -108,23 +106,13 @@ func TestUnusableDeltaIsRepaired(t *testing.T) {
 
 func TestRequestsForTheRosterAreSpaced(t *testing.T) {
 	f := newFixture(t)
-	session := f.OpenProxy(proxyPod("1"), supportsDeltas)
+	session := f.OpenProxy(proxyPod("1"), currentProxy)
 	for i, want := range []int{1, 0, 1} {
 		f.proxyReport(session, joins("Ada", 7, 1))
 		if got := f.takeResends(session); got != want {
 			t.Errorf("requests after delta %d = %d, want %d", i, got, want)
 		}
 		f.clock.Step(minResendInterval / 2)
-	}
-}
-
-func TestProxyWithoutCapabilityIsNotAskedForItsRoster(t *testing.T) {
-	f := newFixture(t)
-	session := f.OpenProxy(proxyPod("1"), &agentv1alpha1.Hello{})
-	f.proxyReport(session, roster())
-	f.receiveProxy(session, roster(), f.clock.Now().Add(-time.Second))
-	if got := f.takeResends(session); got != 0 {
-		t.Errorf("requests = %d, want 0", got)
 	}
 }
 
@@ -156,7 +144,7 @@ func TestProxyReportTriggersOnlyWhatChanged(t *testing.T) {
 			f := newFixture(t)
 			f.setServers(lobbyServer("lobby-a", 0))
 			f.report(f.OpenServer(serverPod("u"), &agentv1alpha1.Hello{}), &agentv1alpha1.ServerReport{SecretDigest: "old", MountedSecretDigest: "old"}, 0, 0)
-			session := f.OpenProxy(proxyPod("1"), &agentv1alpha1.Hello{})
+			session := f.OpenProxy(proxyPod("1"), currentProxy)
 			sent := &report{
 				DirectoryRevision: f.proxyDirectory(session).GetRevision(), SecretDigests: []string{"old"},
 				Roster: []*agentv1alpha1.RosterEntry{playerOn("Ada", "", "")}, Waiting: []*agentv1alpha1.WaitingPlayers{{Group: "game", Players: 1}},
@@ -180,7 +168,7 @@ func TestProxyReportTriggersOnlyWhatChanged(t *testing.T) {
 func TestProxyThatReconnectsWithTheDirectoryTriggersItsGroup(t *testing.T) {
 	f := newFixture(t)
 	f.setServers()
-	session := f.OpenProxy(proxyPod("1"), &agentv1alpha1.Hello{})
+	session := f.OpenProxy(proxyPod("1"), currentProxy)
 	f.proxyReport(session, &agentv1alpha1.ProxyReport{DirectoryRevision: f.networks[objectKey("production")].directory.revision})
 	f.takeTriggers()
 	f.proxyDirectory(session)
@@ -192,7 +180,7 @@ func TestProxyThatReconnectsWithTheDirectoryTriggersItsGroup(t *testing.T) {
 func TestConnectingPlayersWakeAServerOnlyWhileNoRosterHasAPlayerOnIt(t *testing.T) {
 	f := newFixture(t)
 	f.setServers(lobbyServer("lobby-a", 0))
-	agent, proxy := f.OpenServer(serverPod("u"), &agentv1alpha1.Hello{}), f.OpenProxy(proxyPod("1"), &agentv1alpha1.Hello{})
+	agent, proxy := f.OpenServer(serverPod("u"), &agentv1alpha1.Hello{}), f.OpenProxy(proxyPod("1"), currentProxy)
 	seats := func(pending int32) func() {
 		return func() { f.report(agent, &agentv1alpha1.ServerReport{SeatsPending: pending}, 0, 0) }
 	}

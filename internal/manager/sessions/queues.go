@@ -187,7 +187,7 @@ type queueCursor struct {
 func (s *ProxySession) pickQueues(now time.Time) (*agentv1alpha1.ProxyOrder, time.Duration) {
 	dir, cursor := s.store.networks[s.proxy.pod.network()].directory, &s.queues
 	hasQueue := func(group *agentv1alpha1.DirectoryGroup) bool { return group.GetMaxQueueLength() > 0 }
-	if dir == nil || !slices.ContainsFunc(dir.groups, hasQueue) || !s.proxy.supports(agentv1alpha1.CapabilityQueues) {
+	if dir == nil || !slices.ContainsFunc(dir.groups, hasQueue) {
 		return nil, ResyncInterval
 	}
 	if wait := queuePollInterval - now.Sub(cursor.polledAt); wait > 0 {

@@ -49,7 +49,7 @@ func (f queueFixture) setPlayers(players int32) {
 }
 
 func (f queueFixture) open(uid types.UID, skew time.Duration) *queueProxy {
-	hello := &agentv1alpha1.Hello{Capabilities: []string{agentv1alpha1.CapabilityQueues}}
+	hello := currentProxy
 	return &queueProxy{f: f, skew: skew, session: f.OpenProxy(proxyPod(uid), hello)}
 }
 
@@ -194,14 +194,6 @@ func TestPlayersOfASilentProxyArePassedAndKeepTheirPlaces(t *testing.T) {
 	f.Forget("b")
 	if len(f.queues.groups) != 0 {
 		t.Errorf("queues without proxies = %v, want none", f.queues.groups)
-	}
-}
-
-func TestOlderProxyGetsNoQueues(t *testing.T) {
-	f, _, _ := threeInQueue(t)
-	old := &queueProxy{f: f, session: f.OpenProxy(proxyPod("old"), &agentv1alpha1.Hello{})}
-	if old.read(); old.state != nil {
-		t.Errorf("state = %v, want none", old.state)
 	}
 }
 

@@ -60,9 +60,9 @@ type randomNetwork struct {
 func newRandomNetwork(t *testing.T, seed uint64) *randomNetwork {
 	n := &randomNetwork{fixture: newFixture(t), random: rand.New(rand.NewPCG(seed, 0)), agents: map[string]*plainServer{}}
 	for i := range 3 {
-		p := &plainProxy{uid: types.UID(strconv.Itoa(i)), hello: supportsDeltas, players: map[string]*agentv1alpha1.RosterEntry{}, departures: map[string][]departure{}}
+		p := &plainProxy{uid: types.UID(strconv.Itoa(i)), hello: currentProxy, players: map[string]*agentv1alpha1.RosterEntry{}, departures: map[string][]departure{}}
 		if i == 0 {
-			p.hello = &agentv1alpha1.Hello{}
+			p.hello = &agentv1alpha1.Hello{} // This proxy sends whole rosters.
 		}
 		n.fronts = append(n.fronts, p)
 	}
@@ -105,7 +105,7 @@ func (n *randomNetwork) reportServer(name string) {
 // connect opens a new session. Any previous session overlaps with it.
 func (n *randomNetwork) connect(p *plainProxy) {
 	old := p.session
-	p.session, p.encoder = n.OpenProxy(proxyPod(p.uid), p.hello), rosterdelta.NewEncoder(&agentv1alpha1.Welcome{Capabilities: p.hello.GetCapabilities()})
+	p.session, p.encoder = n.OpenProxy(proxyPod(p.uid), currentProxy), rosterdelta.NewEncoder(&agentv1alpha1.Welcome{Capabilities: p.hello.GetCapabilities()})
 	if old != nil {
 		old.Close()
 	}
@@ -140,7 +140,7 @@ func (n *randomNetwork) reportProxy(p *plainProxy) {
 		}
 	}
 	n.changePlayers(p)
-	if p.hello == supportsDeltas && n.random.IntN(10) == 0 {
+	if p.hello == currentProxy && n.random.IntN(10) == 0 {
 		send(true)
 	}
 	send(false)

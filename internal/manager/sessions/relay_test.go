@@ -13,7 +13,7 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 )
 
-var supportsRelay = &agentv1alpha1.Hello{Version: "2", Capabilities: []string{agentv1alpha1.CapabilityErrands}}
+var supportsRelay = currentProxy
 
 // relayProxies opens two proxy sessions. The first reports the players Ada on lobby-a and Ben on
 // duels-a. The second reports Cleo on lobby-a, and is the sender of the requests that the manager

@@ -56,7 +56,7 @@ func newLargeNetwork(t testing.TB, servers int) *largeNetwork {
 		n.reportServer(i)
 	}
 	for i := range servers / serversPerProxy {
-		n.fronts = append(n.fronts, n.OpenProxy(proxyPod(types.UID(strconv.Itoa(i))), supportsDeltas))
+		n.fronts = append(n.fronts, n.OpenProxy(proxyPod(types.UID(strconv.Itoa(i))), currentProxy))
 		n.sequence = append(n.sequence, 0)
 		n.proxyReport(n.fronts[i], n.wholeRoster(i))
 	}

@@ -23,7 +23,13 @@ type scope struct {
 
 func (p *proxy) scope() scope { return p.store.scopeOf(p.pod) }
 
+// noGroups is the list of an outdated proxy. No group can have this name.
+var noGroups = []string{"(none)"}
+
 func (s *Store) scopeOf(pod ProxyPod) scope {
+	if pod.Outdated {
+		pod.AllowedGroups = noGroups
+	}
 	return scope{groups: pod.AllowedGroups, directory: s.networks[pod.network()].directory}
 }
 

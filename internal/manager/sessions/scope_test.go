@@ -37,7 +37,7 @@ func (f *fixture) pendingOrders(session *ProxySession) string {
 
 func TestLimitedProxyIsToldNothingOfOtherGroups(t *testing.T) {
 	f := newFixture(t)
-	session := f.limitedProxy(&agentv1alpha1.Hello{Capabilities: []string{agentv1alpha1.CapabilityJoinRules, agentv1alpha1.CapabilityQueues}})
+	session := f.limitedProxy(currentProxy)
 	for _, suffix := range []string{"a", "b"} {
 		f.SetDirectory(objectKey("production"), Directory{
 			Groups:  []*agentv1alpha1.DirectoryGroup{{Name: "lobby", MaxQueueLength: 5}, {Name: "duels", MaxQueueLength: 5}},
@@ -57,7 +57,7 @@ func TestLimitedProxyIsToldNothingOfOtherGroups(t *testing.T) {
 
 func TestServerOutsideTheListIsListedOnlyForItsRemainingPlayers(t *testing.T) {
 	f := newFixture(t)
-	session := f.OpenProxy(proxyPod("q"), &agentv1alpha1.Hello{})
+	session := f.OpenProxy(proxyPod("q"), currentProxy)
 	local := map[string]*agentv1alpha1.DirectoryServer{}
 	withDoor := func(door agentv1alpha1.AdmissionState) *agentv1alpha1.DirectoryServer {
 		f.setServers(&agentv1alpha1.DirectoryServer{Name: "duels-a", Group: "duels", Door: door, Address: "192.0.2.1:25565", Phase: "Retiring"})
@@ -83,7 +83,7 @@ func TestServerOutsideTheListIsListedOnlyForItsRemainingPlayers(t *testing.T) {
 		t.Errorf("entry after the player has left = %v, want none", got)
 	}
 	session.Close()
-	session = f.OpenProxy(proxyPod("q"), &agentv1alpha1.Hello{})
+	session = f.OpenProxy(proxyPod("q"), currentProxy)
 	if got := withDoor(open); got != nil {
 		t.Errorf("entry in a session that was resolved before the limit = %v, want none", got)
 	}
@@ -95,7 +95,7 @@ func TestServerOutsideTheListIsListedOnlyForItsRemainingPlayers(t *testing.T) {
 
 func TestMaintenanceReachesRemainingPlayers(t *testing.T) {
 	f := newFixture(t)
-	session := f.limitedProxy(&agentv1alpha1.Hello{Capabilities: []string{agentv1alpha1.CapabilityJoinRules}})
+	session := f.limitedProxy(currentProxy)
 	f.SetDirectory(objectKey("production"), Directory{
 		Servers: []*agentv1alpha1.DirectoryServer{{Name: "duels-a", Group: "duels"}},
 		Rules:   &agentv1alpha1.JoinRules{Rules: []*agentv1alpha1.JoinRule{{Name: "repairs", Group: "duels"}}},
@@ -165,7 +165,7 @@ func TestLimitedProxySeesNoPlayersOfOtherGroups(t *testing.T) {
 
 func TestPluginCannotConnectPlayerOfLimitedProxyElsewhere(t *testing.T) {
 	f := newFixture(t)
-	f.limitedProxy(supportsConnect)
+	f.limitedProxy(currentProxy)
 	got, _ := f.Connect(f.Context(), connectRequest(&agentv1alpha1.Player{Name: "Cleo"}, "duels"))
 	if got.GetResult() != agentv1alpha1.Result_RESULT_REFUSED || !strings.Contains(got.GetDetail(), "routing.allowedGroups") {
 		t.Errorf("response = %v, want a refusal that names the field", got)
@@ -178,7 +178,7 @@ func TestLimitedProxyWakesOnlyAllowedWorlds(t *testing.T) {
 		{Name: "open", Sleeps: true, MaxServers: 1}, {Name: "private", Sleeps: true, MaxServers: 1},
 	}})
 	f.SetAllowedGroups("q", []string{"open"})
-	session := f.OpenProxy(proxyPod("q"), &agentv1alpha1.Hello{})
+	session := f.OpenProxy(proxyPod("q"), currentProxy)
 	f.proxyReport(session, &agentv1alpha1.ProxyReport{Waiting: []*agentv1alpha1.WaitingPlayers{
 		{Group: "open", Server: "open-0", Players: 1}, {Group: "private", Server: "private-0", Players: 1},
 	}})

@@ -438,7 +438,7 @@ func TestDisconnectedPodsExpire(t *testing.T) {
 	for i := range 10 {
 		uid := types.UID(strconv.Itoa(i))
 		f.OpenServer(serverPod(uid), &agentv1alpha1.Hello{}).Close()
-		f.OpenProxy(proxyPod(uid), &agentv1alpha1.Hello{}).Close()
+		f.OpenProxy(proxyPod(uid), currentProxy).Close()
 	}
 	f.clock.Step(peerRetention)
 	f.sweep()

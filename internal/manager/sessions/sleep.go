@@ -84,16 +84,3 @@ func hasWorld(group *agentv1alpha1.DirectoryGroup, name string) bool {
 	}
 	return group.GetSleeps() || slices.Contains(group.GetStoppedOrdinals(), int32(ordinal))
 }
-
-// forDependentGroups triggers the groups whose worlds sleep or log their players in, because they depend on
-// the capabilities of each proxy. The directory may be nil.
-func (q *triggerQueue) forDependentGroups(namespace string, d *directory) {
-	if d == nil {
-		return
-	}
-	for _, group := range d.groups {
-		if group.GetSleeps() || group.GetGameAuthenticates() {
-			q.add(ServerGroup, namespace, group.GetName())
-		}
-	}
-}

@@ -85,15 +85,6 @@ func TestAwakeUntilIsOnTheManagersClockAndLimited(t *testing.T) {
 	}
 }
 
-func TestNewProxyTriggersSleepingGroups(t *testing.T) {
-	f := newFixture(t)
-	f.SetDirectory(objectKey("production"), Directory{Groups: []*agentv1alpha1.DirectoryGroup{{Name: "lobby", Sleeps: true}}})
-	f.OpenProxy(proxyPod("1"), &agentv1alpha1.Hello{})
-	if !f.lobbyWasTriggered() {
-		t.Error("the group does not learn of a proxy that may be too old")
-	}
-}
-
 func TestWorldWithoutServerIsATarget(t *testing.T) {
 	d := &directory{groups: []*agentv1alpha1.DirectoryGroup{
 		{Name: "survival", Sleeps: true, MaxServers: 2}, {Name: "creative", MaxServers: 2, StoppedOrdinals: []int32{1}},

@@ -21,9 +21,6 @@ type sentSpectators struct {
 // pickSpectators returns the server's spectator list if it has changed or a resync is due. A
 // session starts with an empty list, so nothing is sent until there is a spectator.
 func (s *ServerSession) pickSpectators(now time.Time) (*agentv1alpha1.Spectators, time.Duration) {
-	if !s.server.supports(agentv1alpha1.CapabilityWatchers) {
-		return nil, ResyncInterval
-	}
 	if s.spectators.spectators == nil && s.server.place.spectators == 0 {
 		return nil, ResyncInterval
 	}

@@ -25,8 +25,6 @@ func spectators(names ...string) *agentv1alpha1.ServerOrder {
 	return &agentv1alpha1.ServerOrder{Order: &agentv1alpha1.ServerOrder_Spectators{Spectators: list}}
 }
 
-var supportsSpectators = &agentv1alpha1.Hello{Capabilities: []string{agentv1alpha1.CapabilityWatchers}}
-
 // openLobby opens a session for lobby-a's agent and reads the welcome.
 func (f *fixture) openLobby(hello *agentv1alpha1.Hello) *ServerSession {
 	f.Helper()
@@ -37,9 +35,9 @@ func (f *fixture) openLobby(hello *agentv1alpha1.Hello) *ServerSession {
 
 func TestAgentReceivesSpectatorsOfAllProxies(t *testing.T) {
 	f := newFixture(t)
-	session := f.openLobby(supportsSpectators)
+	session := f.openLobby(&agentv1alpha1.Hello{})
 	f.wantIdle(anyOrder(session.pick))
-	first, second := f.OpenProxy(proxyPod("1"), &agentv1alpha1.Hello{}), f.OpenProxy(proxyPod("2"), &agentv1alpha1.Hello{})
+	first, second := f.OpenProxy(proxyPod("1"), currentProxy), f.OpenProxy(proxyPod("2"), currentProxy)
 	f.proxyReport(first, roster(spectating("Zoe", "lobby-a"), spectating("Eve", "game-a"), steveOn("lobby-a", "")))
 	f.wantOrder(session, spectators("Zoe"))
 	f.proxyReport(second, roster(spectating("Ada", "lobby-a")))
@@ -53,30 +51,23 @@ func TestAgentReceivesSpectatorsOfAllProxies(t *testing.T) {
 
 func TestSpectatorsAreResentOnResyncAndRenewal(t *testing.T) {
 	f := newFixture(t)
-	proxy := f.OpenProxy(proxyPod("1"), &agentv1alpha1.Hello{})
+	proxy := f.OpenProxy(proxyPod("1"), currentProxy)
 	f.proxyReport(proxy, roster(spectating("Ada", "lobby-a")))
-	first := f.openLobby(supportsSpectators)
+	first := f.openLobby(&agentv1alpha1.Hello{})
 	f.wantOrder(first, spectators("Ada"))
 	f.clock.Step(ResyncInterval - time.Second)
 	f.wantIdle(anyOrder(first.pick))
 	f.clock.Step(time.Second)
 	f.wantOrder(first, &agentv1alpha1.ServerOrder{Order: &agentv1alpha1.ServerOrder_Welcome{Welcome: newWelcome(f.version)}})
 	f.wantOrder(first, spectators("Ada"))
-	f.wantOrder(f.openLobby(supportsSpectators), spectators("Ada"))
-}
-
-func TestSpectatorsRequireCapability(t *testing.T) {
-	f := newFixture(t)
-	session := f.openLobby(&agentv1alpha1.Hello{})
-	f.proxyReport(f.OpenProxy(proxyPod("1"), &agentv1alpha1.Hello{}), roster(spectating("Ada", "lobby-a")))
-	f.wantIdle(anyOrder(session.pick))
+	f.wantOrder(f.openLobby(&agentv1alpha1.Hello{}), spectators("Ada"))
 }
 
 func TestSpectatorsOfOtherNetworksAreIgnored(t *testing.T) {
 	f := newFixture(t)
-	session := f.openLobby(supportsSpectators)
+	session := f.openLobby(&agentv1alpha1.Hello{})
 	other := proxyPod("1")
 	other.Network = "staging"
-	f.proxyReport(f.OpenProxy(other, &agentv1alpha1.Hello{}), roster(spectating("Ada", "lobby-a")))
+	f.proxyReport(f.OpenProxy(other, currentProxy), roster(spectating("Ada", "lobby-a")))
 	f.wantIdle(anyOrder(session.pick))
 }

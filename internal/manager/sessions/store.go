@@ -84,6 +84,9 @@ type ProxyPod struct {
 	Network string
 	// AllowedGroups is empty if the proxy may reach all groups.
 	AllowedGroups []string
+	// Outdated is true if the proxy lacks a required capability. It could then admit a player past a rule
+	// that it does not know, so it may reach no group. OpenProxy sets it.
+	Outdated bool
 }
 
 func (p ProxyPod) network() types.NamespacedName {

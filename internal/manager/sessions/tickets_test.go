@@ -108,7 +108,7 @@ func BenchmarkAFloodOfTickets(b *testing.B) {
 		b.Run(strconv.Itoa(kept), func(b *testing.B) {
 			clk := clocktesting.NewFakeClock(start)
 			store := New(Config{Version: "1.2.3", Clock: clk})
-			proxy := store.OpenProxy(proxyPod("a"), &agentv1alpha1.Hello{})
+			proxy := store.OpenProxy(proxyPod("a"), currentProxy)
 			count := 0
 			useTicket := func() {
 				count++

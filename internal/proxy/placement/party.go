@@ -4,7 +4,6 @@ package placement
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -40,7 +39,6 @@ func (f *Finder) FindForParty(ctx context.Context, r Request, members []Member) 
 		return PartySeats{}, fmt.Errorf("the party has %d players, but a server at the destination has only %d playable seats", len(members), most)
 	}
 	var unavailable []string
-	var tooOld error
 	for _, server := range f.partyCandidates(view, r, members) {
 		seats, err := f.requestPartySeats(ctx, server, r, members)
 		switch {
@@ -48,14 +46,9 @@ func (f *Finder) FindForParty(ctx context.Context, r Request, members []Member) 
 			return seats, nil
 		case ctx.Err() != nil:
 			return PartySeats{}, context.Cause(ctx)
-		case errors.Is(err, seatrequest.ErrUnknownRoute):
-			tooOld = fmt.Errorf("the agent of %s is too old for parties; parties can join after the server is replaced", server.GetName())
 		case !IsFull(err):
 			unavailable = append(unavailable, server.GetName())
 		}
-	}
-	if tooOld != nil {
-		return PartySeats{}, tooOld
 	}
 	return PartySeats{}, &NoPlaceError{Reason: NoSeats, Group: r.preferredGroup(view), World: r.worldToWake(view, unavailable)}
 }

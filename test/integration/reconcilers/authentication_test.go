@@ -49,10 +49,6 @@ var _ = Describe("A world whose game logs its players in", Label("servergroup", 
 		GinkgoHelper()
 		return labels.SelectorFromSet(get[corev1.Service](service).Spec.Selector).Matches(labels.Set(get[corev1.Pod](world).Labels))
 	}
-	directory := func() *agentv1alpha1.Directory {
-		GinkgoHelper()
-		return directoryOfProxyWith(agentv1alpha1.CapabilityPassThrough)
-	}
 	createRule := func(name string, spec v1alpha1.JoinRuleSpec) {
 		GinkgoHelper()
 		spec.NetworkRef.Name = "production"
@@ -109,23 +105,22 @@ var _ = Describe("A world whose game logs its players in", Label("servergroup", 
 		f.createNetworkWith(survival(byGame, func(spec *v1alpha1.ServerGroupSpec) {
 			spec.MaxPlayers, spec.Server.Properties = 20, map[string]string{"motd": "Ours"}
 		}))
-		Expect(directory().GetGroups()[0]).To(And(HaveField("Motd", "Ours"), HaveField("MaxPlayers", int32(20))))
+		Expect(publishedDirectory().GetGroups()[0]).To(And(HaveField("Motd", "Ours"), HaveField("MaxPlayers", int32(20))))
 	})
 
 	It("is reached by no Service and no proxy while the pod of the other mode runs", func() {
 		f.createNetworkWith(survival())
 		start(1)
 		edit("survival", func(g *v1alpha1.ServerGroup) { byGame(&g.Spec); exposed(&g.Spec) })
-		Expect(directory().GetGroups()[0].GetGameAuthenticates()).To(BeFalse())
+		Expect(publishedDirectory().GetGroups()[0].GetGameAuthenticates()).To(BeFalse())
 		setStarted(true)
 		Expect(serviceLeadsToPod()).To(BeFalse())
 		Expect(f.isGone(&networkingv1.NetworkPolicy{}, service)).To(BeTrue())
-		Expect(directory().GetServers()[0].GetGameAuthenticates()).To(BeFalse())
+		Expect(publishedDirectory().GetServers()[0].GetGameAuthenticates()).To(BeFalse())
 		f.finishDrain(world)
 		start(1)
 		Expect(serviceLeadsToPod()).To(BeTrue())
-		Expect(directory().GetServers()[0].GetGameAuthenticates()).To(BeTrue())
-		Expect(directoryOfOldProxy().GetServers()[0]).To(And(HaveField("Address", ""), HaveField("SeatAddress", "")))
+		Expect(publishedDirectory().GetServers()[0].GetGameAuthenticates()).To(BeTrue())
 
 		By("changing back")
 		f.editSurvival(byProxy)
@@ -134,7 +129,7 @@ var _ = Describe("A world whose game logs its players in", Label("servergroup", 
 		f.finishDrain(world)
 		start(0)
 		Expect(serviceLeadsToPod()).To(BeFalse())
-		Expect(directory().GetGroups()[0].GetGameAuthenticates()).To(BeFalse())
+		Expect(publishedDirectory().GetGroups()[0].GetGameAuthenticates()).To(BeFalse())
 	})
 
 	It("keeps its earlier mode until a change of UUIDs is confirmed", func() {
@@ -173,7 +168,7 @@ var _ = Describe("A world whose game logs its players in", Label("servergroup", 
 		f.editSurvival(byName)
 		Expect(f.get.groupCondition("survival", "Progressing")).To(MatchRegexp(`^True AuthenticationHeld: .*confirm-authentication=None$`))
 		Expect(f.get.terminatingServers()).To(BeEmpty())
-		Expect(directory().GetServers()[0].GetForwarding()).To(BeTrue())
+		Expect(publishedDirectory().GetServers()[0].GetForwarding()).To(BeTrue())
 	})
 
 	DescribeTable("keeps its server and its Service during a refused edit", func(change func(*v1alpha1.ServerGroupSpec)) {
@@ -250,20 +245,15 @@ var _ = Describe("A world whose game logs its players in", Label("servergroup", 
 		Expect(serviceLeadsToPod()).To(BeTrue())
 	})
 
-	It("needs a route and new proxies, and runs any version", func() {
+	It("needs a route, and runs any version", func() {
 		f.createProxyGroup(1, exposeClusterIP())
 		f.createGroup(survival(byGame))
 		start(0)
 		Expect(f.get.groupCondition("survival", "Joinable")).To(HavePrefix("False NoRoute"))
 		routeToSurvival()
-		connectProxy := func(capabilities ...string) {
-			report := &agentv1alpha1.ProxyReport{SampledAt: timestamppb.New(f.clock.Now()), Protocols: []int32{775}, Releases: []string{"26.1"}}
-			proxy := f.proxies.open("front-a", "front-a", &agentv1alpha1.Hello{Capabilities: capabilities})
-			Expect(proxy.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_Report{Report: report}})).To(Succeed())
-		}
-		connectProxy()
-		f.reconcileAndExpect(serverGroupKind, "survival", "Joinable", "False ProxiesOutdated")
-		connectProxy(agentv1alpha1.CapabilityPassThrough)
+		report := &agentv1alpha1.ProxyReport{SampledAt: timestamppb.New(f.clock.Now()), Protocols: []int32{775}, Releases: []string{"26.1"}}
+		proxy := f.proxies.open("front-a", "front-a")
+		Expect(proxy.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_Report{Report: report}})).To(Succeed())
 		f.agents.send(world, &agentv1alpha1.ServerReport{
 			GameState: agentv1alpha1.GameState_GAME_STATE_READY, Slots: 50, JoinsOpen: true, Game: &agentv1alpha1.GameVersion{Version: "1.12.2", Protocols: []int32{340}},
 		})

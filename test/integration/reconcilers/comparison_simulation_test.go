@@ -278,11 +278,7 @@ func (s *simulation) report(pod *corev1.Pod) {
 	Expect(f.agents.sessions[pod.UID].Receive(&agentv1alpha1.ServerMessage{Message: &agentv1alpha1.ServerMessage_Report{Report: report}})).To(Succeed())
 }
 
-var proxyCapabilities = []string{
-	agentv1alpha1.CapabilityConfig, agentv1alpha1.CapabilityJoinRules, agentv1alpha1.CapabilityAddressBans, agentv1alpha1.CapabilityQueues,
-	agentv1alpha1.CapabilityPrivateWorlds, agentv1alpha1.CapabilityEntries, agentv1alpha1.CapabilitySleep, agentv1alpha1.CapabilityPassThrough,
-	agentv1alpha1.CapabilityKnownHosts, agentv1alpha1.CapabilityTickets, agentv1alpha1.CapabilityTicketKey,
-}
+var proxyCapabilities = append(agentv1alpha1.RequiredProxyCapabilities(), agentv1alpha1.CapabilityTicketKey)
 
 // pendingOrders returns the orders that a session has now, without waiting for more.
 func pendingOrders[Order any](next func(context.Context) (*Order, error)) []*Order {

@@ -68,18 +68,13 @@ func startExternal() {
 	reportExternal(readyExternal(3))
 }
 
-// directoryOfOldProxy returns what a new session of a proxy without any capability is sent.
-func directoryOfOldProxy() *agentv1alpha1.Directory {
-	GinkgoHelper()
-	return directoryOfProxyWith()
-}
-
-func directoryOfProxyWith(capabilities ...string) *agentv1alpha1.Directory {
+// publishedDirectory returns what a new session of a proxy is sent.
+func publishedDirectory() *agentv1alpha1.Directory {
 	GinkgoHelper()
 	f.reconcileUntilStable(networkKind, "production")
 	uid := uuid.NewUUID()
 	defer f.store.Forget(uid)
-	proxy := f.proxies.open("front-old", uid, &agentv1alpha1.Hello{Capabilities: capabilities})
+	proxy := f.proxies.open("front-reader", uid)
 	for {
 		order, err := proxy.Next(f.ctx)
 		Expect(err).NotTo(HaveOccurred())
@@ -96,7 +91,7 @@ var _ = Describe("An ExternalServer", Label("network"), func() {
 	}
 	expectDoor := func(door agentv1alpha1.AdmissionState) {
 		GinkgoHelper()
-		Expect(directoryOfOldProxy().GetServers()).To(ConsistOf(And(HaveField("Name", moddedPod), HaveField("Door", door))))
+		Expect(publishedDirectory().GetServers()).To(ConsistOf(And(HaveField("Name", moddedPod), HaveField("Door", door))))
 	}
 	podUID := func() types.UID { return get[corev1.Pod](moddedPod).UID }
 
@@ -106,7 +101,7 @@ var _ = Describe("An ExternalServer", Label("network"), func() {
 		createExternal(modded)
 		expect("Ready", "False AgentNotRunning")
 		Expect(f.get.health(externalKind, modded)).To(HavePrefix("InProgress"))
-		Expect(directoryOfOldProxy().GetServers()).To(BeEmpty())
+		Expect(publishedDirectory().GetServers()).To(BeEmpty())
 		f.kubelet.refuseScheduling(moddedPod, "no node has room")
 		expect("Ready", "False AgentNotRunning: pod modded-external cannot be scheduled: no node has room")
 
@@ -121,7 +116,7 @@ var _ = Describe("An ExternalServer", Label("network"), func() {
 			NetworkRef: v1alpha1.NetworkReference{Name: "production"}, Type: v1alpha1.JoinRuleQueue, GroupRef: v1alpha1.GroupReference{Name: modded},
 		}})
 		f.reconcileAndExpect(networkKind, "production", "JoinRulesEnforced", "True")
-		directory := directoryOfOldProxy()
+		directory := publishedDirectory()
 		Expect(directory.GetGroups()).To(ConsistOf(And(HaveField("Name", modded), HaveField("MaxQueueLength", BeEquivalentTo(500)))))
 		Expect(directory.GetServers()).To(ConsistOf(And(
 			HaveField("Group", modded), HaveField("Address", "10.0.0.9:25565"), HaveField("SeatAddress", "10.0.0.9:9357"),
@@ -279,12 +274,12 @@ var _ = Describe("An ExternalServer", Label("network"), func() {
 		startExternal()
 		f.delete(get[v1alpha1.ExternalServer](modded))
 		f.reconcile(externalKind, modded)
-		directory := directoryOfOldProxy()
+		directory := publishedDirectory()
 		Expect(directory.GetGroups()).To(BeEmpty())
 		Expect(directory.GetServers()).To(ConsistOf(And(HaveField("Door", agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING), HaveField("DrainDeadline", Not(BeNil())))))
 		f.kubelet.removePod(moddedPod)
 		f.reconcile(externalKind, modded)
-		Expect(directoryOfOldProxy().GetServers()).To(BeEmpty())
+		Expect(publishedDirectory().GetServers()).To(BeEmpty())
 		Expect(f.isGone(&networkingv1.NetworkPolicy{}, moddedPod)).To(BeTrue())
 	})
 
@@ -295,13 +290,13 @@ var _ = Describe("An ExternalServer", Label("network"), func() {
 		f.createGroup(group)
 		f.reconcileUntilStable(serverKind, "modded-0")
 		expect("Accepted", "True Accepted: ServerGroup modded takes this name as soon as it is ready")
-		Expect(directoryOfOldProxy().GetGroups()).To(ConsistOf(HaveField("Type", "External")))
+		Expect(publishedDirectory().GetGroups()).To(ConsistOf(HaveField("Type", "External")))
 		expectDoor(agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN)
 
 		f.startServer("modded-0", 0)
 		f.reconcileUntilStable(serverGroupKind, modded)
 		expect("Accepted", "False NameTaken: the name is taken by ServerGroup modded")
-		Expect(directoryOfOldProxy().GetServers()).To(ConsistOf(
+		Expect(publishedDirectory().GetServers()).To(ConsistOf(
 			And(HaveField("Name", "modded-0"), HaveField("Door", agentv1alpha1.AdmissionState_ADMISSION_STATE_OPEN)),
 			And(HaveField("Name", moddedPod), HaveField("Door", agentv1alpha1.AdmissionState_ADMISSION_STATE_MOVING))))
 
@@ -309,7 +304,7 @@ var _ = Describe("An ExternalServer", Label("network"), func() {
 		f.reconcileUntilStable(serverGroupKind, modded)
 		Expect(get[v1alpha1.ServerGroup](modded).Status.ReadyReplicas).To(HaveValue(BeZero()))
 		expect("Accepted", "False NameTaken")
-		Expect(directoryOfOldProxy().GetGroups()).To(ConsistOf(HaveField("Type", "Persistent")))
+		Expect(publishedDirectory().GetGroups()).To(ConsistOf(HaveField("Type", "Persistent")))
 	})
 
 	It("keeps the name of a world until that world is Ready", func() {
@@ -331,7 +326,7 @@ var _ = Describe("An ExternalServer", Label("network"), func() {
 			f.reconcileAndExpect(externalKind, name, "Accepted", "False NameTaken: the name is taken by "+holder)
 			Expect(f.isGone(&corev1.Pod{}, naming.ExternalName(name))).To(BeTrue())
 		}
-		Expect(directoryOfOldProxy().GetGroups()).To(HaveLen(3))
+		Expect(publishedDirectory().GetGroups()).To(HaveLen(3))
 	})
 
 	It("waits for its Network and for room for its pod", func() {
@@ -355,7 +350,7 @@ var _ = Describe("An ExternalServer", Label("network"), func() {
 
 	It("can be put under maintenance in the game, but not be scaled", func() {
 		startExternal()
-		proxy := f.proxies.open("front", "front", &agentv1alpha1.Hello{})
+		proxy := f.proxies.open("front", "front")
 		ask := func(request *agentv1alpha1.CommandRequest) agentv1alpha1.Result {
 			request.Id = string(uuid.NewUUID())
 			Expect(proxy.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_CommandRequest{CommandRequest: request}})).To(Succeed())

@@ -31,16 +31,20 @@ type fakeProxies struct {
 	loginOrigins *agentv1alpha1.LoginOrigins
 }
 
-// open opens a session for a proxy that need not have a pod.
-func (p *fakeProxies) open(name string, uid types.UID, hello *agentv1alpha1.Hello) *sessions.ProxySession {
+// open opens a session for a proxy that need not have a pod. It announces the required capabilities, and further ones.
+func (p *fakeProxies) open(name string, uid types.UID, further ...string) *sessions.ProxySession {
+	return p.openAs(name, uid, &agentv1alpha1.Hello{Version: podRelease, Capabilities: append(agentv1alpha1.RequiredProxyCapabilities(), further...)})
+}
+
+func (p *fakeProxies) openAs(name string, uid types.UID, hello *agentv1alpha1.Hello) *sessions.ProxySession {
 	return p.store.OpenProxy(sessions.ProxyPod{UID: uid, Pod: p.api.key(name), Group: "front", Network: "production"}, hello)
 }
 
-// connect opens a new session for a pod.
-func (p *fakeProxies) connect(pod string, capabilities ...string) {
+// connect opens a new session for a pod, as open does.
+func (p *fakeProxies) connect(pod string, further ...string) {
 	GinkgoHelper()
 	uid := read[corev1.Pod](p.api, pod).UID
-	p.sessions[uid] = p.open(pod, uid, &agentv1alpha1.Hello{Version: podRelease, Capabilities: capabilities})
+	p.sessions[uid] = p.open(pod, uid, further...)
 }
 
 // session returns a pod's session, or nil if it has not connected.
@@ -92,9 +96,6 @@ func (p *fakeProxies) reportMoveProgress(pod string, progress *agentv1alpha1.Mov
 // reportConfigProblems sends the problems that a proxy found in its ConfigMaps.
 func (p *fakeProxies) reportConfigProblems(pod string, problems ...*agentv1alpha1.ConfigProblem) {
 	GinkgoHelper()
-	if p.session(pod) == nil {
-		p.connect(pod, agentv1alpha1.CapabilityConfig)
-	}
 	p.send(pod, &agentv1alpha1.ProxyReport{ConfigProblems: problems})
 }
 

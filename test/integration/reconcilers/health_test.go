@@ -12,7 +12,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
@@ -108,7 +107,7 @@ var _ = Describe("The health that GitOps tools compute", Label("health"), func()
 		f.startProxies(1)
 		pod := f.get.proxyNames()[0]
 		f.restartManager()
-		f.proxies.connect(pod, agentv1alpha1.CapabilityKnownHosts)
+		f.proxies.connect(pod)
 		f.proxies.report(pod, 0)
 		f.reconcileUntilStable(proxyGroupKind, "front")
 		Expect(f.get.health(proxyGroupKind, "front")).To(HavePrefix("Current"))

@@ -24,7 +24,7 @@ var _ = Describe("Whether players can join", Label("servergroup", "joinable"), f
 	reportProxy := func(report *agentv1alpha1.ProxyReport) {
 		GinkgoHelper()
 		report.SampledAt, report.Protocols, report.Releases = timestamppb.New(f.clock.Now()), []int32{775}, []string{"26.1"}
-		proxy := f.proxies.open("front-a", "front-a", &agentv1alpha1.Hello{})
+		proxy := f.proxies.open("front-a", "front-a")
 		Expect(proxy.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_Report{Report: report}})).To(Succeed())
 	}
 	reportGame := func(version string, protocols ...int32) {
@@ -69,7 +69,7 @@ var _ = Describe("Whether players can join", Label("servergroup", "joinable"), f
 		f.startServer(world, 0)
 		reportGame("1.20.1", 763, 775)
 		expectJoinable()
-		Expect(directoryOfOldProxy().GetGroups()[0].GetWorldProtocols()).To(HaveExactElements(BeZero()))
+		Expect(publishedDirectory().GetGroups()[0].GetWorldProtocols()).To(HaveExactElements(BeZero()))
 	})
 
 	It("tells the proxies the version of a sleeping world until its spec changes", func() {
@@ -77,9 +77,9 @@ var _ = Describe("Whether players can join", Label("servergroup", "joinable"), f
 		awaitRest(v1alpha1.WorldAsleep)
 		f.restartManager()
 		f.reconcileAll()
-		Expect(directoryOfOldProxy().GetGroups()[0]).To(And(HaveField("WorldProtocols", []int32{775}), HaveField("Game.Version", "26.1.2")))
+		Expect(publishedDirectory().GetGroups()[0]).To(And(HaveField("WorldProtocols", []int32{775}), HaveField("Game.Version", "26.1.2")))
 		f.editSurvival(withVersion("26.2"))
-		Expect(directoryOfOldProxy().GetGroups()[0]).To(And(HaveField("WorldProtocols", []int32{0}), HaveField("Game", BeNil())))
+		Expect(publishedDirectory().GetGroups()[0]).To(And(HaveField("WorldProtocols", []int32{0}), HaveField("Game", BeNil())))
 	})
 
 	It("holds an unsupported VERSION, and wakes the world with its old one until the owner confirms", func() {

@@ -16,6 +16,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/channel/ruledelta"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
 	"github.com/spawnery/spawnery-operator/internal/objects/joinrules"
 )
@@ -26,8 +27,8 @@ var _ = Describe("JoinRules", Label("network"), func() {
 		spec.NetworkRef.Name = "production"
 		f.create(&v1alpha1.JoinRule{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: spec})
 	}
-	openProxy := func(name string, capabilities ...string) *sessions.ProxySession {
-		return f.proxies.open(name, types.UID(name), &agentv1alpha1.Hello{Capabilities: capabilities})
+	openProxy := func(name string) *sessions.ProxySession {
+		return f.proxies.open(name, types.UID(name))
 	}
 	next := func(ctx SpecContext, proxy *sessions.ProxySession, matches func(*agentv1alpha1.ProxyOrder) bool) *agentv1alpha1.ProxyOrder {
 		GinkgoHelper()
@@ -49,36 +50,34 @@ var _ = Describe("JoinRules", Label("network"), func() {
 		Expect(condition()).To(BeEmpty())
 		createRule("eve", v1alpha1.JoinRuleSpec{Type: v1alpha1.JoinRuleBan, Players: []string{"Eve"}, ExpiresAt: &metav1.Time{Time: f.clock.Now().Add(time.Hour)}})
 		Expect(condition()).To(HavePrefix("True RulesSent"))
-		proxy := openProxy("front-new", agentv1alpha1.CapabilityJoinRules)
+		proxy := openProxy("front-new")
 		hasRules := func(order *agentv1alpha1.ProxyOrder) bool { return order.GetJoinRules() != nil }
-		Expect(next(ctx, proxy, hasRules).GetJoinRules().GetRules()).To(ConsistOf(HaveField("Players", ConsistOf("Eve"))))
+		banned := next(ctx, proxy, hasRules).GetJoinRules()
+		Expect(banned.GetRules()).To(ConsistOf(HaveField("Players", ConsistOf("Eve"))))
 
 		f.clock.Step(time.Hour - 2*time.Second)
 		Expect(f.reconcile(networkKind, "production").RequeueAfter).To(BeNumerically("~", 2*time.Second, time.Second))
 		f.clock.Step(2 * time.Second)
 		Expect(condition()).To(BeEmpty())
 		Expect(get[v1alpha1.Network]("production").Status.ObservedJoinRules).To(Equal(joinrules.Digest([]v1alpha1.JoinRule{*get[v1alpha1.JoinRule]("eve")}, "production")))
-		Expect(next(ctx, proxy, hasRules).GetJoinRules().GetRules()).To(BeEmpty())
+		delta := next(ctx, proxy, func(order *agentv1alpha1.ProxyOrder) bool { return order.GetJoinRulesDelta() != nil }).GetJoinRulesDelta()
+		Expect(ruledelta.Apply(banned, delta)).To(HaveField("Rules", BeEmpty()))
 
 		createRule("typo", v1alpha1.JoinRuleSpec{Type: v1alpha1.JoinRuleMaintenance, GroupRef: v1alpha1.GroupReference{Name: "loby"}})
 		Expect(condition()).To(MatchRegexp(`^False GroupNotFound: .*\(typo\)`))
 		createRule("nobody", v1alpha1.JoinRuleSpec{Type: v1alpha1.JoinRuleBanName})
 		Expect(condition()).To(MatchRegexp(`^False InvalidRule: .*\(nobody: spec.names is required`))
-		openProxy("front-old")
-		Expect(condition()).To(MatchRegexp(`^False ProxiesOutdated: .*\(front-old\).*\(typo\)`))
 	}, SpecTimeout(2*time.Minute))
 
-	It("with addresses are sent without the malformed ones, and need proxies that know them", func(ctx SpecContext) {
+	It("with addresses are sent without the malformed ones", func(ctx SpecContext) {
 		f.createNetwork()
 		createRule("bots", v1alpha1.JoinRuleSpec{Type: v1alpha1.JoinRuleBanAddress, Addresses: []string{"::ffff:203.0.113.7", "203.0.113.999", "2001:db8::/3"}})
 		createRule("eve", v1alpha1.JoinRuleSpec{Type: v1alpha1.JoinRuleBan, Players: []string{"Eve"}})
-		proxy := openProxy("front-new", agentv1alpha1.CapabilityJoinRules, agentv1alpha1.CapabilityAddressBans)
+		proxy := openProxy("front-new")
 		Expect(condition()).To(And(MatchRegexp(`^False InvalidRule: .*\(bots: spec.addresses\[1\] is not an address`), Not(ContainSubstring("999"))))
 		rules := next(ctx, proxy, func(order *agentv1alpha1.ProxyOrder) bool { return order.GetJoinRules() != nil }).GetJoinRules().GetRules()
 		Expect(rules).To(ConsistOf(
 			And(HaveField("Addresses", ConsistOf("203.0.113.7")), HaveField("Players", BeEmpty())), HaveField("Players", ConsistOf("Eve"))))
-		openProxy("front-old", agentv1alpha1.CapabilityJoinRules)
-		Expect(condition()).To(MatchRegexp(`^False ProxiesOutdated: .*\(front-old\)`))
 	}, SpecTimeout(2*time.Minute))
 
 	It("are enforced despite an unsupported tag in a MOTD, which is named", func() {
@@ -105,7 +104,7 @@ var _ = Describe("JoinRules", Label("network"), func() {
 
 	It("from the game are valid for the API server", func(ctx SpecContext) {
 		f.createPersistentGroup()
-		proxy := openProxy("front-new", agentv1alpha1.CapabilityJoinRules)
+		proxy := openProxy("front-new")
 		changes := []*agentv1alpha1.RuleChange{
 			{Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_BAN, Player: ".Bed_Rock_", Seconds: 60, Reason: "spam"},
 			{Type: agentv1alpha1.JoinRuleType_JOIN_RULE_TYPE_BAN, Player: "069A79F4-44E9-4726-A5BE-FCA90E38AAF5"},

@@ -45,7 +45,7 @@ var _ = Describe("The upstream entries of a ProxyGroup", Label("proxygroup"), fu
 		f.reconcileUntilStable(proxyGroupKind, "front")
 		proxy = f.get.onlyNewProxy()
 		f.kubelet.runPod(proxy)
-		f.proxies.connect(proxy, agentv1alpha1.CapabilityEntries)
+		f.proxies.connect(proxy)
 		f.proxies.report(proxy, 0)
 		f.reconcileAndExpect(proxyGroupKind, "front", "EntriesReady", "True PortsOpen")
 	})
@@ -86,14 +86,5 @@ var _ = Describe("The upstream entries of a ProxyGroup", Label("proxygroup"), fu
 	It("report a port that a proxy cannot open", func() {
 		f.proxies.reportConfigProblems(proxy, configProblem(agentv1alpha1.ConfigPart_CONFIG_PART_UNSPECIFIED, agentv1alpha1.EntryPortProblem, "the port is taken"))
 		f.reconcileAndExpect(proxyGroupKind, "front", "EntriesReady", "False PortNotOpen: the port is taken; choose another port")
-	})
-
-	It("stay closed while a proxy is too old", func() {
-		f.proxies.connect(proxy)
-		f.proxies.report(proxy, 0)
-		f.reconcileAndExpect(proxyGroupKind, "front", "EntriesReady", "False ProxiesOutdated")
-		upstream := f.proxies.lastSettings(proxy).GetUpstream()
-		Expect(upstream.GetTrustedCidrs()).To(HaveLen(1))
-		Expect(upstream.GetEntries()).To(BeEmpty())
 	})
 })

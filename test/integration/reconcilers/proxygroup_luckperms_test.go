@@ -42,13 +42,10 @@ var _ = Describe("The LuckPermsConnected condition of a ProxyGroup", Label("prox
 		}
 		Expect(f.get.proxyGroupCondition("Available")).To(HavePrefix("True"))
 
-		By("sending the report of an old proxy")
-		f.proxies.reportConfigProblems(names[0])
-		Expect(condition()).To(HavePrefix("False LuckPermsUnsupported"))
-
 		By("restarting the manager")
+		before := condition()
 		f.restartManager()
-		Expect(condition()).To(HavePrefix("False LuckPermsUnsupported"))
+		Expect(condition()).To(And(HavePrefix("False LuckPerms"), Equal(before)))
 
 		By("removing the field")
 		edit("production", func(n *v1alpha1.Network) { n.Spec.LuckPerms = v1alpha1.LuckPerms{} })

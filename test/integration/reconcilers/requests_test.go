@@ -148,7 +148,7 @@ var _ = Describe("A plugin request", Label("requests"), func() {
 	It("moves a player and records the player's name in an event", func() {
 		name := f.startRequester()
 		f.reconcileUntilStable(networkKind, "production")
-		proxy := f.proxies.open("front-proxy-a", "p", &agentv1alpha1.Hello{Capabilities: []string{agentv1alpha1.CapabilityConnect}})
+		proxy := f.proxies.open("front-proxy-a", "p")
 		report := &agentv1alpha1.ProxyReport{Roster: []*agentv1alpha1.RosterEntry{{Player: &agentv1alpha1.Player{Name: "Ada"}, Server: name}}}
 		Expect(proxy.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_Report{Report: report}})).To(Succeed())
 		// Until the spec ends, this goroutine acts as the proxy: it answers every Connect order

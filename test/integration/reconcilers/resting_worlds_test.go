@@ -12,7 +12,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
@@ -164,7 +163,7 @@ var _ = Describe("A world without a Server", Label("backup", "sleep"), func() {
 		f.startProxies(1)
 		edit("front", func(g *v1alpha1.ProxyGroup) { g.Spec.Routing.FallbackGroups = []string{"survival"} })
 		proxy := f.get.proxyNames()[0]
-		f.proxies.connect(proxy, agentv1alpha1.CapabilitySleep)
+		f.proxies.connect(proxy)
 		f.createGroup(newPersistentGroup(1))
 		f.startServer("survival-0", 0)
 		f.editSurvival(sleepSoon)

@@ -15,7 +15,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
 	"github.com/spawnery/spawnery-operator/internal/objects/joinrules"
@@ -41,7 +40,7 @@ var _ = Describe("The copy of the JoinRules", Label("network"), func() {
 	}
 	// firstRules returns the names of the rules with which a new proxy begins to admit players, or nil if it does not.
 	firstRules := func(ctx context.Context) []string {
-		proxy := f.proxies.open("front", "front", &agentv1alpha1.Hello{Capabilities: []string{agentv1alpha1.CapabilityJoinRules}})
+		proxy := f.proxies.open("front", "front")
 		ctx, cancel := context.WithTimeout(ctx, time.Second)
 		defer cancel()
 		names := []string{}

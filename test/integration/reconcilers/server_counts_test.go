@@ -138,8 +138,8 @@ var _ = Describe("The status of a Server", Label("server"), func() {
 			doors[name], statuses[name] = before[name].GetDoor().String(), f.get.serverStatus(name)
 		}
 		Expect(doors).To(Equal(map[string]string{
-			"survival-0": "DOOR_STATE_BY_NAME", "survival-1": "DOOR_STATE_CLOSED",
-			"survival-2": "DOOR_STATE_MOVING", "survival-3": "DOOR_STATE_OPEN",
+			"survival-0": "ADMISSION_STATE_BY_NAME", "survival-1": "ADMISSION_STATE_CLOSED",
+			"survival-2": "ADMISSION_STATE_MOVING", "survival-3": "ADMISSION_STATE_OPEN",
 		}))
 
 		By("restarting the manager")

@@ -43,7 +43,7 @@ func serversInDirectory() []*agentv1alpha1.DirectoryServer {
 	GinkgoHelper()
 	f.reconcile(networkKind, "production")
 	f.store.SetProxySettings("front-a", &agentv1alpha1.ProxySettings{})
-	session := f.proxies.open("front-a", "front-a", &agentv1alpha1.Hello{})
+	session := f.proxies.open("front-a", "front-a")
 	defer session.Close()
 	ctx, cancel := context.WithTimeout(f.ctx, time.Minute)
 	defer cancel()

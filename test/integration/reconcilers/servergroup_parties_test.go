@@ -43,7 +43,7 @@ func beginPartyWait(group string, size int) {
 	f.store.SetDirectory(network, sessions.Directory{Groups: []*agentv1alpha1.DirectoryGroup{{Name: group, Type: string(v1alpha1.GroupEphemeral)}}})
 	proxy := f.store.OpenProxy(
 		sessions.ProxyPod{UID: "party", Pod: types.NamespacedName{Namespace: f.namespace, Name: "edge-a"}, Network: network.Name},
-		&agentv1alpha1.Hello{Capabilities: []string{agentv1alpha1.CapabilityConnect, agentv1alpha1.CapabilityParties}})
+		&agentv1alpha1.Hello{Capabilities: agentv1alpha1.RequiredProxyCapabilities()})
 	party, report := &agentv1alpha1.Party{}, &agentv1alpha1.ProxyReport{}
 	for i := range size {
 		player := &agentv1alpha1.Player{Name: fmt.Sprint("friend", i)}

@@ -73,7 +73,7 @@ var _ = Describe("Private worlds", Label("servergroup", "persistent", "private")
 		f.clock.SetTime(f.clock.Now().Truncate(time.Second))
 		f.createProxyGroup(1, exposeClusterIP())
 		proxy = f.get.proxyNames()[0]
-		f.proxies.connect(proxy, agentv1alpha1.CapabilityJoinRules, agentv1alpha1.CapabilityPrivateWorlds)
+		f.proxies.connect(proxy)
 		f.create(assignments...)
 		f.createGroup(newPool(3, maxAwake))
 		reconcileGroup()
@@ -96,7 +96,7 @@ var _ = Describe("Private worlds", Label("servergroup", "persistent", "private")
 	published := func() []*agentv1alpha1.PrivateWorld {
 		GinkgoHelper()
 		f.reconcileUntilStable(networkKind, "production")
-		f.proxies.connect(proxy, agentv1alpha1.CapabilityJoinRules, agentv1alpha1.CapabilityPrivateWorlds)
+		f.proxies.connect(proxy)
 		for {
 			order, err := f.proxies.session(proxy).Next(f.ctx)
 			Expect(err).NotTo(HaveOccurred())
@@ -253,8 +253,7 @@ var _ = Describe("Private worlds", Label("servergroup", "persistent", "private")
 		f.delete(newAssignment(0, "ada"))
 		expectEnforced("False OrdinalOutOfRange")
 		f.delete(newAssignment(7, "far"))
-		f.proxies.connect(proxy, agentv1alpha1.CapabilitySleep)
-		expectEnforced("False ProxiesOutdated")
+		expectEnforced("True AssignmentsValid")
 		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) {
 			spec.Sleep = v1alpha1.Sleep{AfterSeconds: 60, Awake: []v1alpha1.Window{{Schedule: "* * * * *", DurationSeconds: 3600}}}
 		})
@@ -354,7 +353,7 @@ var _ = Describe("A request for a private world", Label("requests", "private"), 
 		Expect(f.sendRequest(hub, askForWorld("6", "dan", "Dan")).GetDetail()).To(HavePrefix("all worlds of survival are taken"))
 
 		By("a command in the game")
-		staff := f.proxies.open("front-a", "proxy", &agentv1alpha1.Hello{})
+		staff := f.proxies.open("front-a", "proxy")
 		Expect(staff.Receive(&agentv1alpha1.ProxyMessage{Message: &agentv1alpha1.ProxyMessage_CommandRequest{CommandRequest: &agentv1alpha1.CommandRequest{
 			Id: "1", By: &agentv1alpha1.Player{Name: "Mod"}, Request: &agentv1alpha1.CommandRequest_AssignWorld{AssignWorld: askForWorld("", "dan", "Dan").GetAssignWorld()},
 		}}})).To(Succeed())

@@ -12,7 +12,6 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	"google.golang.org/protobuf/types/known/timestamppb"
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -101,7 +100,7 @@ var _ = Describe("Worlds that sleep", Label("servergroup", "persistent", "sleep"
 		f.clock.SetTime(f.clock.Now().Truncate(time.Second))
 		f.createProxyGroup(1, exposeClusterIP())
 		proxy = f.get.proxyNames()[0]
-		f.proxies.connect(proxy, agentv1alpha1.CapabilitySleep)
+		f.proxies.connect(proxy)
 		group := newPersistentGroup(replicas)
 		group.Spec.Sleep.AfterSeconds, group.Spec.Drain.ReturnSeconds = int32(after/time.Second), 90
 		f.createGroup(group)
@@ -118,7 +117,7 @@ var _ = Describe("Worlds that sleep", Label("servergroup", "persistent", "sleep"
 	directory := func() *agentv1alpha1.Directory {
 		GinkgoHelper()
 		f.reconcileUntilStable(networkKind, "production")
-		f.proxies.connect(proxy, agentv1alpha1.CapabilitySleep)
+		f.proxies.connect(proxy)
 		for {
 			order, err := f.proxies.session(proxy).Next(f.ctx)
 			Expect(err).NotTo(HaveOccurred())
@@ -145,7 +144,7 @@ var _ = Describe("Worlds that sleep", Label("servergroup", "persistent", "sleep"
 
 		By("a restarted manager, and players who name no world of the group")
 		f.restartManager()
-		f.proxies.connect(proxy, agentv1alpha1.CapabilitySleep)
+		f.proxies.connect(proxy)
 		f.clock.Step(time.Hour)
 		await("", "survival-2", "survival-01", "hub-0")
 		writes := f.cache.statusWrites
@@ -294,27 +293,6 @@ var _ = Describe("Worlds that sleep", Label("servergroup", "persistent", "sleep"
 		f.editSurvival(func(s *v1alpha1.ServerGroupSpec) { s.Sleep.Awake[0].TimeZone = "Paris" })
 		expectWorld(0, v1alpha1.WorldWaking, v1alpha1.AwakeInvalidSchedule)
 		expectSleepReady(`False InvalidSchedule: spec.sleep.awake[0].timeZone "Paris" is unknown`)
-	})
-
-	It("keeps all worlds awake while a proxy is too old to wake them", func() {
-		start(first)
-		putToSleep(first)
-		f.proxies.connect(proxy)
-		expectWorld(0, v1alpha1.WorldWaking, v1alpha1.AwakeProxiesOutdated)
-		expectSleepReady("False ProxiesCannotWake: all worlds stay awake, because these proxies are too old to wake them: " + proxy)
-		f.startServer(first, 0)
-		idle(first)
-		Expect(f.get.retireReason(first)).To(BeEmpty())
-
-		By("a new manager, to which that proxy has not connected yet")
-		f.restartManager()
-		f.agents.report(first, 0)
-		reconcileGroup()
-		reconcileGroup()
-		Expect(f.get.retireReason(first)).To(BeEmpty())
-		f.forceDelete(get[corev1.Pod](proxy))
-		reconcileGroup()
-		Expect(f.get.retireReason(first)).To(Equal(v1alpha1.RetireSleep))
 	})
 
 	It("tries a failed wake again after the back-off, and wakes a healthy world meanwhile", func() {

@@ -20,7 +20,7 @@ var _ = Describe("A sleeping group", Label("servergroup", "scaling"), func() {
 		group.Spec.Scaling.SpareSlots = new(int32(0))
 		Expect(f.startHub(group)).To(BeEmpty())
 
-		proxy := f.proxies.open("front-proxy-a", "p", &agentv1alpha1.Hello{})
+		proxy := f.proxies.open("front-proxy-a", "p")
 		report := &agentv1alpha1.ProxyReport{
 			SampledAt: timestamppb.New(f.clock.Now()),
 			Roster:    []*agentv1alpha1.RosterEntry{{Player: &agentv1alpha1.Player{Name: "Ada"}, Server: "survival-0"}},
@@ -35,7 +35,7 @@ var _ = Describe("A sleeping group", Label("servergroup", "scaling"), func() {
 var _ = Describe("A group with a queue", Label("servergroup"), func() {
 	It("counts the queued players while their proxy reports", func() {
 		f.createPersistentGroup()
-		proxy := f.proxies.open("front-proxy-a", "p", &agentv1alpha1.Hello{Capabilities: []string{agentv1alpha1.CapabilityQueues}})
+		proxy := f.proxies.open("front-proxy-a", "p")
 		f.clock.Step(time.Minute)
 		report := &agentv1alpha1.ProxyReport{
 			SampledAt: timestamppb.New(f.clock.Now()),

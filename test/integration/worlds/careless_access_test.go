@@ -100,7 +100,7 @@ func (c *carelessOwner) firstRules(pod *corev1.Pod) *agentv1alpha1.JoinRules {
 	var rules *agentv1alpha1.JoinRules
 	_ = channel.RunProxy(ctx, channel.Config{
 		Directory: directory, TokenFile: filepath.Join(directory, "token"), Version: "test", Clock: c.clock,
-		Capabilities: []string{agentv1alpha1.CapabilityJoinRules},
+		Capabilities: agentv1alpha1.RequiredProxyCapabilities(),
 	}, channel.ProxyPeer{
 		Report: func() *agentv1alpha1.ProxyMessage { return nil },
 		OnOrder: func(_ context.Context, order *agentv1alpha1.ProxyOrder, _ func(*agentv1alpha1.ProxyMessage)) {

@@ -37,8 +37,6 @@ type Config struct {
 	ManagerAddress, ServerName, CA string
 	// Version is the version that agents and proxies announce.
 	Version string
-	// WholeRosters makes the proxies send all their players in each report.
-	WholeRosters bool
 	// OnFailure is called if the fleet cannot continue.
 	OnFailure func(error)
 }

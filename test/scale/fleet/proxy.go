@@ -13,13 +13,6 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
-// proxyCapabilities are those of internal/proxy.
-var proxyCapabilities = []string{
-	agentv1alpha1.CapabilityConnect, agentv1alpha1.CapabilityConfig, agentv1alpha1.CapabilityNewcomers,
-	agentv1alpha1.CapabilityErrands, agentv1alpha1.CapabilityRosterDeltas, agentv1alpha1.CapabilityTicketKey, agentv1alpha1.CapabilitySleep,
-	agentv1alpha1.CapabilityJoinRules, agentv1alpha1.CapabilityPrivateWorlds, agentv1alpha1.CapabilityRuleDeltas, agentv1alpha1.CapabilityQueues,
-}
-
 // proxy reports at the same moments as the real proxy does in internal/proxy/fleet.
 type proxy struct {
 	fleet   *Fleet
@@ -46,9 +39,7 @@ func (f *Fleet) nextProxy() *proxy {
 }
 
 func (p *proxy) run(ctx context.Context, tokenFile string) {
-	capabilities := slices.DeleteFunc(slices.Clone(proxyCapabilities), func(capability string) bool {
-		return p.fleet.config.WholeRosters && capability == agentv1alpha1.CapabilityRosterDeltas
-	})
+	capabilities := append(agentv1alpha1.RequiredProxyCapabilities(), agentv1alpha1.CapabilityTicketKey)
 	// RunProxy returns only when ctx ends.
 	_ = channel.RunProxy(ctx, p.fleet.channelConfig(naming.RoleProxy, tokenFile, capabilities), channel.ProxyPeer{
 		Report: p.report, Changed: p.changed, OnOrder: p.handleOrder, OnConnection: p.fleet.countConnection(&p.fleet.connectedProxies),

@@ -29,9 +29,6 @@ type Worlds struct {
 	WindowEnd time.Time
 	// AllAwake is a reason that keeps every world awake for an unknown time, or is empty.
 	AllAwake v1alpha1.AwakeReason
-	// ProxiesKnownAt is the time until which a proxy that has not connected yet keeps worlds from
-	// falling asleep. It may be too old to wake them.
-	ProxiesKnownAt time.Time
 	// Pods has the ordinals that have a pod, which can outlive its Server.
 	Pods map[int]bool
 	// Failures is the length of the group's failure streak.
@@ -184,8 +181,6 @@ func (p *Plan) fallAsleep(in *Input, w *world) {
 	switch blocked := in.checkStop(s, forSleep); {
 	case blocked.found():
 		p.Worlds.Note = cmp.Or(p.Worlds.Note, s.Name+" stays awake: "+blocked.reason)
-	case in.Now.Before(in.Worlds.ProxiesKnownAt):
-		p.recheckAt(in, in.Worlds.ProxiesKnownAt)
 	case w.previous.LastStart == 0 || restartUntil(in, &w.previous, s).After(in.Now):
 		// With this record, the next manager would start the world again.
 		p.recheckAt(in, in.Now.Add(recordRecheck))

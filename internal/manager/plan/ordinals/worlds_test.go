@@ -127,8 +127,8 @@ func TestWhatWakesAWorld(t *testing.T) {
 		return func(in *ordinals.Input) { in.Worlds.Requests = map[int]time.Time{0: now.Add(length)} }
 	}
 	window := func(in *ordinals.Input) { in.Worlds.WindowEnd = now.Add(time.Hour) }
-	oldProxy := func(in *ordinals.Input) { in.Worlds.AllAwake = v1alpha1.AwakeProxiesOutdated }
-	newLeader := func(in *ordinals.Input) { in.LeaderSince, in.Worlds.ProxiesKnownAt = now, now.Add(time.Minute) }
+	invalidWindow := func(in *ordinals.Input) { in.Worlds.AllAwake = v1alpha1.AwakeInvalidSchedule }
+	newLeader := func(in *ordinals.Input) { in.LeaderSince = now }
 	invalidSpec := func(in *ordinals.Input) { in.InvalidSpec = "a mount is invalid" }
 	neverStarted := recorded(0, func(w *ordinals.World) { w.LastStart = 0 })
 	backedUp := func(s *model.Server) { s.Phase, s.Pod = v1alpha1.ServerPending, model.PodAwaitsBackup }
@@ -145,7 +145,7 @@ func TestWhatWakesAWorld(t *testing.T) {
 		"a request":                       {[]change{request(time.Minute)}, "Waking Requested for 1m0s create:0"},
 		"not a request that has ended":    {[]change{request(0)}, "Asleep"},
 		"a window, and a longer request":  {[]change{window, request(2 * time.Hour)}, "Waking Window for 2h0m0s create:0 create:1"},
-		"an old proxy":                    {[]change{oldProxy}, "Waking ProxiesOutdated create:0 create:1"},
+		"an invalid window":               {[]change{invalidWindow}, "Waking InvalidSchedule create:0 create:1"},
 		"its first start":                 {[]change{neverStarted}, "Waking FirstStart create:0"},
 		"nothing if it is stopped":        {[]change{stopWorld, awaitWorld, neverStarted, window}, "Stopped create:1"},
 		"the removal of spec.sleep":       {[]change{withoutSleep}, "create:0 create:1"},
@@ -155,7 +155,6 @@ func TestWhatWakesAWorld(t *testing.T) {
 }
 
 func TestWhenAWorldFallsAsleep(t *testing.T) {
-	unknownProxy := func(in *ordinals.Input) { in.Worlds.ProxiesKnownAt = now.Add(time.Minute) }
 	degraded := func(in *ordinals.Input) { in.Channel = model.ChannelDegraded }
 	oneReplica := func(in *ordinals.Input) { in.Replicas = 1 }
 	early := func(s *model.Server) { s.EmptySince = s.EmptySince.Add(time.Second) }
@@ -171,7 +170,6 @@ func TestWhenAWorldFallsAsleep(t *testing.T) {
 		"not against a plugin":           {[]change{idleWorld(0, plugin)}, "Awake Plugin for 1h0m0s"},
 		"not during its start":           {[]change{idleWorld(0, inPhase(v1alpha1.ServerStarting))}, "Waking Idle"},
 		"not during a backup":            {[]change{idleWorld(0), backupStarted}, "Awake Idle"},
-		"not before all proxies are in":  {[]change{idleWorld(0), unknownProxy}, "Awake Idle"},
 		"not while the channel is down":  {[]change{idleWorld(0), degraded}, "Awake Idle"},
 		"not before the status is idle":  {[]change{idleWorld(0), recorded(0, recordedPlayers)}, "Awake Idle"},
 		"not on a claim that is deleted": {[]change{idleWorld(0, func(s *model.Server) { s.Claim = model.ClaimTerminating })}, "Awake Idle"},

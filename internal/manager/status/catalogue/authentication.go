@@ -25,7 +25,6 @@ func gameAuthentication(kind string) []Entry {
 		entries(kind, v1alpha1.ConditionJoinable,
 			isFalse(v1alpha1.ReasonSidecarNotRunning, Outage, "A sidecar is down, so the `expose` Service does not route players to the game. The message names the sidecar.").temporary(),
 			isFalse(v1alpha1.ReasonNoRoute, Outage, "The server authenticates players itself, and neither a proxy nor `expose` routes players to it.").temporary(),
-			isFalse(v1alpha1.ReasonProxiesOutdated, Outage, "The server authenticates players itself, and some proxies are too old for passthrough connections. The message names the proxies."),
 		),
 	)
 }

@@ -127,7 +127,6 @@ func networkConditions() []Entry {
 		isTrue(v1alpha1.ReasonRulesSent, None, "All JoinRules are sent to the connected proxies. The condition is absent while the Network has no rules."),
 		isTrue(v1alpha1.ReasonBypassConfirmed, None, "All JoinRules are sent to the proxies, but the rules do not apply to players who connect directly to a group with `expose.confirmBypass`. The message names the group."),
 		isTrue(v1alpha1.ReasonUnsupportedTag, Warning, "All JoinRules are sent to the proxies, but the `motd` of a rule has a tag that they ignore or show as text. The message names the rule and the tag."),
-		isFalse(v1alpha1.ReasonProxiesOutdated, Error, "Some proxies are too old to enforce JoinRules, or too old to enforce BanAddress rules. The message names the outdated proxies. Restart their ProxyGroup.").says("Some proxies are too old to enforce your JoinRules."),
 		isFalse(v1alpha1.ReasonTooManyRules, Error, "The JoinRules exceed the size limit for a network. The message names the rules that are not enforced."),
 		isFalse(v1alpha1.ReasonRulesNotSaved, Error, "The JoinRules are enforced, but their copy in the `spawnery-join-rules` ConfigMap cannot be updated. The message has the cause."),
 		isFalse(v1alpha1.ReasonRulesNotRestored, Error, "The JoinRules of an earlier Network cannot be read or created. While they cannot be read, the proxies admit no player. The message has the cause."),
@@ -190,7 +189,6 @@ func proxyGroupConditions() []Entry {
 		isFalse(v1alpha1.ReasonLuckPermsUnreachable, Warning, "The LuckPerms REST API does not respond. Join permissions and commands that depend on LuckPerms are refused."),
 		isFalse(v1alpha1.ReasonLuckPermsKeyRefused, Warning, "The LuckPerms REST API rejects the API key. Join permissions and commands that depend on LuckPerms are refused."),
 		isFalse(v1alpha1.ReasonLuckPermsNoEvents, Warning, "The LuckPerms REST API responds, but its event stream does not work. Permission changes take up to ten seconds to apply."),
-		isFalse(v1alpha1.ReasonLuckPermsUnsupported, Warning, "The proxies' image is too old for LuckPerms."),
 	)...)
 	return append(rows, entries(kind, v1alpha1.ConditionClientAddressHidden,
 		isTrue(v1alpha1.ReasonClusterAddresses, Warning, "Servers see the IP address of a node or a load balancer instead of the player's, so an IP ban affects all players."),
@@ -205,7 +203,6 @@ func proxyLimits(kind string) []Entry {
 	)
 	return append(rows, entries(kind, v1alpha1.ConditionRoutesAllowed,
 		isTrue(v1alpha1.ReasonRoutesAllowed, None, "The groups in routing.allowedGroups exist, and they include every fallback group and every group of a forced host. The condition is present only if the group sets routing.allowedGroups or routing.refuseUnknownHosts."),
-		isFalse(v1alpha1.ReasonProxiesOutdated, Warning, "Some proxies are too old for routing.refuseUnknownHosts, and admit every host name. The message names the proxies."),
 		isFalse(v1alpha1.ReasonBehindUpstream, Warning, "routing.refuseUnknownHosts has no effect, because the group has an upstream proxy."),
 		isFalse(v1alpha1.ReasonNoRoute, Outage, "No player can join, because routing.refuseUnknownHosts is set without a forced host.").says("The proxies refuse every host name."),
 		isFalse(v1alpha1.ReasonRouteNotAllowed, Warning, "A fallback group or a group of a forced host is not in routing.allowedGroups, so the proxies skip that group. The message names the group."),
@@ -217,8 +214,8 @@ func progressing(kind string) []Entry {
 	return entries(kind, v1alpha1.ConditionProgressing,
 		isTrue(v1alpha1.ReasonScalingUp, None, "The group is scaling up. The message gives the numbers of ready and desired replicas."),
 		isFalse(v1alpha1.ReasonSettled, None, "The group has its desired size."),
-		isFalse(v1alpha1.ReasonAgentOutdated, Warning, "Some pods run an agent or proxy that is more than two minor versions older than the operator, or an "+
-			"agent that lacks a feature that its group uses. The message names the pods and explains how to replace them."),
+		isFalse(v1alpha1.ReasonAgentOutdated, Warning, "Some pods run an agent or proxy that is more than one minor version older than the operator. "+
+			"A proxy before 0.5.0 is also given no servers. The message names the pods and the command that replaces them."),
 	)
 }
 

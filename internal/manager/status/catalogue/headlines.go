@@ -85,7 +85,6 @@ var headlines = map[string]string{
 	v1alpha1.ReasonLoadBalancerPending:  "The load balancer has no address.",
 	v1alpha1.ReasonConfirmationRequired: "The direct address is closed, because players would bypass the proxies.",
 	v1alpha1.ReasonNoRoute:              "No proxy or direct address leads to the server.",
-	v1alpha1.ReasonProxiesOutdated:      "Some proxies are too old for this server.",
 	v1alpha1.ReasonUpstreamSecretShared: "The proxies refuse logins, because the upstream secret is also the forwarding secret.",
 	v1alpha1.ReasonSessionServerFailing: "The proxies cannot verify players with the session server.",
 	v1alpha1.ReasonLoginsRefused:        "Players log in, but no server lets them in.",

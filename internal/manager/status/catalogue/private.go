@@ -15,6 +15,5 @@ func assignments(kind string) []Entry {
 			"already exists, on a claim that the assignment's ordinal does not use."),
 		isFalse(v1alpha1.ReasonOrdinalOutOfRange, Warning, "The ordinal of a WorldAssignment is equal to or greater than `replicas`, so the assigned world does not run."),
 		isFalse(v1alpha1.ReasonNoPrivateWorlds, Warning, "A Persistent group without `spec.privateWorlds` has a WorldAssignment, or a claim with the title of a private world. The group does not create servers."),
-		isFalse(v1alpha1.ReasonProxiesOutdated, Warning, "A proxy is too old for private worlds. Players on that proxy are told that the group is closed."),
 	)
 }

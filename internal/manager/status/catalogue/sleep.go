@@ -13,7 +13,6 @@ func sleep(kind string) []Entry {
 		isFalse(v1alpha1.ReasonClaimLost, Warning, "The claim of a world was deleted. The next start of its server creates a new world."),
 		isFalse(v1alpha1.ReasonWakeFailed, Warning, "A world's most recent server has failed. That world cannot wake until the back-off delay ends, "+
 			"but the other worlds can still wake. The `StartBlocked` condition gives the cause."),
-		isFalse(v1alpha1.ReasonProxiesCannotWake, Warning, "A proxy is too old to wake a world. All worlds stay awake until that proxy is replaced."),
 		isFalse(v1alpha1.ReasonInvalidAnnotation, Warning, "An `awake.spawnery.cloud/WORLD` annotation does not name a world of the group, or its value is not a timestamp. The annotation is ignored."),
 		isFalse(v1alpha1.ReasonStartOutlastsHold, Warning, "The last start of a world took longer than `routing.holdSeconds` of a ProxyGroup, so the player who wakes the world times out before the world is Ready."),
 	)

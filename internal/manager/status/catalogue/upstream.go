@@ -10,6 +10,5 @@ func upstreamEntries(kind string) []Entry {
 		isFalse(v1alpha1.ReasonGroupNotFound, Warning, "An entry in upstream.entries names a group that does not exist. The other entries work."),
 		isFalse(v1alpha1.ReasonRouteNotAllowed, Warning, "An entry in upstream.entries names a group outside routing.allowedGroups, so the entry's port stays closed. The other entries work."),
 		isFalse(v1alpha1.ReasonPortNotOpen, Warning, "A proxy cannot open the port of an entry in upstream.entries, and keeps trying. The other entries work."),
-		isFalse(v1alpha1.ReasonProxiesOutdated, Warning, "A proxy is too old for upstream.entries, so no proxy opens the entries' ports. Port 25565 still works."),
 	)
 }
