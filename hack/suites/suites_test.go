@@ -18,7 +18,10 @@ import (
 var project = os.DirFS("../..")
 
 // besideUnitTests lists the files that have a tag although the rest of their folder has none.
-var besideUnitTests = []string{"cmd/agent/backup_test.go", "internal/cli/files/sftp_clients_test.go", "internal/rbacaudit/markers_test.go", "test/cluster/cluster_test.go"}
+var besideUnitTests = []string{
+	"cmd/agent/backup_test.go", "internal/cli/files/sftp_clients_test.go", "internal/rbacaudit/markers_test.go", "test/cluster/cluster_test.go",
+	"test/stored/snapshots_test.go",
+}
 
 // platformConstraints are the build constraints that do not name a suite.
 var platformConstraints = []string{"linux", "race", "!race", "!purego"}

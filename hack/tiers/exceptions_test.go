@@ -40,6 +40,6 @@ var conditional = map[string]string{
 var withoutPart = []string{
 	"api/agent/v1alpha1/released", "hack/dashboards", "hack/flags", "hack/imports", "hack/lines", "hack/links", "hack/pins",
 	"hack/reference-docs", "hack/split-roles", "hack/suites", "hack/tiers", "hack/trim-crds", "tools/crdify", "tools/lint",
-	"test/agentbench", "test/backupbench", "test/compat", "test/javareaders", "test/proxybench", "test/scale",
+	"test/agentbench", "test/backupbench", "test/compat", "test/javareaders", "test/proxybench", "test/scale", "test/stored",
 	"test/integration/cli", "test/integration/decoding", "test/integration/doctor", "test/integration/operator", "test/integration/rbac",
 }

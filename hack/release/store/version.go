@@ -9,6 +9,7 @@ import (
 	"os"
 	"regexp"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/util/version"
 )
@@ -42,16 +43,21 @@ func compare(a, b string) int {
 	return order
 }
 
-// Versions returns the versions stored in a folder, lowest first. A missing folder is not an error.
-func Versions(folder string) ([]string, error) {
+// Versions returns the versions whose bundle is stored in a folder, lowest first. A missing folder is not an error.
+func Versions(folder string) ([]string, error) { return list(folder, "", fs.ModeDir) }
+
+// Releases returns the versions that have a record, lowest first. Only the last ones also have their bundle.
+func Releases(folder string) ([]string, error) { return list(folder, ".json", 0) }
+
+func list(folder, suffix string, kind fs.FileMode) ([]string, error) {
 	entries, err := os.ReadDir(folder)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
 	var versions []string
 	for _, entry := range entries {
-		if entry.IsDir() && versionPattern.MatchString(entry.Name()) {
-			versions = append(versions, entry.Name())
+		if name, found := strings.CutSuffix(entry.Name(), suffix); found && entry.Type() == kind && versionPattern.MatchString(name) {
+			versions = append(versions, name)
 		}
 	}
 	slices.SortFunc(versions, compare)

@@ -57,6 +57,18 @@ func TestVersionsListsFoldersInOrder(t *testing.T) {
 	}
 }
 
+func TestReleasesListsRecordsInOrder(t *testing.T) {
+	store := t.TempDir()
+	for _, name := range []string{"0.10.0.json", "0.9.0.json", "0.11.0", "other.json"} {
+		if err := os.WriteFile(filepath.Join(store, name), nil, 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got, err := Releases(store); err != nil || !cmp.Equal(got, []string{"0.9.0", "0.10.0"}) {
+		t.Errorf("Releases() = %v, %v, want 0.9.0 and 0.10.0", got, err)
+	}
+}
+
 // expectError expects an error that contains want, or no error if want is empty.
 func expectError(t *testing.T, err error, want string) {
 	t.Helper()
