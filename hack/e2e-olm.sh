@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # Tests the operator under OLM on a real node, and leaves go test's report in
-# bin/reports. It needs root, and the old commits that it upgrades from.
+# bin/reports. It needs root, and the commit of the release that it upgrades from.
 #
 #   RUN=filter    the specs that match this label filter of Ginkgo; see docs/development/olm-tests.md
 #
@@ -29,6 +29,6 @@ trap '"$bin/testcluster" -bin "$bin/kube" -folder "$work/cluster" down >/dev/nul
 mkdir -p "$bin/reports"
 report=$bin/reports/e2e-olm.json
 "$bin/gotestsum" --format standard-verbose --hide-summary=skipped,output --jsonfile "$report" --raw-command -- \
-	go test -json -vet=off -count=1 -timeout 185m -tags e2eolm ./test/packaging/e2eolm -bin "$bin" \
-	-ginkgo.label-filter "${RUN:-v0}" -ginkgo.fail-on-empty -ginkgo.timeout 180m -ginkgo.v -ginkgo.no-color -ginkgo.silence-skips
+	go test -json -vet=off -count=1 -timeout 65m -tags e2eolm ./test/packaging/e2eolm -bin "$bin" \
+	-ginkgo.label-filter "${RUN:-v0}" -ginkgo.fail-on-empty -ginkgo.timeout 60m -ginkgo.v -ginkgo.no-color -ginkgo.silence-skips
 go run ./hack/test-report "$report"

@@ -55,14 +55,14 @@ test-olm: tools olm-tools kube-api-programs ## Test installation and upgrade wit
 	@hack/run-tests.sh olm
 
 .PHONY: e2e-olm
-e2e-olm: test-tools olm-tools cluster-programs newest-containerd scorecard-image restic-image ## Test upgrades under players and the scorecard, with OLM on a real node (RUN=newest, previous, release, sdk, other or a version). It needs root.
+e2e-olm: test-tools olm-tools cluster-programs newest-containerd scorecard-image restic-image ## Test upgrades under players and the scorecard, with OLM on a real node (RUN=subscription or sdk; RUN=record records a new release's data). It needs root.
 	@BIN=$(BIN) hack/binaries.sh $(OLM_OPERATORS) cpb grpc-health-probe
 	@BIN=$(BIN) RUN='v0$(if $(RUN), && ($(RUN)))' hack/e2e-olm.sh
 
 .PHONY: e2e-olm-v1
-e2e-olm-v1: test-tools olm-tools cluster-programs newest-containerd mkimage restic-image ## Test installation and upgrades under players with OLM v1, on a real node (RUN=newest, other or a version). It needs root.
+e2e-olm-v1: test-tools olm-tools cluster-programs newest-containerd mkimage restic-image ## Test installation and upgrades under players with OLM v1, on a real node. It needs root.
 	@BIN=$(BIN) hack/binaries.sh catalogd operator-controller grpc-health-probe
-	@BIN=$(BIN) RUN='v1$(if $(RUN), && ($(RUN)))' hack/e2e-olm.sh
+	@BIN=$(BIN) RUN='v1' hack/e2e-olm.sh
 
 .PHONY: e2e-dockerfiles
 e2e-dockerfiles: tools olm-tools cluster-programs newest-containerd mkimage ## Build every Dockerfile of HEAD with buildah, and install as the README says. It needs root.
@@ -120,5 +120,5 @@ test-compat: tools ## Check that nothing that the last release documented was re
 	@hack/run-tests.sh compat
 
 .PHONY: test-crd-upgrade
-test-crd-upgrade: ## Run OLM v1's CRD upgrade check from every release to the bundle.
+test-crd-upgrade: ## Run OLM v1's CRD upgrade check from each stored bundle to the current one.
 	@go test -C tools/crdify -vet=off -count=1 ./...

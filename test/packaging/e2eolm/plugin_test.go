@@ -21,11 +21,6 @@ const (
 	onOldPod   = "Written beside the old agent."
 )
 
-func putFile(ctx context.Context, u *upgrade) {
-	GinkgoHelper()
-	u.oldPlugin().putAndGet(ctx, worldServer, inSnapshot)
-}
-
 func itServesPluginsOnOldPods(u *upgrade) {
 	network, oldPlugin := &u.network, u.oldPlugin()
 	It("serves both plugins on an old pod", func(ctx SpecContext) {
@@ -68,7 +63,7 @@ type kubectlPlugin string
 
 const currentPlugin kubectlPlugin = "kubectl-spawnery"
 
-func (u *upgrade) oldPlugin() kubectlPlugin { return currentPlugin + "-" + kubectlPlugin(u.from.name) }
+func (u *upgrade) oldPlugin() kubectlPlugin { return currentPlugin + "-" + kubectlPlugin(u.from) }
 
 // copiedFile is the file that the plugins write in a game's data directory.
 const copiedFile = "rules.txt"

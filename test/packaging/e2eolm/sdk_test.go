@@ -18,7 +18,7 @@ import (
 
 var operatorSDK = installer{
 	name:   "operator-sdk run bundle-upgrade",
-	labels: Labels{"v0"},
+	labels: Labels{"v0", "sdk"},
 	install: func(ctx context.Context, u *upgrade) {
 		startCluster(ctx)
 		u.publish(ctx)

@@ -41,16 +41,3 @@ func itRestoresAndBans(u *upgrade) {
 		Expect(u.network.joinAsBanned(ctx)).To(beRefusedByBan())
 	})
 }
-
-// itAddsBackupsAndBans needs a world with the new agent.
-func itAddsBackupsAndBans(u *upgrade) {
-	It("backs up the old world, and restores it", func(ctx SpecContext) {
-		addRepository(ctx)
-		u.network.restore(ctx, u.network.backUp(ctx, "after-upgrade"))
-	})
-
-	It("enforces a ban in a new proxy", func(ctx SpecContext) {
-		u.network.replaceProxy(ctx)
-		u.network.ban(ctx)
-	})
-}

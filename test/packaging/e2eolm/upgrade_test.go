@@ -15,18 +15,10 @@ import (
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
-// The first versions that have each feature.
-const (
-	firstWithBackups = "0.2.1"
-	firstWithIslands = "0.3.0"
-	firstForOLMv1    = "0.3.0"
-	firstWithDirect  = "0.4.0"
-	firstWithFiles   = "0.5.0"
-)
-
 // upgrade is the state of one run of the spec. Its BeforeAll fills it in.
 type upgrade struct {
-	from         origin
+	// from is the number of the old version.
+	from         string
 	old, current version
 	network      runningNetwork
 	// The old version took these snapshots.
@@ -46,105 +38,55 @@ type installer struct {
 	lastSpecs func(*upgrade)
 }
 
-// preparations make the old version store data, in this order.
-var preparations = []struct {
-	appliesTo func(origin) bool
-	run       func(context.Context, *upgrade)
-}{
-	{only("0.2.0"), enableTransfers},
-	{only("0.3.0"), expectNamedPort},
-	{since(firstWithFiles), putFile},
-	{since(firstWithBackups), backUpAndBan},
-	{since(firstWithIslands), addIsland},
-	{since(firstWithDirect), addDirectWorld},
-}
-
-// checks add the specs that follow the upgrade, in this order.
-var checks = []struct {
-	appliesTo func(origin) bool
-	add       func(*upgrade)
-}{
-	// All old pods still run.
-	{only("0.3.0"), itNumbersThePort},
-	{since(firstWithBackups), itKeepsBansAndBackups},
-	{since(firstWithFiles), itServesPluginsOnOldPods},
-	{since("0.1.0"), itKeepsTheNetwork},
-	// The old proxy and its players remain.
-	{since(firstWithFiles), itServesTheOldPluginOnNewPods},
-	{since(firstWithDirect), itKeepsTheDirectWorld},
-	{since(firstWithIslands), itKeepsTheIsland},
-	// These let all players leave, and replace the proxy.
-	{only("0.2.0"), itReplacesTheTicketKey},
-	{before(firstWithBackups), itAddsBackupsAndBans},
-	{since(firstWithBackups), itRestoresAndBans},
-	{since(firstWithFiles), itServesTheOldPluginAfterARestore},
-}
-
-// A release requires the runs without the label "other". See hack/nightly.txt.
 var _ = Describe("An upgrade with players", func() {
-	origins := listOrigins()
-	first, newest := origins[0], origins[len(origins)-1]
-	previous := lastOfEarlierMinor(origins, newest)
-
-	describeUpgrade(first, skippingSubscription, "release")
-	describeUpgrade(first, operatorSDK, "sdk")
-	for _, from := range origins[1:] {
-		by, v0Label, v1Label := subscription, "other", "other"
-		switch from {
-		case commit615ca04:
-			by = manualSubscription
-		case previous:
-			v0Label = "previous"
-		case newest:
-			v0Label, v1Label = "newest", "newest"
-		}
-		describeUpgrade(from, by, append([]string{v0Label}, v0Aliases[from.name]...)...)
-		if since(firstForOLMv1)(from) {
-			describeUpgrade(from, clusterExtension, append([]string{v1Label}, v1Aliases[from.name]...)...)
-		}
+	for _, by := range []installer{subscription, operatorSDK, clusterExtension} {
+		describeUpgrade(previousRelease(), by)
 	}
 })
 
-// These are released values of RUN. A new version needs no entry, because its number selects it.
-var (
-	v0Aliases = map[string]Labels{
-		"615ca04": {"commit"}, "0.2.0": {"tickets"}, "12d35fd": {"stored"}, "0.3.0": {"private"}, "0.4.0": {"direct"}, "0.5.0": {"plugin"},
-	}
-	v1Aliases = map[string]Labels{"0.5.0": {"v1plugin"}}
-)
-
-// describeUpgrade is the upgrade spec. It runs every step that applies to the old version.
-func describeUpgrade(from origin, by installer, labels ...string) {
-	Describe("from "+from.name+" by "+by.name, Ordered, Label(from.name), by.labels, Label(labels...), func() {
+// describeUpgrade is the upgrade spec.
+func describeUpgrade(from string, by installer) {
+	Describe("from "+from+" by "+by.name, Ordered, by.labels, func() {
 		u := &upgrade{from: from}
 
 		BeforeAll(func(ctx SpecContext) {
-			from.build(ctx)
+			buildRelease(ctx, "hack/e2e-olm-origin.sh", from)
 			by.install(ctx, u)
 			u.network.start(ctx)
-			for _, step := range preparations {
-				if step.appliesTo(from) {
-					step.run(ctx, u)
-				}
-			}
+			u.oldPlugin().putAndGet(ctx, worldServer, inSnapshot)
+			u.storeData(ctx)
 			u.network.remember(ctx)
 		})
 
 		It("replaces the manager", func(ctx SpecContext) { by.upgrade(ctx, u) })
 
-		for _, step := range checks {
-			if step.appliesTo(from) {
-				step.add(u)
-			}
-		}
+		// All old pods still run.
+		itKeepsBansAndBackups(u)
+		itServesPluginsOnOldPods(u)
+		itKeepsTheNetwork(u)
+		// The old proxy and its players remain.
+		itServesTheOldPluginOnNewPods(u)
+		itKeepsTheDirectWorld(u)
+		itKeepsTheIsland(u)
+		// These let all players leave, and replace the proxy.
+		itRestoresAndBans(u)
+		itServesTheOldPluginAfterARestore(u)
 		by.lastSpecs(u)
 	})
+}
+
+// storeData makes the installed version store each kind of data, in a network that has started.
+func (u *upgrade) storeData(ctx context.Context) {
+	GinkgoHelper()
+	backUpAndBan(ctx, u)
+	addIsland(ctx, u)
+	addDirectWorld(ctx, u)
 }
 
 // publish pushes the images of the old version and of the working tree.
 func (u *upgrade) publish(ctx context.Context) {
 	GinkgoHelper()
-	u.old, u.current = u.from.publish(ctx), publish(ctx, inBin("e2e-olm", "working-tree"), nil)
+	u.old, u.current = publish(ctx, inBin("released", u.from), nil), publish(ctx, inBin("e2e-olm", "working-tree"), nil)
 }
 
 // itKeepsTheNetwork begins with the old pods. Afterwards, the world and one lobby have the new agent.

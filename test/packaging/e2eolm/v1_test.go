@@ -89,7 +89,5 @@ func publishStricterCRD(ctx context.Context) version {
 	folder := copyDir(inBin("e2e-olm", "working-tree"))
 	crd := filepath.Join(folder, "bundle", "manifests", "spawnery.cloud_scaleboosts.yaml")
 	Expect(os.WriteFile(crd, bytes.ReplaceAll(readFile(crd), []byte("maximum: 1000"), []byte("maximum: 999")), 0o644)).To(Succeed())
-	number := workingVersion()
-	later := number[:strings.LastIndex(number, ".")] + ".99"
-	return publish(ctx, folder, func(csv []byte) []byte { return bytes.ReplaceAll(csv, []byte(number), []byte(later)) })
+	return publishAsLaterPatch(ctx, folder, workingVersion())
 }

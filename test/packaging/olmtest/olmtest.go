@@ -55,7 +55,7 @@ type Entry struct {
 
 // Catalog lists the bundles of a file-based catalog, oldest first.
 type Catalog struct {
-	// Stable are in both channels. Candidates are only in the candidate channel.
+	// Without Candidates, the candidate channel is the same as the stable one.
 	Stable, Candidates []Entry
 }
 
@@ -64,8 +64,11 @@ type Catalog struct {
 func (c Catalog) Write(t testing.TB, binDir, dir string) {
 	t.Helper()
 	all := slices.Concat(c.Stable, c.Candidates)
+	if c.Candidates == nil {
+		c.Candidates = c.Stable
+	}
 	args := make([]string, 0, 1+len(all))
-	args = append(args, writeTemplate(t, map[string][]Entry{"stable": c.Stable, "candidate": all}))
+	args = append(args, writeTemplate(t, map[string][]Entry{"stable": c.Stable, "candidate": c.Candidates}))
 	for _, entry := range all {
 		args = append(args, entry.Image+"="+entry.Dir)
 	}

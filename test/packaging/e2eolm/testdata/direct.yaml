@@ -1,4 +1,4 @@
-# A world that players reach without a proxy. It uses only the fields of release 0.4.0.
+# A world that players reach without a proxy.
 apiVersion: spawnery.cloud/v1alpha1
 kind: ServerGroup
 metadata: {name: direct, namespace: minecraft}

@@ -1,4 +1,4 @@
-# A private world that uses only the fields of release 0.3.0.
+# A private world.
 apiVersion: spawnery.cloud/v1alpha1
 kind: ServerGroup
 metadata:

@@ -1,5 +1,4 @@
-# A network that uses only the fields of release 0.1.0. The old agents leave the whitelist on, which
-# is the default since Minecraft 26.3.
+# The network of each run. It must use only fields that the previous release has.
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -66,6 +65,14 @@ spec:
     name: hub
   replicas: 1
 ---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: shop
+  namespace: minecraft
+data:
+  prices: "bread: 1"
+---
 apiVersion: spawnery.cloud/v1alpha1
 kind: ServerGroup
 metadata:
@@ -78,6 +85,10 @@ spec:
   image: spawnery.test/double:dev
   maxPlayers: 20
   replicas: 1
+  configOverlay:
+  - configMap: {name: shop}
+    items: [{key: prices, path: plugins/prices.yml}]
+  rolloutOnConfigMapChange: true
   storage:
     size: 16Mi
   server:

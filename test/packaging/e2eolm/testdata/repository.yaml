@@ -5,7 +5,7 @@ metadata:
   name: backups
   namespace: minecraft
 stringData:
-  RESTIC_PASSWORD: only-for-the-upgrade-test
+  RESTIC_PASSWORD: tests-only-password
 ---
 apiVersion: v1
 kind: PersistentVolumeClaim
