@@ -17,8 +17,8 @@ log=$(mktemp) template=$(mktemp)
 trap 'rm -f "$log" "$template"' EXIT
 
 bundles=()
-for record in bundles/*.json; do
-	stored=$(basename "$record" .json)
+for folder in bundles/*/; do
+	stored=$(basename "$folder")
 	bundles+=("$IMAGE_TAG_BASE-bundle:v$stored=bundles/$stored")
 done
 # Between two versions the tree is that of the last stored one.

@@ -22,9 +22,10 @@ hack/generate.sh catalog
 cat <<END
 
 bundles/$version holds the bundle of $commit,
-with the image $(<"$built/digest"). Commit it:
+with the image $(<"$built/digest"). Record its data, and commit both:
 
-    git add bundles catalog config/operatorhub
+    make e2e-olm RUN=record
+    git add bundles catalog config/operatorhub test/stored
     git commit -m 'Store the bundle of $version'
 
 Then begin the next version: make next-version VERSION=...

@@ -15,7 +15,7 @@
 #   digest                 its digest: the one recorded for the platform or the index,
 #                          if Go has the recorded version
 #   go                     the version of Go that built it
-#   bundle/                the stored bundle, unedited; it names the image by its recorded digest
+#   bundle/                the released bundle, unedited; it names the image by its recorded digest
 #   bundle.Dockerfile      what makes an image of it, with this folder as context
 #   record.json            the record
 #
@@ -33,6 +33,7 @@ if [[ ! -f $record ]]; then
 	exit 1
 fi
 field() { hack/release-field.sh "$version" "$1"; }
+recorded_checksums() { sed -nE '/^  "bundle": /,$ s/^    "(.*)": "(.*)",?$/\2  \1/p' "$record"; }
 commit=$(field commit)
 platforms=${IMAGE_PLATFORMS:-host}
 if [[ $platforms != host && $platforms != all ]]; then
@@ -55,8 +56,8 @@ if [[ $(cat "$result/inputs" 2>/dev/null) != "$inputs" ]]; then
 	# Another version of Go makes another digest, and so does one platform of an
 	# index; the rest of the bundle follows from the commit.
 	sed -i "s|@$(<"$result.part/digest")|@$(field digest)|" "$result.part"/bundle/manifests/*.clusterserviceversion.yaml
-	if ! diff -r "$result.part/bundle" "bundles/$version" >&2; then
-		echo "released: bundles/$version is not the bundle of $commit" >&2
+	if ! diff <(recorded_checksums) <(cd "$result.part/bundle" && find -- * -type f | LC_ALL=C sort | xargs sha256sum) >&2; then
+		echo "released: the bundle of $commit does not have the checksums in $record" >&2
 		exit 1
 	fi
 	cp "$record" "$result.part/record.json"

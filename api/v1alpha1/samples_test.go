@@ -62,7 +62,7 @@ func testSamples(t *testing.T, env *testenv.Env) {
 	}
 }
 
-// testReleased creates the example objects of every released bundle. It uses create requests
+// testReleased creates the example objects of every stored bundle. It uses create requests
 // instead of updates, because an update skips the validation of unchanged fields.
 func testReleased(t *testing.T, env *testenv.Env) {
 	files, err := filepath.Glob(testenv.Path(t, "bundles/*/manifests/*.clusterserviceversion.yaml"))

@@ -6,21 +6,9 @@ generateMajorChannels: true
 generateMinorChannels: false
 candidate:
   bundles:
-  - image: IMAGE_TAG_BASE-bundle:v0.1.0
-  - image: IMAGE_TAG_BASE-bundle:v0.2.0
-  - image: IMAGE_TAG_BASE-bundle:v0.3.0
-  - image: IMAGE_TAG_BASE-bundle:v0.4.0
-  - image: IMAGE_TAG_BASE-bundle:v0.5.0
-  - image: IMAGE_TAG_BASE-bundle:v0.6.0
   - image: IMAGE_TAG_BASE-bundle:v0.7.0
   - image: WORKING_TREE
 stable:
   bundles:
-  - image: IMAGE_TAG_BASE-bundle:v0.1.0
-  - image: IMAGE_TAG_BASE-bundle:v0.2.0
-  - image: IMAGE_TAG_BASE-bundle:v0.3.0
-  - image: IMAGE_TAG_BASE-bundle:v0.4.0
-  - image: IMAGE_TAG_BASE-bundle:v0.5.0
-  - image: IMAGE_TAG_BASE-bundle:v0.6.0
   - image: IMAGE_TAG_BASE-bundle:v0.7.0
   - image: WORKING_TREE

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package crdify_test runs the CRD upgrade check of OLM v1 from each release to the current bundle.
+// Package crdify_test runs the CRD upgrade check of OLM v1 from each stored bundle to the current bundle.
 package crdify_test
 
 import (

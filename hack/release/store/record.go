@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package store manages the released versions. Each version has a bundle, which is never edited,
-// and a record of how it was built.
+// Package store manages the released versions. Each version has a record of how it was built.
+// The last ones also have their bundle, which is never edited.
 package store
 
 import (
@@ -15,7 +15,7 @@ import (
 )
 
 // Record describes how a stored bundle was built. It is the file VERSION.json next to the folder
-// VERSION.
+// VERSION, and remains when that folder is deleted.
 type Record struct {
 	Version string `json:"version"`
 	// Commit is the released commit. The image and the bundle can be rebuilt from it.

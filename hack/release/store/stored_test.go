@@ -15,10 +15,10 @@ import (
 
 const bundlesFolder = "../../../bundles"
 
-// records returns the records of all stored versions.
-func records(t *testing.T) []*Record {
+// records returns the records of the versions that Versions or Releases lists.
+func records(t *testing.T, listed func(folder string) ([]string, error)) []*Record {
 	t.Helper()
-	versions, err := Versions(bundlesFolder)
+	versions, err := listed(bundlesFolder)
 	if err != nil || len(versions) == 0 {
 		t.Fatalf("%d versions are stored: %v", len(versions), err)
 	}
@@ -37,7 +37,7 @@ func records(t *testing.T) []*Record {
 }
 
 func TestStoredBundlesAreNeverEdited(t *testing.T) {
-	for _, record := range records(t) {
+	for _, record := range records(t, Versions) {
 		sums, err := Checksums(filepath.Join(bundlesFolder, record.Version))
 		if err != nil {
 			t.Fatal(err)
@@ -50,8 +50,13 @@ func TestStoredBundlesAreNeverEdited(t *testing.T) {
 
 func TestStoreHoldsBundlesAndRecordsOnly(t *testing.T) {
 	var want []string
-	for _, record := range records(t) {
-		want = append(want, record.Version, record.Version+".json")
+	releases, bundled := records(t, Releases), records(t, Versions)
+	for _, record := range releases {
+		want = append(want, record.Version+".json")
+	}
+	// The versions with a bundle are the last ones.
+	for _, record := range releases[len(releases)-len(bundled):] {
+		want = append(want, record.Version)
 	}
 	entries, err := os.ReadDir(bundlesFolder)
 	if err != nil {
@@ -67,7 +72,7 @@ func TestStoreHoldsBundlesAndRecordsOnly(t *testing.T) {
 }
 
 func TestRecordsAreComplete(t *testing.T) {
-	for _, record := range records(t) {
+	for _, record := range records(t, Releases) {
 		if !regexp.MustCompile(`^[0-9a-f]{40}$`).MatchString(record.Commit) {
 			t.Errorf("%s: commit = %q, want a full hash", record.Version, record.Commit)
 		}
@@ -86,7 +91,7 @@ func TestRecordsAreComplete(t *testing.T) {
 
 func TestStoredBundlesNameTheRecordedImage(t *testing.T) {
 	named := regexp.MustCompile(`ghcr\.io/spawnery/spawnery-operator[^\s"]*`)
-	for _, record := range records(t) {
+	for _, record := range records(t, Versions) {
 		got := map[string]bool{}
 		for _, image := range named.FindAllString(readCSV(t, record), -1) {
 			got[image] = true
@@ -100,7 +105,7 @@ func TestStoredBundlesNameTheRecordedImage(t *testing.T) {
 
 func TestStoredBundlesAreLabelledWithTheRecordedPlatforms(t *testing.T) {
 	label := regexp.MustCompile(`operatorframework\.io/arch\.(\w+): supported`)
-	for _, record := range records(t) {
+	for _, record := range records(t, Versions) {
 		var labelled []string
 		for _, match := range label.FindAllStringSubmatch(readCSV(t, record), -1) {
 			labelled = append(labelled, "linux/"+match[1])

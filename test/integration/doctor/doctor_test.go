@@ -15,6 +15,7 @@ import (
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/doctor"
@@ -69,12 +70,15 @@ func condition(conditionType, status, reason, message string) string {
 		conditionType, status, reason, message)
 }
 
-// downgradeProxyGroups installs the CRD of release 0.2.0 until the spec ends.
+// downgradeProxyGroups installs a CRD that lacks a field until the spec ends.
 func downgradeProxyGroups(ctx context.Context) {
 	GinkgoHelper()
-	const file = "/spawnery.cloud_proxygroups.yaml"
-	applyObject(ctx, testenv.ReadManifests(GinkgoTB(), testenv.Path(GinkgoTB(), "bundles/0.2.0/manifests"+file))[0])
-	DeferCleanup(applyObject, testenv.ReadManifests(GinkgoTB(), testenv.Path(GinkgoTB(), "config/crd/bases"+file))[0])
+	file := testenv.Path(GinkgoTB(), "config/crd/bases/spawnery.cloud_proxygroups.yaml")
+	older := testenv.ReadManifests(GinkgoTB(), file)[0]
+	served := older.Object["spec"].(map[string]any)["versions"].([]any)[0].(map[string]any)
+	unstructured.RemoveNestedField(served, "schema", "openAPIV3Schema", "properties", "spec", "properties", "podMetadata")
+	applyObject(ctx, older)
+	DeferCleanup(applyObject, testenv.ReadManifests(GinkgoTB(), file)[0])
 }
 
 func useBackupSecret(ctx context.Context) {

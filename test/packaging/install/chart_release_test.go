@@ -23,7 +23,7 @@ func (c cluster) helm(args ...string) string {
 	return helm(append(args, "--kubeconfig", c.kubeconfig)...)
 }
 
-// olderChart returns a copy of the chart that has the CRDs of release 0.1.0.
+// olderChart returns a copy of the chart whose CRD for ProxyGroups lacks a field.
 func olderChart() string {
 	GinkgoHelper()
 	folder := GinkgoT().TempDir()
@@ -32,13 +32,9 @@ func olderChart() string {
 	file := filepath.Join(folder, "files/default.yaml")
 	var documents []string
 	for _, object := range testenv.ReadManifests(GinkgoTB(), file) {
-		if object.GetKind() == "CustomResourceDefinition" {
-			plural, _, _ := strings.Cut(object.GetName(), ".")
-			stored := path("bundles/0.1.0/manifests", "spawnery.cloud_"+plural+".yaml")
-			if _, err := os.Stat(stored); err != nil {
-				continue // The kind is newer.
-			}
-			object.Object["spec"] = testenv.ReadManifests(GinkgoTB(), stored)[0].Object["spec"]
+		if object.GetName() == "proxygroups.spawnery.cloud" {
+			served := object.Object["spec"].(map[string]any)["versions"].([]any)[0].(map[string]any)
+			unstructured.RemoveNestedField(served, "schema", "openAPIV3Schema", "properties", "spec", "properties", "podMetadata")
 		}
 		document, err := yaml.Marshal(object.Object)
 		Expect(err).NotTo(HaveOccurred())

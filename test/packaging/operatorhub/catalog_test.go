@@ -143,18 +143,15 @@ func upgradeSources(channel checks.Channel, version string) []string {
 
 func TestCurrentVersionReplacesLastRelease(t *testing.T) {
 	b := load(t)
-	versions, err := store.Versions("../../../bundles")
+	versions, err := store.Releases("../../../bundles")
 	if err != nil {
 		t.Fatal(err)
 	}
 	lowerVersions := slices.DeleteFunc(versions, func(v string) bool {
 		return !version.MustParseSemantic(v).LessThan(version.MustParseSemantic(b.csv.Spec.Version))
 	})
-	var replaces, skipRange string
-	if len(lowerVersions) > 0 {
-		replaces = packageName + ".v" + lowerVersions[len(lowerVersions)-1]
-		skipRange = ">=" + lowerVersions[0] + " <" + b.csv.Spec.Version
-	}
+	// The catalog lacks the oldest releases, so only this range upgrades them.
+	replaces, skipRange := packageName+".v"+lowerVersions[len(lowerVersions)-1], ">=0.1.0 <"+b.csv.Spec.Version
 	if b.csv.Spec.Replaces != replaces || b.csv.Metadata.Annotations["olm.skipRange"] != skipRange {
 		t.Errorf("replaces and skipRange = %q and %q, want %q and %q", b.csv.Spec.Replaces, b.csv.Metadata.Annotations["olm.skipRange"], replaces, skipRange)
 	}

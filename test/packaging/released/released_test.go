@@ -44,8 +44,7 @@ func TestReleasedCommitRebuildsRecordedImage(t *testing.T) {
 
 func TestReleasedCommitRebuildsStoredBundle(t *testing.T) {
 	record := lastRecord(t)
-	// hack/released.sh has already compared the contents. The checksums also show missing and extra
-	// files.
+	// hack/released.sh compares them too, but only when it builds.
 	sums, err := store.Checksums(filepath.Join(build(t, record.Version), "bundle"))
 	if err != nil {
 		t.Fatal(err)

@@ -114,3 +114,19 @@ func TestUpgradeEdgesReportsDefects(t *testing.T) {
 		"spec.replaces names unknown":         func(b *manifests.Bundle) { b.CSV.Spec.Replaces = "unknown" },
 	})
 }
+
+func TestOldestBundleMayReplaceADroppedVersion(t *testing.T) {
+	bundle, err := manifests.GetBundleFromDir("../../../bundle")
+	if err != nil {
+		t.Fatal(err)
+	}
+	channel := checks.Channel{bundle.Name: {Name: bundle.Name, SkipRange: bundle.CSV.Annotations["olm.skipRange"]}}
+	catalog := &checks.Catalog{
+		DefaultChannel: "stable-v0",
+		Channels:       map[string]checks.Channel{"candidate-v0": channel, "stable-v0": channel},
+		Images:         map[string]string{bundle.Name: "bundle:current"},
+	}
+	if problems := checks.UpgradeEdges(bundle, catalog); len(problems) > 0 {
+		t.Errorf("problems = %q, want none", problems)
+	}
+}

@@ -22,7 +22,7 @@ func UpgradeEdges(bundle *manifests.Bundle, catalog *Catalog) []string {
 	if bundle.DefaultChannel != catalog.DefaultChannel {
 		problems = append(problems, fmt.Sprintf("the bundle has the default channel %q, but the catalog has %q", bundle.DefaultChannel, catalog.DefaultChannel))
 	}
-	if replaced := bundle.CSV.Spec.Replaces; replaced != "" && catalog.Images[replaced] == "" {
+	if replaced := bundle.CSV.Spec.Replaces; replaced != "" && catalog.Images[replaced] == "" && !isOldest(bundle.Name, catalog) {
 		problems = append(problems, fmt.Sprintf("spec.replaces names %s, which is not in the catalog", replaced))
 	}
 	// A release candidate is in only one of the channels.
@@ -34,6 +34,19 @@ func UpgradeEdges(bundle *manifests.Bundle, catalog *Catalog) []string {
 		problems = append(problems, checkEntry(bundle.CSV, name, catalog.Channels[name])...)
 	}
 	return problems
+}
+
+// isOldest reports whether only olm.skipRange leads to a bundle, because the catalog has dropped the earlier ones.
+func isOldest(name string, catalog *Catalog) bool {
+	listed := false
+	for _, channel := range catalog.Channels {
+		entry, found := channel[name]
+		if found && (entry.Replaces != "" || len(entry.Skips) > 0 || entry.SkipRange == "") {
+			return false
+		}
+		listed = listed || found
+	}
+	return listed
 }
 
 // checkEntry compares a CSV with its entry in a channel.
