@@ -95,6 +95,7 @@ var catalog = []program{
 	{name: "promtool", unpack: "prometheus", conda: "prometheus=2.34.0", url: "https://prometheus.io/download"},
 	{name: "prometheus", conda: "prometheus=2.34.0", url: "https://prometheus.io/download"},
 	{name: "helm", conda: "kubernetes-helm=4.2.0", url: "https://helm.sh/docs/intro/install"},
+	{name: "docker-compose", conda: "docker-compose=5.5.1", url: "https://docs.docker.com/compose/install"},
 	{name: "weed", conda: "seaweedfs=4.18", url: "https://github.com/seaweedfs/seaweedfs"},
 	{
 		name: "node", files: []string{"node", "npm"}, versionArgs: versionFlag, oldest: version{18, 0},

@@ -69,6 +69,8 @@ const (
 	Export Operation = "export"
 	// Worlds: a Reply with the paths of the worlds. It was added without a new Revision, so a pod may refuse it.
 	Worlds Operation = "worlds"
+	// Sum: a Reply with the Digest of the whole directory, without the Paths. A pod of 0.7.0 refuses it.
+	Sum Operation = "sum"
 	// SFTP: that protocol, in both directions.
 	SFTP Operation = "sftp"
 )
@@ -138,7 +140,7 @@ type Entry struct {
 	IsWorld  bool      `json:"isWorld,omitempty"`
 	// Worlds names some of the worlds below the folder of a Get, relative to it.
 	Worlds []string `json:"worlds,omitempty"`
-	// Digest is set for a world in the list of a Put.
+	// Digest is set for a world in the list of a Put, and for a Sum.
 	Digest Digest `json:"digest,omitzero"`
 	// IsDimension and Terrain describe the source of an Import, as datadir.World does.
 	IsDimension bool     `json:"isDimension,omitempty"`

@@ -10,7 +10,9 @@ import (
 	"io"
 	"strings"
 
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 // ErrLoneDimension refuses a dimension in place of the main world.
@@ -24,8 +26,16 @@ type Digest [sha256.Size]byte
 func (d *Digest) Add(name string, content io.Reader) error {
 	hash := sha256.New()
 	_, err := io.Copy(hash, io.MultiReader(strings.NewReader(name+"\x00"), content))
-	subtle.XORBytes(d[:], d[:], hash.Sum(nil))
+	d.Merge(Digest(hash.Sum(nil)))
 	return err
+}
+
+// Merge adds the files of another Digest.
+func (d *Digest) Merge(other Digest) { subtle.XORBytes(d[:], d[:], other[:]) }
+
+// IsSummed reports whether a Sum includes a file. A Put skips or changes Spawnery's own files.
+func IsSummed(name string) bool {
+	return !strings.HasPrefix(name, serverspec.InternalFileMarker) && !datadir.Within(name, datadir.LostAndFound)
 }
 
 // CheckVersion refuses a world that is newer than its server, unless the request is forced. It only warns

@@ -93,7 +93,7 @@ func newMove(ctx context.Context, namespace string) *move {
 	m.write("docker", "#!/bin/sh\necho \"$*\" >> docker.log\n")
 	DeferCleanup(func(ctx context.Context) {
 		kubectl(ctx, "delete", "servergroup,proxygroup,network", "--all", "-n", namespace, "--cascade=foreground", timeoutArg)
-		kubectl(ctx, "delete", "namespace", namespace, "--timeout=2m")
+		kubectl(ctx, "delete", "namespace", namespace, "--ignore-not-found", "--timeout=2m")
 	})
 	return m
 }
@@ -112,7 +112,7 @@ func (m *move) run(ctx context.Context, line string) string {
 	return out
 }
 
-func (m *move) try(ctx context.Context, line string) (string, error) {
+func (m *move) command(ctx context.Context, line string) *exec.Cmd {
 	GinkgoHelper()
 	config, err := filepath.Abs(*kubeconfig)
 	Expect(err).NotTo(HaveOccurred())
@@ -121,7 +121,12 @@ func (m *move) try(ctx context.Context, line string) (string, error) {
 	command := exec.CommandContext(ctx, "sh", "-c", line)
 	command.Dir = m.folder
 	command.Env = append(os.Environ(), "KUBECONFIG="+config, "PATH="+m.folder+":"+programs+":"+filepath.Dir(programs)+":"+os.Getenv("PATH"))
-	out, err := command.CombinedOutput()
+	return command
+}
+
+func (m *move) try(ctx context.Context, line string) (string, error) {
+	GinkgoHelper()
+	out, err := m.command(ctx, line).CombinedOutput()
 	GinkgoWriter.Printf("$ %s\n%s", line, out)
 	return string(out), err
 }

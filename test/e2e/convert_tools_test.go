@@ -68,6 +68,25 @@ var _ = Describe("The steps of kubectl spawnery convert", Label("import", slowLa
 		})
 	})
 
+	It("leave a Helm release as it was after a rollback", func(ctx SpecContext) {
+		installProgram(ctx, "helm")
+		m := newMove(ctx, "back-to-helm")
+		m.write("chart/Chart.yaml", "apiVersion: v2\nname: home\nversion: 1.0.0")
+		for name, object := range oldObjects(m.namespace) {
+			m.write("chart/templates/"+name+".yaml", object)
+		}
+		m.run(ctx, "kubectl create namespace back-to-helm && helm install home chart -n back-to-helm --take-ownership --wait")
+		const state = `kubectl get deployment/old service/old secret/old namespace/back-to-helm -n back-to-helm -o jsonpath='{range .items[*]}{.spec}` +
+			`{.metadata.labels}{.metadata.annotations.spawnery\.cloud/rollback}{.metadata.annotations.kubectl\.kubernetes\.io/last-applied-configuration}` +
+			`{.metadata.managedFields[?(@.manager!="kube-controller-manager")].fieldsV1}{"\n"}{end}'`
+		before := m.run(ctx, state)
+		m.instructions = m.run(ctx, "helm get manifest home -n back-to-helm | kubectl spawnery convert - --only old --online-mode=false > spawnery.yaml")
+		m.follow(ctx, "To move in")
+		m.follow(ctx, "To go back")
+		Expect(strings.Split(m.run(ctx, state), "\n")).To(ConsistOf(strings.Split(before, "\n")))
+		m.run(ctx, "sed -i 's/replicas: 1/replicas: 0/; s/port: 25565/&, targetPort: 25566/' chart/templates/*/old.yaml && helm upgrade home chart -n back-to-helm")
+	})
+
 	It("keep a Velocity in front", func(ctx SpecContext) {
 		m := newMove(ctx, "from-velocity")
 		old := oldObjects(m.namespace)

@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"path"
 	"slices"
@@ -111,13 +110,7 @@ func (d *delivery) holds(world files.Entry) bool {
 	if found, _ := d.dir.Describe(world.Name); found.Size != world.Size || found.Files != world.Files {
 		return false
 	}
-	var digest files.Digest
-	err := d.dir.Each(world.Name, func(entry files.Entry, content io.Reader) error {
-		if !entry.Mode.IsRegular() {
-			return nil
-		}
-		return digest.Add(entry.Name, content)
-	})
+	digest, err := d.digestOf(world.Name, func(string) bool { return true })
 	return err == nil && digest == world.Digest
 }
 

@@ -3,104 +3,152 @@
 package migrate
 
 import (
-	corev1 "k8s.io/api/core/v1"
-
-	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/convert/migrate/record"
 )
 
-// The marks on a world's claim. The steps of 0.6.0 set the two labels too, with the value "true".
+// source says which copy of a world continues, or why none can.
+type source int
+
 const (
-	// copying says that the claim has a copy that no server has used, and that may be incomplete.
-	copying = v1alpha1.GroupName + "/copying"
-	// returned is "true" once a rollback has taken the claim back, and settled once the old server is to continue.
-	returned = v1alpha1.GroupName + "/returned"
-	settled  = "settled"
-	// movedFrom names the old server for which the claim was created.
-	movedFrom = v1alpha1.GroupName + "/moved-from"
-	// oldDigest identifies the old server's files at the hand-over.
-	oldDigest = v1alpha1.GroupName + "/old-digest"
-	// copiedFor is the UID of the group that got a new copy. Only that group's status shows whether a game has used it.
-	copiedFor = v1alpha1.GroupName + "/copied-for"
-	// downSince is the start of the downtime, until the new server is ready.
-	downSince = v1alpha1.GroupName + "/down-since"
+	// fromOld is the old server's files as they are, fromClaim the claim's, and fromOriginal the record's Original.
+	fromOld source = iota
+	fromClaim
+	fromOriginal
+
+	// twoWorlds: both servers may have run, so the owner must choose.
+	twoWorlds
+	// restartedPod: another pod runs than the one that was archived, so the owner must choose.
+	restartedPod
+	// stoppedPod: a pod may have run after its world was archived, or none was archived.
+	stoppedPod
+	// onlyArchived: the chosen world is only in an archive, which cannot be put back.
+	onlyArchived
 )
 
-// state is how far the move of one world is. docs/development/migrate.md has the transitions.
-type state int
+// place says where an old server keeps its world.
+type place int
 
 const (
-	// absent: the claim does not exist.
-	absent state = iota
-	// unused: the claim has nothing, or a copy that no server has used.
-	unused
-	// handedOver: the new server may run on the claim.
-	handedOver
-	// takenBack: the claim has the new server's world, and the old server does not have it yet.
-	takenBack
-	// superseded: a server has used the claim, but the old server has its world now, or the owner has chosen the old one.
-	superseded
-)
-
-// stateOf reads the marks of a claim, which may be nil.
-func stateOf(claim *corev1.PersistentVolumeClaim) state {
-	switch {
-	case claim == nil:
-		return absent
-	case claim.Labels[v1alpha1.LabelWorldOf] != "":
-		return handedOver
-	case claim.Labels[returned] == "true":
-		return takenBack
-	case claim.Labels[copying] != "":
-		return unused
-	case claim.Labels[returned] != "":
-		return superseded
-	case claim.Annotations[oldDigest] != "":
-		// Someone has removed the labels of the hand-over.
-		return takenBack
-	}
-	return unused
-}
-
-// hasOwnWorld reports whether the claim may have progress that the old server lacks.
-func (s state) hasOwnWorld() bool { return s == handedOver || s == takenBack }
-
-// side names one of the two copies of a world. The values are those of --keep.
-type side string
-
-const (
-	undecided side = ""
-	oldSide   side = "old"
-	newSide   side = "new"
+	// sameClaim: both servers use the same claim.
+	sameClaim place = iota
+	// hostFiles: in folders and volumes that outlast a stop.
+	hostFiles
+	// podFiles: in a pod's own volume, which can be read only while the pod runs.
+	podFiles
 )
 
 // facts is all that decides which copy of a world continues.
 type facts struct {
-	state state
+	place    place
+	phase    record.Phase
+	oldHolds record.Content
 	// oldRan and newRan are true unless that server is known not to have run since the copy.
-	oldRan, newRan bool
-	// oldRestarted is true if a world without a claim runs in another pod than the one that was archived.
-	oldRestarted bool
+	oldRuns, oldRan, newRan bool
+	// isArchived is true if the record has an Original, and isSamePod if that is of the pod that runs.
+	isArchived, isSamePod bool
+	// keptOld and isReplaced are from the record. isRestored is true if the group has left the old server's claim.
+	keptOld, isReplaced, isRestored bool
 	// choice is the owner's, from --keep.
 	choice    side
 	goingBack bool
 }
 
-// decide returns the copy that continues, or undecided if the owner must choose. A choice has no effect once
-// it is carried out, so that a repeated command does not discard what was played since.
-func decide(f facts) side {
+// decide holds the whole rule. A choice is carried out or refused. It has no effect once it has been carried out,
+// so that a repeated command does not discard what was played since.
+func decide(f facts) source {
 	switch {
-	case f.state == superseded && f.choice == newSide && !f.goingBack:
-		return newSide
-	case f.oldRestarted && f.choice == undecided:
-		return undecided
-	case !f.state.hasOwnWorld():
-		return oldSide
-	case f.choice != undecided && (f.oldRan || f.goingBack):
-		return f.choice
-	case !f.oldRan:
-		return newSide
-	case !f.newRan:
-		return oldSide
+	case f.place == sameClaim:
+		return decideOnClaim(f)
+	case f.choice == newSide && f.phase == record.Copying && f.isReplaced:
+		return onlyArchived
+	case f.place == podFiles && f.goingBack:
+		return decidePodRollback(f)
+	case f.place == podFiles:
+		return decidePodMove(f)
+	case f.choice == noSide:
+		return decideFiles(f)
 	}
-	return undecided
+	return decideChoice(f)
+}
+
+func decideOnClaim(f facts) source {
+	switch {
+	case !f.goingBack || f.choice != oldSide || f.phase == record.New:
+		return fromClaim
+	case f.isRestored:
+		return fromOld
+	}
+	return onlyArchived
+}
+
+// oldWorld never is a mixture.
+func oldWorld(f facts) source {
+	if f.oldHolds == record.Partial {
+		return fromOriginal
+	}
+	return fromOld
+}
+
+func decideFiles(f facts) source {
+	switch {
+	case !f.phase.HasOwnWorld():
+		return oldWorld(f)
+	case !f.oldRan:
+		return fromClaim
+	case !f.newRan && f.oldHolds != record.Partial:
+		return fromOld
+	}
+	return twoWorlds
+}
+
+// isRepeated reports whether --keep GROUP=old has led to the copy on which the new server runs.
+func isRepeated(f facts) bool {
+	return !f.goingBack && f.phase == record.HandedOver && f.keptOld && !f.oldRan
+}
+
+func decideChoice(f facts) source {
+	isBack := f.goingBack && f.phase == record.Returned && f.oldHolds == record.ReturnedFiles
+	switch {
+	case f.choice == oldSide && isBack:
+		return fromOriginal
+	case f.choice == oldSide && !isRepeated(f), isBack, !f.phase.WasUsed():
+		return oldWorld(f)
+	}
+	return fromClaim
+}
+
+func decidePodRollback(f facts) source {
+	switch {
+	case f.choice == oldSide && f.isArchived && !f.isSamePod:
+		return onlyArchived
+	case f.choice != oldSide && f.phase.HasOwnWorld():
+		return fromClaim
+	}
+	return fromOld
+}
+
+func decidePodMove(f facts) source {
+	if !f.phase.WasUsed() {
+		return decidePodCopy(f)
+	}
+	switch {
+	case f.choice == oldSide && !isRepeated(f):
+		return decidePodCopy(f)
+	case f.choice == noSide && f.oldRan:
+		return twoWorlds
+	}
+	return fromClaim
+}
+
+// decidePodCopy takes --keep GROUP=new for the archive, because that would have been the new server's world.
+func decidePodCopy(f facts) source {
+	switch {
+	case f.oldRuns && (!f.isArchived || f.isSamePod || f.choice == oldSide):
+		return fromOld
+	case f.isArchived && (f.choice == newSide || !f.oldRan):
+		return fromOriginal
+	case f.oldRuns:
+		return restartedPod
+	}
+	return stoppedPod
 }

@@ -6,6 +6,7 @@ import (
 	"archive/tar"
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -45,6 +46,9 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/agent/fileserver"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/cli/convert/migrate/installer"
+	"github.com/spawnery/spawnery-operator/internal/cli/convert/migrate/objects"
+	"github.com/spawnery/spawnery-operator/internal/cli/convert/migrate/record"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/steps"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/translate"
@@ -62,8 +66,9 @@ type tree = filetree.Tree
 const (
 	namespace = "games"
 	house     = "world/region/r.0.0.mca"
+	nether    = "world_nether/DIM-1/region/r.0.0.mca"
 	// marks stands for the labels and annotations of a tool.
-	objects = `
+	workloadObjects = `
 {apiVersion: v1, kind: Namespace, metadata: {name: games, uid: a, marks}}
 ---
 {apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: world, namespace: games, uid: b, marks}}
@@ -94,7 +99,7 @@ var (
 	errKilled   = errors.New("killed")
 )
 
-func marked(marks string) string { return strings.ReplaceAll(objects, "marks", marks) }
+func marked(marks string) string { return strings.ReplaceAll(workloadObjects, "marks", marks) }
 
 func composeFile(volumes string) string {
 	return `services: {mc: {image: itzg/minecraft-server, user: "1234:99", restart: always, ports: ["25565:25565"], environment: {RCON_PASSWORD: a$$$$b}, volumes: [` + volumes + "]}}"
@@ -107,14 +112,16 @@ type harness struct {
 
 	store  client.WithWatch
 	result *translate.Result
-	claim  string
-	// oldRuns and restart describe the container. calls lists Docker's arguments.
+	// claim is the folder of the claim. claimName is empty until a restore.
+	claim, claimName string
+	// oldRuns is true while the old container or the old pod runs.
 	oldRuns bool
-	restart string
-	calls   []string
+	engine
 	// broken keeps the new game from starting. answer is typed on a terminal, unless it is nil.
 	broken bool
 	answer io.Reader
+	// beforeSum may be nil.
+	beforeSum func()
 	// free is the space in the working directory. Zero means that it is unknown.
 	free int64
 	// built is what the players have built so far.
@@ -139,7 +146,7 @@ var scheme = sync.OnceValue(func() *runtime.Scheme {
 func newHarness(t *testing.T, input, more string, local tree) *harness {
 	t.Helper()
 	t.Chdir(local.Write(t, t.TempDir()))
-	h := &harness{T: t, claim: t.TempDir(), oldRuns: true, restart: "always", built: "house", owners: map[string][]string{}}
+	h := &harness{T: t, claim: t.TempDir(), oldRuns: true, engine: engine{restart: "always", starts: 1}, built: "house", owners: map[string][]string{}}
 	flux := []schema.GroupVersion{{Group: "kustomize.toolkit.fluxcd.io", Version: "v1"}, {Group: "helm.toolkit.fluxcd.io", Version: "v2"}}
 	mapper := apimeta.NewDefaultRESTMapper(flux)
 	mapper.Add(flux[0].WithKind("Kustomization"), apimeta.RESTScopeNamespace)
@@ -148,13 +155,15 @@ func newHarness(t *testing.T, input, more string, local tree) *harness {
 	tracker := clienttesting.NewObjectTracker(scheme(), serializer.NewCodecFactory(scheme()).UniversalDecoder())
 	h.store = fake.NewClientBuilder().WithScheme(scheme()).WithRESTMapper(mapper).WithObjectTracker(tracker).WithReturnManagedFields().
 		WithObjects(podspec.BuildChannelConfig(namespace, podspec.Channel{Image: "operator"})).Build()
-	world := tree{house: h.built, "world/level.dat": "level", "server.properties": "motd=old\naccepts-transfers=true\n"}
+	world := tree{house: h.built, nether: h.built, "world/level.dat": "level", "server.properties": "motd=old\naccepts-transfers=true\n"}
 	if world.Write(t, "w"); os.Getuid() == 0 {
 		h.must(os.Chown("w", 1000, 1000))
 	}
 	h.convert(input)
 	if h.result.Compose == nil {
 		more = input + "\n" + more
+	} else {
+		h.createContainer()
 	}
 	if !h.result.Worlds[0].IsCopied {
 		h.claim = "w"
@@ -210,7 +219,7 @@ func find[T any, P interface {
 }
 
 func (h *harness) worldClaim() *corev1.PersistentVolumeClaim {
-	return find[corev1.PersistentVolumeClaim](h, h.result.Worlds[0].Claim)
+	return find[corev1.PersistentVolumeClaim](h, cmp.Or(h.claimName, h.result.Worlds[0].Claim))
 }
 
 func (h *harness) newRuns() bool { return find[v1alpha1.Server](h, "mc-0") != nil }
@@ -227,8 +236,14 @@ func (h *harness) ensure(wanted bool, object client.Object) {
 func (h *harness) settle() {
 	if old := find[appsv1.Deployment](h, "mc"); h.result.Compose == nil {
 		h.oldRuns = old != nil && *old.Spec.Replicas > 0 && len(old.Spec.Template.Spec.NodeSelector) == 0
+		if running := find[corev1.Pod](h, "mc-old"); running != nil && !h.oldRuns && h.exitCode != 0 {
+			ended := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: h.exitCode}}
+			running.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "game", State: ended}}
+			h.must(h.store.Status().Update(h.Context(), running))
+		}
 		pod := metav1.ObjectMeta{Name: "mc-old", UID: uuid.NewUUID(), Labels: map[string]string{"app": "mc"}}
-		h.ensure(h.oldRuns, &corev1.Pod{ObjectMeta: pod, Status: corev1.PodStatus{Phase: corev1.PodRunning}})
+		spec := cmp.Or(old, &appsv1.Deployment{}).Spec.Template.Spec
+		h.ensure(h.oldRuns, &corev1.Pod{ObjectMeta: pod, Spec: spec, Status: corev1.PodStatus{Phase: corev1.PodRunning}})
 	}
 	h.settleNew()
 }
@@ -305,8 +320,12 @@ func (h *harness) client() client.WithWatch {
 			if pod, ok := object.(*corev1.Pod); ok {
 				pod.Status.Phase, pod.Annotations[naming.AnnotationAdmitted] = corev1.PodRunning, "true"
 			}
+			object.SetUID(uuid.NewUUID())
 			object.SetManagedFields(managedBy((&client.CreateOptions{}).ApplyOptions(options).FieldManager))
 			return h.write(false, func() error { return c.Create(ctx, object, options...) })
+		},
+		Update: func(ctx context.Context, c client.WithWatch, object client.Object, options ...client.UpdateOption) error {
+			return h.write(false, func() error { return c.Update(ctx, object, options...) })
 		},
 		Patch: func(ctx context.Context, c client.WithWatch, object client.Object, patch client.Patch, options ...client.PatchOption) error {
 			given := (&client.PatchOptions{}).ApplyOptions(options)
@@ -322,11 +341,13 @@ func (h *harness) client() client.WithWatch {
 				if err := c.Patch(ctx, applied, client.RawPatch(types.MergePatchType, content)); !apierrors.IsNotFound(err) {
 					return err
 				}
+				applied.SetUID(uuid.NewUUID())
+				applied.SetManagedFields(managedBy((&client.ApplyOptions{}).ApplyOptions(options).FieldManager))
 				return c.Create(ctx, applied)
 			})
 		},
 		Delete: func(ctx context.Context, c client.WithWatch, object client.Object, options ...client.DeleteOption) error {
-			if _, typed := object.(*corev1.PersistentVolumeClaim); typed || object.GetObjectKind().GroupVersionKind() == kinds[setup.Claim] {
+			if _, typed := object.(*corev1.PersistentVolumeClaim); typed || object.GetObjectKind().GroupVersionKind() == objects.Kinds[setup.Claim] {
 				h.Error("a claim is deleted")
 			}
 			return h.write(false, func() error { return c.Delete(ctx, object, options...) })
@@ -372,54 +393,14 @@ func (h *harness) exec(ctx context.Context, process podexec.Process) error {
 		if request.Mount, request.SubPath = h.claim, ""; errors.Join(err, stream.Send(request)) != nil {
 			return err
 		}
-		if h.newRuns() {
+		if request.Operation == files.Sum && h.beforeSum != nil {
+			h.beforeSum()
+		}
+		if h.newRuns() && (request.ReadOnly == "" || request.Operation == files.Get && request.Paths[0] == "." && !h.lacksRm) {
 			h.Error("the claim is copied while the new server runs")
 		}
 		fileserver.Serve(ctx, fileserver.Config{In: io.MultiReader(&first, stream), Out: process.Stdout, Err: process.Stderr, Clock: clock.RealClock{}})
 		return nil
-	})
-}
-
-//nolint:contextcheck // The cluster and Docker outlive a killed command.
-func (h *harness) docker(_ context.Context, words []string, stdin io.Reader, stdout io.Writer) error {
-	return h.effect(func() error {
-		line := strings.TrimPrefix(strings.Join(words[1:], " "), "compose ")
-		switch h.calls = append(h.calls, line); line {
-		case "ps --quiet mc", "ps --quiet --all mc":
-			if h.oldRuns || slices.Contains(words, "--all") && !slices.Contains(h.calls, "rm --force mc") {
-				_, _ = io.WriteString(stdout, "1d\n")
-			}
-		case "update --restart=always 1d", "update --restart=unless-stopped 1d":
-			h.restart = strings.TrimPrefix(words[2], "--restart=")
-		case "stop --timeout 300 mc", "rm --force mc":
-			h.oldRuns = false
-		case "start mc":
-			if h.oldRuns = true; h.newRuns() {
-				h.Error("the old server starts while the new one runs")
-			}
-		case "cp mc:/data -":
-			return packFolder("w", "data", stdout)
-		case "cp - mc:/data":
-			return h.copyIn(stdin)
-		default:
-			if !strings.HasPrefix(line, "exec -T mc ") {
-				return errors.New("unknown call")
-			}
-			return h.inGame(words[5:], stdout)
-		}
-		return nil
-	})
-}
-
-func (h *harness) copyIn(archive io.Reader) error {
-	dir, err := files.Open("w")
-	h.must(err)
-	defer dir.Close()
-	return files.EachEntry(archive, func(header *tar.Header, content io.Reader) error {
-		if header.Uid != 1234 || header.Gid != 99 {
-			h.Errorf("%s goes to the user %d:%d", header.Name, header.Uid, header.Gid)
-		}
-		return dir.Store(header, content)
 	})
 }
 
@@ -456,14 +437,14 @@ func (h *harness) runFor(effects int, flags string) string {
 	h.lives, h.kill = effects, cancel
 	h.mu.Unlock()
 	out, cmd := &screen{h: h}, &cobra.Command{}
-	m := &move{
-		Writer: steps.Writer{Result: h.result, File: "input.yaml"}, exec: h.exec, program: h.docker, in: h.answer, out: out, errOut: out,
+	c, env := command{Writer: steps.Writer{Result: h.result, File: "input.yaml"}}, environment{
+		exec: h.exec, program: h.docker, in: h.answer, out: out, errOut: out,
 		client: &cluster.Client{WithWatch: h.client(), Namespace: namespace, Kube: kube{kinds: h.kinds}, Config: &rest.Config{Host: "https://cluster.example"}},
 		free:   func(string) (int64, bool) { return h.free, h.free > 0 },
 	}
-	m.AddFlags(cmd)
+	c.AddFlags(cmd)
 	h.must(cmd.ParseFlags(strings.Fields("--timeout=5s " + flags)))
-	if err := m.run(ctx); err != nil {
+	if err := run(ctx, c, env); err != nil {
 		_, _ = fmt.Fprint(out, "error: ", err)
 	}
 	// The lease of a files pod ends.
@@ -493,8 +474,42 @@ func (h *harness) fails(flags string, want ...string) {
 	}
 }
 
+func exists(file string) bool {
+	_, err := os.Lstat(file)
+	return err == nil
+}
+
+// killWhile repeats a command, each time with one more effect.
+func (h *harness) killWhile(flags string, holds func() bool) {
+	h.Helper()
+	for effects := 1; holds(); effects++ {
+		if said := h.runFor(effects, flags); h.lives > 0 && holds() {
+			h.Fatalf("migrate %s has ended before the state was reached:\n%s", flags, said)
+		}
+	}
+}
+
+// recorded returns the zero value while there is no record.
+func (h *harness) recorded() record.World {
+	r, err := record.Load(h.Context(), h.store, namespace)
+	h.must(err)
+	return *cmp.Or(r.Worlds["mc"], &record.World{})
+}
+
+// rollBackPod does what the refusal asks of the owner of a pod without a claim.
+func (h *harness) rollBackPod() {
+	h.Helper()
+	h.fails(back, "empty or outdated world", "--rollback --no-start")
+	h.succeeds(back + " --no-start")
+	h.fails(back, "empty or outdated world")
+	old := find[appsv1.Deployment](h, "mc")
+	old.Spec.Template.Spec.Volumes[0].VolumeSource = corev1.VolumeSource{HostPath: &corev1.HostPathVolumeSource{Path: "/w"}}
+	h.must(h.store.Update(h.Context(), old))
+	h.succeeds(back)
+}
+
 func (h *harness) build(folder, text string) {
-	tree{house: text}.Write(h, folder)
+	tree{house: text, nether: text}.Write(h, folder)
 	// The kernel's clock for files is coarse.
 	h.must(os.Chtimes(filepath.Join(folder, house), time.Time{}, time.Now()))
 }
@@ -517,6 +532,13 @@ func (h *harness) expectFile(name, want string) {
 // expectOn checks that exactly one server runs, with the newest world, and that the players reach it.
 func (h *harness) expectOn(want side) {
 	h.Helper()
+	h.expectHouseOn(want)
+	h.expectFile(filepath.Join(map[side]string{oldSide: "w", newSide: h.claim}[want], nether), h.built)
+}
+
+// expectHouseOn is expectOn for a world with one dimension.
+func (h *harness) expectHouseOn(want side) {
+	h.Helper()
 	if h.oldRuns != (want == oldSide) || h.newRuns() != (want == newSide) {
 		h.Fatalf("the old server runs: %t, the new one: %t, want only the %s one", h.oldRuns, h.newRuns(), want)
 	}
@@ -529,8 +551,9 @@ func (h *harness) expectOn(want side) {
 	if service := find[corev1.Service](h, "mc"); service != nil && (service.Spec.Selector[naming.LabelGroup] != "") != (want == newSide) {
 		h.Errorf("the Service selects %v", service.Spec.Selector)
 	}
-	if record := find[corev1.Secret](h, "sh.helm.release.v1.r.v11"); record != nil {
-		got := []bool{record.Labels["owner"] != "helm", find[corev1.Secret](h, "sh.helm.release.v1.r.v1") != nil, h.worldClaim().Annotations[keepPolicy] == "keep"}
+	if release := find[corev1.Secret](h, "sh.helm.release.v1.r.v11"); release != nil {
+		isKept := h.worldClaim().Annotations[installer.KeepPolicy] == "keep"
+		got := []bool{release.Labels["owner"] != "helm", find[corev1.Secret](h, "sh.helm.release.v1.r.v1") != nil, isKept}
 		if slices.Contains(got, want == oldSide) {
 			h.Errorf("hidden from Helm, installation blocked, claim kept: %v", got)
 		}

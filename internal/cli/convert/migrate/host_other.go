@@ -4,8 +4,4 @@
 
 package migrate
 
-// Free space and locks are not checked on Windows.
-
 func freeBytes(string) (int64, bool) { return 0, false }
-
-func isLocked(string) bool { return false }

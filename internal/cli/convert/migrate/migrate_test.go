@@ -3,6 +3,7 @@
 package migrate
 
 import (
+	"archive/tar"
 	"fmt"
 	"io"
 	"maps"
@@ -12,14 +13,17 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/convert/migrate/installer"
+	"github.com/spawnery/spawnery-operator/internal/cli/convert/migrate/objects"
+	"github.com/spawnery/spawnery-operator/internal/cli/convert/migrate/sequence"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/steps"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
@@ -44,45 +48,6 @@ func start(t *testing.T, input string) *harness {
 		return newHarness(t, input, helmRecord, nil)
 	}
 	return newHarness(t, input, "", nil)
-}
-
-// An effect is the start of an action, a write to the cluster, a call of Docker, or a request to a pod.
-// Players build on whichever server runs between the commands.
-func TestAKillAfterAnyEffectLeavesBothWaysOpen(t *testing.T) {
-	for name, row := range map[string]struct {
-		input    string
-		commands []string
-	}{
-		"a folder moves in":       {inFolder, []string{forward}},
-		"a folder moves back":     {inFolder, []string{forward, back}},
-		"a folder moves in again": {inFolder, []string{forward, back, forward}},
-		"a volume moves in":       {inVolume, []string{forward}},
-		"a volume moves back":     {inVolume, []string{forward, back}},
-		"a volume moves in again": {inVolume, []string{forward, back, forward}},
-		"a release moves in":      {helmRelease, []string{forward}},
-		"a release moves back":    {helmRelease, []string{forward, back}},
-	} {
-		for next, want := range map[string]side{forward: newSide, back: oldSide} {
-			for effects, killed := 1, true; killed; effects++ {
-				killed = false
-				t.Run(fmt.Sprintf("%s, killed at %d, then %s", name, effects, next), func(t *testing.T) {
-					h, last := start(t, row.input), len(row.commands)-1
-					for _, flags := range row.commands[:last] {
-						h.succeeds(flags)
-						h.play()
-					}
-					h.runFor(effects, row.commands[last])
-					isDead := h.lives <= 0
-					h.play()
-					h.succeeds(next)
-					h.expectOn(want)
-					if killed = isDead; !killed && effects < 10 {
-						t.Errorf("only %d effects were counted", effects)
-					}
-				})
-			}
-		}
-	}
 }
 
 func TestAMoveShowsItsPlanItsCallsTheAddressAndTheDowntime(t *testing.T) {
@@ -163,6 +128,7 @@ func TestAnotherServerOfTheSameNameIsRefused(t *testing.T) {
 			tree{house: "another house"}.Write(t, "other/w")
 			t.Chdir(row.directory)
 			h.convert(row.second)
+			h.createContainer()
 			for _, flags := range []string{forward, forward + " --keep mc=old", back, "--yes --finalize"} {
 				h.fails(flags, "the claim mc-world was created for ", "another namespace")
 			}
@@ -177,13 +143,11 @@ func TestAProjectThatHasMovedContinuesAfterTheSuggestedCommand(t *testing.T) {
 	h.play()
 	h.must(os.Mkdir("moved", 0o700), os.Rename("w", "moved/w"), os.Rename("spawnery.yaml", "moved/spawnery.yaml"), os.Symlink("moved", "link"))
 	t.Chdir("link")
-	suggested := regexp.MustCompile(`kubectl annotate pvc mc-world --overwrite '([^=]+)=(.+)' -n games`).FindStringSubmatch(h.runFor(forEver, back))
+	suggested := regexp.MustCompile(`kubectl patch configmap (\S+) -p '(.+)' -n games`).FindStringSubmatch(h.runFor(forEver, back))
 	if suggested == nil {
 		t.Fatal("no command is suggested")
 	}
-	claim := h.worldClaim()
-	claim.Annotations[suggested[1]] = suggested[2]
-	h.must(h.store.Update(t.Context(), claim))
+	h.must(h.store.Patch(t.Context(), find[corev1.ConfigMap](h, suggested[1]), client.RawPatch(types.MergePatchType, []byte(suggested[2]))))
 	t.Chdir("../moved")
 	h.succeeds(back)
 	h.expectOn(oldSide)
@@ -195,7 +159,8 @@ func TestAFailedStartShowsTheWayBackAndTheOldWorldIsCopiedAgain(t *testing.T) {
 	if said := h.runFor(forEver, "--yes --timeout=1ms"); !regexp.MustCompile(`(?s)Wait for the new server\n.*ServerGroup.*error: .*To go back: .*--rollback`).MatchString(said) {
 		t.Fatalf("want the output of why and the rollback command in:\n%s", said)
 	}
-	h.oldRuns, h.broken = true, false
+	h.broken = false
+	h.startContainer()
 	h.play()
 	h.must(os.Remove("w/world/removed"))
 	h.succeeds(forward)
@@ -234,29 +199,11 @@ func TestARollbackRestoresTheOldKeysAndTheOwner(t *testing.T) {
 			h.play()
 		}
 		h.expectFile("w/server.properties", "motd=\xa7new\naccepts-transfers=true\n")
-		if volume == "world:/data" {
-			continue
-		}
-		if uid, _, _ := ownerOf("w/" + house); exists("w/world/removed") || os.Getuid() == 0 && uid != 1000 {
-			t.Errorf("%s: the world is mixed, or belongs to the user %d", volume, uid)
-		}
-	}
-}
-
-func TestAnInterruptedSwapIsRepeated(t *testing.T) {
-	for next, want := range map[string]side{forward: newSide, back: oldSide} {
-		h := start(t, inFolder)
-		h.succeeds(forward)
-		h.play()
-		for effects := 1; len(h.kept()) < 2; effects++ {
-			h.runFor(effects, back)
-		}
-		// The swap has set two entries aside, and has not replaced them yet.
-		tree{"mc-old.properties": "accepts-transfers=true", "w/mc-return.part/world/half": ""}.Write(t, ".")
-		h.must(os.Mkdir("w/mc-replaced.1", 0o700), os.Rename("w/world", "w/mc-replaced.1/world"), os.Remove("w/server.properties"))
-		h.succeeds(next)
-		if h.expectOn(want); want == oldSide {
-			h.expectFile("w/server.properties", "motd=\xa7new\naccepts-transfers=true\n")
+		info, err := os.Stat("w/" + house)
+		h.must(err)
+		header, err := tar.FileInfoHeader(info, "")
+		if h.must(err); exists("w/world/removed") || volume != "world:/data" && os.Getuid() == 0 && header.Uid != 1000 {
+			t.Errorf("%s: the world is mixed, or belongs to the user %d", volume, header.Uid)
 		}
 	}
 }
@@ -289,15 +236,14 @@ func TestAMoveInsideTheDataFolderIgnoresItsOwnFiles(t *testing.T) {
 
 func TestAWorldWithoutAClaimIsArchivedBeforeItsPodStops(t *testing.T) {
 	h := start(t, inPod)
-	for effects := 1; h.oldRuns; effects++ {
-		h.runFor(effects, forward)
-	}
+	h.killWhile(forward, func() bool { return h.oldRuns })
 	h.must(os.RemoveAll("w"))
 	h.succeeds(forward)
 	h.expectOn(newSide)
 	h.play()
 	tree{"server.properties": ""}.Write(t, "w")
-	h.succeeds(back, "may start with an empty world")
+	h.fails(back+" --keep mc=old", "only in mc-world.")
+	h.rollBackPod()
 	printed := steps.Writer{Result: h.result, File: "input.yaml"}.Instructions()
 	if !regexp.MustCompile(`(?s)To go back:.*empty world.*--no-start.*--rollback --yes`).MatchString(printed) {
 		t.Errorf("want a warning before the rollback in:\n%s", printed)
@@ -309,18 +255,13 @@ func TestAWorldWithoutAClaimIsArchivedBeforeItsPodStops(t *testing.T) {
 }
 
 func TestARestartedPodDoesNotReplaceItsArchivedWorld(t *testing.T) {
-	killWhile := func(h *harness, holds func() bool) {
-		for effects := 1; holds(); effects++ {
-			h.runFor(effects, forward)
-		}
-	}
 	for name, restart := range map[string]func(*harness){
 		"a rollback before the hand-over": func(h *harness) {
-			killWhile(h, func() bool { return h.oldRuns })
-			h.succeeds(back)
+			h.killWhile(forward, func() bool { return h.oldRuns })
+			h.rollBackPod()
 		},
 		"an eviction before the stop": func(h *harness) {
-			killWhile(h, func() bool { return len(h.kept()) == 0 })
+			h.killWhile(forward, func() bool { return h.recorded().Original.Name == "" })
 			h.ensure(false, find[corev1.Pod](h, "mc-old"))
 			h.settle()
 		},
@@ -336,9 +277,7 @@ func TestARestartedPodDoesNotReplaceItsArchivedWorld(t *testing.T) {
 				restart(h)
 				h.build("w", "empty")
 				h.fails(forward, "--keep mc=old", "--keep mc=new")
-				for effects := 1; h.oldRuns; effects++ {
-					h.runFor(effects, forward+" --keep mc="+chosen)
-				}
+				h.killWhile(forward+" --keep mc="+chosen, func() bool { return h.oldRuns })
 				h.broken, h.built = false, want
 				h.succeeds(forward)
 				if h.expectOn(newSide); !slices.Contains(h.kept(), "house") || !slices.Contains(h.kept(), "empty") {
@@ -354,11 +293,9 @@ func TestAnArchiveDoesNotStandForAServerThatItsOwnerHasStopped(t *testing.T) {
 		attempt func(*harness)
 		flags   string
 	}{
-		"after a rollback": {func(h *harness) { h.succeeds(forward); h.succeeds(back) }, " --keep mc=old"},
+		"after a rollback": {func(h *harness) { h.succeeds(forward); h.rollBackPod() }, " --keep mc=old"},
 		"after an interruption before the stop": {attempt: func(h *harness) {
-			for effects := 1; len(h.kept()) == 0; effects++ {
-				h.runFor(effects, forward)
-			}
+			h.killWhile(forward, func() bool { return h.recorded().Original.Name == "" })
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -375,81 +312,21 @@ func TestAnArchiveDoesNotStandForAServerThatItsOwnerHasStopped(t *testing.T) {
 
 func TestTheOnlyCopyOfAPodsWorldIsArchivedBeforeItIsReplaced(t *testing.T) {
 	for name, restart := range map[string]func(*harness){
-		"a rollback":      func(h *harness) { h.succeeds(back) },
+		"a rollback":      (*harness).rollBackPod,
 		"a start by hand": func(h *harness) { h.add(inPod) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := start(t, inPod)
-			for effects := 1; !exists(filepath.Join(h.claim, house)); effects++ {
-				h.runFor(effects, forward)
-			}
+			h.killWhile(forward, func() bool { return !exists(filepath.Join(h.claim, house)) })
 			restart(h)
 			h.build("w", "empty")
 			archives, _ := filepath.Glob("mc-*.tar")
-			h.must(each(archives, os.Remove))
+			h.must(sequence.Each(archives, os.Remove))
 			if h.succeeds(forward); !slices.Contains(h.kept(), "house") {
 				t.Errorf("the archives hold only %q", h.kept())
 			}
 		})
 	}
-}
-
-// begin leaves what the steps of 0.6.0 leave after the copy, with these labels on the claim.
-func (h *harness) begin(marks string) {
-	filetree.Read(h, os.DirFS("w")).Write(h, h.claim)
-	tree{"mc.moved": "", "mc-world.tar": "", "mc.java-release": "17\n", "mc.online-mode": "online-mode=true\n"}.Write(h, ".")
-	h.must(os.Chtimes("mc.moved", time.Time{}, time.Now()))
-	created := metav1.NewTime(time.Now().Add(-time.Minute))
-	set, err := labels.ConvertSelectorToLabelsMap(strings.ReplaceAll(marks, "/", v1alpha1.GroupName+"/"))
-	h.must(err, h.store.Create(h.Context(), &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "mc-world", Labels: set, ManagedFields: managedBy("spawnery-convert"), CreationTimestamp: created},
-		Spec:       (&world{World: h.result.Worlds[0]}).claimSpec(h.result.Worlds[0].NewClaims[0].Size),
-	}))
-	h.oldRuns, h.restart = false, "unless-stopped"
-	if set[returned] == "" || set[v1alpha1.LabelWorldOf] != "" {
-		h.add(h.result.Manifest)
-	}
-}
-
-func TestAMoveOf060Continues(t *testing.T) {
-	const moved = "/world-of=mc,/managed-by=spawnery-operator"
-	returnedWorld := func(h *harness, archive string) {
-		h.built = "played"
-		h.build(h.claim, h.built)
-		tree{archive: ""}.Write(h, ".")
-	}
-	for name, prepare := range map[string]func(*harness){
-		"during the copy":        func(h *harness) { h.begin("/copying=true"); h.build(h.claim, "half") },
-		"after the hand-over":    func(h *harness) { h.begin(moved); h.play() },
-		"early in the rollback":  func(h *harness) { h.begin(moved + ",/returned=true"); h.play() },
-		"with the group deleted": func(h *harness) { h.begin("/returned=true"); returnedWorld(h, "mc-return.tar") },
-		"beside the archive of an earlier move": func(h *harness) {
-			h.begin("/returned=true")
-			returnedWorld(h, "unpacked-mc-return.tar")
-			h.must(os.Chtimes("unpacked-mc-return.tar", time.Time{}, time.Now().Add(-time.Hour)))
-		},
-		"after the rollback": func(h *harness) {
-			h.begin("/returned=true")
-			returnedWorld(h, "unpacked-mc-return.tar")
-			h.oldRuns = true
-			h.play()
-		},
-	} {
-		for next, want := range map[string]side{forward: newSide, back: oldSide} {
-			t.Run(name+" "+next, func(t *testing.T) {
-				h := start(t, inFolder)
-				prepare(h)
-				h.succeeds(next)
-				h.expectOn(want)
-			})
-		}
-	}
-	h := start(t, inFolder)
-	h.begin(moved)
-	h.succeeds("--yes --finalize", "rm --force mc")
-	h.build("w", "old")
-	h.fails(forward, "two different worlds")
-	h.fails(back, "two different worlds")
 }
 
 func TestASecondConvertKeepsTheWayBack(t *testing.T) {
@@ -461,7 +338,7 @@ func TestASecondConvertKeepsTheWayBack(t *testing.T) {
 		t.Errorf("the record is %s", got)
 	}
 	old.Kind, service.Kind, claim.Kind = "Deployment", "Service", "PersistentVolumeClaim"
-	h.convert(setup.ToJSON(fields{"kind": "List", "items": []any{old, service, claim}}))
+	h.convert(setup.ToJSON(objects.Fields{"kind": "List", "items": []any{old, service, claim}}))
 	h.succeeds(forward)
 	h.succeeds(back)
 	h.expectOn(oldSide)
@@ -505,7 +382,10 @@ func TestAStatefulSetKeepsItsClaimAndGetsItsRouterSettingsBack(t *testing.T) {
 	during := find[corev1.Service](h, "mc").Annotations[router+"autoScaleUp"]
 	h.succeeds(back)
 	after := find[corev1.Service](h, "mc").Annotations
-	if delete(after, corev1.LastAppliedConfigAnnotation); during != "false" || !maps.Equal(old, after) {
+	if policy := find[appsv1.StatefulSet](h, "mc").Spec.PersistentVolumeClaimRetentionPolicy; policy.WhenScaled != "Delete" {
+		t.Errorf("the policy is %v after the rollback", policy)
+	}
+	if during != "false" || !maps.Equal(old, after) {
 		t.Errorf("autoScaleUp was %s, and the Service now has %v", during, after)
 	}
 }
@@ -581,8 +461,7 @@ func TestAnEvictedPodDoesNotProlongTheDowntime(t *testing.T) {
 func TestTheCommandToContinueKeepsTheChoices(t *testing.T) {
 	h := start(t, inFolder)
 	h.succeeds(forward)
-	// The first effect is the question to Docker, and the second is the start of the first action.
-	if said := h.runFor(2, back+" --no-start --keep mc=old"); !strings.Contains(said, "input.yaml --keep mc=old --rollback --no-start -n games") {
+	if said := h.runFor(1, back+" --no-start --keep mc=old"); !strings.Contains(said, "input.yaml --keep mc=old --rollback --no-start -n games") {
 		t.Errorf("want the same choices in:\n%s", said)
 	}
 }
@@ -591,7 +470,11 @@ func TestOnlyTheCommandToContinueKeepsAConfirmedCommit(t *testing.T) {
 	for flags, want := range map[string]string{forward: "input.yaml --committed -n", back: "input.yaml --rollback --committed -n"} {
 		h := start(t, marked("annotations: {argocd.argoproj.io/tracking-id: a}"))
 		h.succeeds(forward + " --committed")
-		if said := h.runFor(1, flags+" --committed"); !strings.Contains(said, want) || strings.Count(said, "--committed") != 1 {
+		var said string
+		for effects := 1; !strings.Contains(said, "To continue"); effects++ {
+			said = h.runFor(effects, flags+" --committed")
+		}
+		if !strings.Contains(said, want) || strings.Count(said, "--committed") != 1 {
 			t.Errorf("want %q once in:\n%s", want, said)
 		}
 	}
@@ -696,26 +579,28 @@ func TestChecksComeBeforeAnyChange(t *testing.T) {
 		local                    tree
 		edit                     [2]string
 	}{
-		"a missing folder":      {input: composeFile("./gone:/data"), want: "must be the Docker host"},
-		"another folder":        {input: inFolder, flags: "--folder ./other", want: "no longer mounts"},
-		"an offline server":     {input: inVolume, local: tree{"w/answer-of-grep": "online-mode=false"}, want: "different UUIDs"},
-		"an unknown Java":       {input: inFolder, local: tree{"w/answer-of-mc-image-helper": "?"}, want: "java21"},
-		"a small claim":         {input: inFolder, edit: [2]string{"10Gi", `"5"`}, want: "raise storage.size"},
-		"an invalid manifest":   {input: inFolder, edit: [2]string{"type: Persistent", "type: Lasting"}, want: "spec.type"},
-		"another namespace":     {input: inFolder, edit: [2]string{"namespace: games", "namespace: other"}, flags: "--rollback", want: "-n other"},
-		"another claim":         {input: inFolder, edit: [2]string{"mc-world", "mine"}, want: "existingClaims"},
-		"no manifest":           {input: inFolder, flags: "-f none.yaml", want: "output of convert"},
-		"no time to wait":       {input: inFolder, flags: "--timeout=0", want: "positive duration"},
-		"a bad choice":          {input: inFolder, flags: "--keep mc=both", want: "GROUP=old or GROUP=new"},
-		"a stranger's claim":    {input: inFolder, more: object("v1", "PersistentVolumeClaim", "mc-world", ""), want: "no migration has created it"},
-		"a stranger's group":    {input: inFolder, more: object(ours, "ServerGroup", "mc", "spec: {stoppedOrdinals: [0]}"), flags: "--rollback", want: "does not use the claim"},
-		"another Network":       {input: inFolder, more: object(ours, "Network", "main", ""), want: "--network=main"},
-		"no Docker host":        {input: strings.TrimSuffix(inFolder, "}") + ", db: {image: mariadb}}", want: "OLD_HOST"},
-		"an unseen Service":     {input: plain, more: object("v1", "Service", "web", ""), want: "lacks service/web"},
-		"an unseen policy":      {input: plain, more: object("cilium.io/v2", "CiliumNetworkPolicy", "p", ""), want: "cm,ciliumnetworkpolicy.cilium.io "},
-		"an unseen tool":        {input: plain, more: "---\n" + helmRelease, want: "which tool manages"},
-		"a release of no Helm":  {input: helmRelease, want: "has no Secret"},
-		"another chart's claim": {input: plain, more: object("v1", "PersistentVolumeClaim", "world, annotations: {meta.helm.sh/release-name: x}", ""), want: keepPolicy},
+		"a missing folder":     {input: composeFile("./gone:/data"), want: "must be the Docker host"},
+		"another folder":       {input: inFolder, flags: "--folder ./other", want: "no longer mounts"},
+		"an offline server":    {input: inVolume, local: tree{"w/answer-of-grep": "online-mode=false"}, want: "different UUIDs"},
+		"an unknown Java":      {input: inFolder, local: tree{"w/answer-of-mc-image-helper": "?"}, want: "java21"},
+		"a small claim":        {input: inFolder, edit: [2]string{"10Gi", `"5"`}, want: "raise storage.size"},
+		"an invalid manifest":  {input: inFolder, edit: [2]string{"type: Persistent", "type: Lasting"}, want: "spec.type"},
+		"another namespace":    {input: inFolder, edit: [2]string{"namespace: games", "namespace: other"}, flags: "--rollback", want: "-n other"},
+		"another claim":        {input: inFolder, edit: [2]string{"mc-world", "mine"}, want: "existingClaims"},
+		"no manifest":          {input: inFolder, flags: "-f none.yaml", want: "output of convert"},
+		"no time to wait":      {input: inFolder, flags: "--timeout=0", want: "positive duration"},
+		"a bad choice":         {input: inFolder, flags: "--keep mc=both", want: "GROUP=old or GROUP=new"},
+		"a stranger's claim":   {input: inFolder, more: object("v1", "PersistentVolumeClaim", "mc-world", ""), want: "no migration has created it"},
+		"a stranger's group":   {input: inFolder, more: object(ours, "ServerGroup", "mc", "spec: {stoppedOrdinals: [0]}"), flags: "--rollback", want: "does not use the claim"},
+		"another Network":      {input: inFolder, more: object(ours, "Network", "main", ""), want: "--network=main"},
+		"no Docker host":       {input: strings.TrimSuffix(inFolder, "}") + ", db: {image: mariadb}}", want: "OLD_HOST"},
+		"an unseen Service":    {input: plain, more: object("v1", "Service", "web", ""), want: "lacks service/web"},
+		"an unseen policy":     {input: plain, more: object("cilium.io/v2", "CiliumNetworkPolicy", "p", ""), want: "cm,ciliumnetworkpolicy.cilium.io "},
+		"an unseen tool":       {input: plain, more: "---\n" + helmRelease, want: "which tool manages"},
+		"a release of no Helm": {input: helmRelease, want: "has no Secret"},
+		"another chart's claim": {
+			input: plain, more: object("v1", "PersistentVolumeClaim", "world, annotations: {meta.helm.sh/release-name: x}", ""), want: installer.KeepPolicy,
+		},
 		"an unseen heap": {
 			input: strings.Replace(plain, "env: [", "envFrom: [{configMapRef: {name: more}}]\n        env: [{name: ONLINE_MODE, value: 'true'}, ", 1),
 			more:  object("v1", "ConfigMap", "more", "data: {MEMORY: 8G}"), want: "configmap/more sets MEMORY",
@@ -742,12 +627,13 @@ func TestALackOfSpaceIsFoundBeforeTheDowntime(t *testing.T) {
 		"a folder moves in":   {inFolder, forward, 1},
 		"a claim moves in":    {marked("labels: {}"), forward, 1},
 		"a folder moves back": {inFolder, back, 2},
-		"a volume moves back": {inVolume, back, 2},
-		"a pod moves back":    {inPod, back, 1},
+		"a volume moves in":   {inVolume, forward, 1},
+		"a volume moves back": {inVolume, back, 1},
+		"a pod moves back":    {inPod, back + " --no-start", 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := newHarness(t, row.input, "", large)
-			if row.flags == back {
+			if row.flags != forward {
 				h.succeeds(forward)
 			}
 			h.free = row.copies * mebibyte
@@ -759,17 +645,4 @@ func TestALackOfSpaceIsFoundBeforeTheDowntime(t *testing.T) {
 	h := newHarness(t, inPod, "", large)
 	tree{"spawnery.yaml": strings.ReplaceAll(h.result.Manifest, "10Gi", "1Mi")}.Write(t, ".")
 	h.fails(forward, "raise storage.size")
-}
-
-func TestOnlyTheOwnerChoosesBetweenTwoWorlds(t *testing.T) {
-	for s := absent; s <= superseded; s++ {
-		for bits := range 8 {
-			f := facts{state: s, oldRan: bits&1 != 0, newRan: bits&2 != 0, goingBack: bits&4 != 0}
-			got := decide(f)
-			discardsNew, discardsOld := got == oldSide && s.hasOwnWorld() && f.newRan, got == newSide && (f.oldRan || !s.hasOwnWorld())
-			if discardsNew || discardsOld || (got == undecided) != (s.hasOwnWorld() && f.oldRan && f.newRan) {
-				t.Errorf("decide(%+v) = %q", f, got)
-			}
-		}
-	}
 }

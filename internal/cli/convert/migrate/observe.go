@@ -7,223 +7,215 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"os"
-	"path/filepath"
-	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/cli/convert/migrate/archive"
+	"github.com/spawnery/spawnery-operator/internal/cli/convert/migrate/newserver"
+	"github.com/spawnery/spawnery-operator/internal/cli/convert/migrate/objects"
+	"github.com/spawnery/spawnery-operator/internal/cli/convert/migrate/old"
+	"github.com/spawnery/spawnery-operator/internal/cli/convert/migrate/record"
+	"github.com/spawnery/spawnery-operator/internal/cli/convert/migrate/sequence"
+	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/translate"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
-	"github.com/spawnery/spawnery-operator/internal/manager/observe"
-	"github.com/spawnery/spawnery-operator/internal/objects/naming"
-	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
-// world is a translate.World with the group of the owner's manifest, and what a run knows about it.
+// observed is what runs now.
+type observed struct {
+	worlds []*world
+	hooks  hooks
+}
+
+// world is a translate.World with the group of the owner's manifest, and the state of both servers.
 type world struct {
 	translate.World
-	newServer
 
-	name  string
+	name string
+	// edited is the group in the manifest.
+	edited *v1alpha1.ServerGroup
+	old    old.State
+	now    newserver.State
+	// claim is the one in the record. It is nil if it does not exist.
 	claim *corev1.PersistentVolumeClaim
-	state state
-	keep  side
-	// oldRuns is true if the old game runs now. In a cluster, oldPod is its pod.
-	oldRuns bool
-	oldPod  *corev1.Pod
-	// keepsPod is true if the world of oldPod is the one to copy. Otherwise that of the newest archive is.
-	keepsPod bool
-	// digest is that of the stopped old server's files, or "" if they were not read.
-	digest string
-	// pinned is the image that this run has chosen, and archive the last one that it has written.
-	pinned, archive string
+	// oldRan is true unless the old server is known not to have run since its files were last copied.
+	oldRan bool
+	// oldDigest is that of the stopped old server's files, or "" if they were not read.
+	oldDigest string
+	// hasOriginal is true if the record's Original is in this directory.
+	hasOriginal bool
 }
 
-// newServer holds the objects of a world. Each is nil if it does not exist.
-type newServer struct {
-	group  *v1alpha1.ServerGroup
-	server *v1alpha1.Server
-	pod    *corev1.Pod
+func (w *world) isHandedOver() bool {
+	return w.claim != nil && w.claim.Labels[v1alpha1.LabelWorldOf] != ""
 }
 
-func get[T any, P interface {
-	*T
-	client.Object
-}](ctx context.Context, m *move, noun, name string) (*T, error) {
-	return observe.Get[T, P](ctx, m.client, noun, client.ObjectKey{Namespace: m.Namespace, Name: name})
-}
+func (w *world) claimRef() setup.Ref { return setup.Ref{Kind: setup.Claim, Name: w.Claim} }
 
-func (m *move) readNew(ctx context.Context, w *world) (newServer, error) {
-	name := naming.PersistentServerName(w.name, 0)
-	group, groupErr := get[v1alpha1.ServerGroup](ctx, m, "group", w.name)
-	server, serverErr := get[v1alpha1.Server](ctx, m, "server", name)
-	pod, err := get[corev1.Pod](ctx, m, "pod", name)
-	if pod != nil && pod.Labels[naming.LabelManagedBy] == "" {
-		// An old StatefulSet's pod has the same name.
-		pod = nil
-	}
-	if groupErr != nil {
-		return newServer{}, fmt.Errorf("%w; to check the installation: kubectl spawnery doctor", groupErr)
-	}
-	return newServer{group, server, pod}, errors.Join(serverErr, err)
-}
+// observer also brings the record up to date with what the owner has done since the last run. It does not save it.
+type observer struct{ *move }
 
-func (m *move) observe(ctx context.Context) error {
-	return each(m.worlds, func(w *world) error {
-		var err error
-		if w.newServer, err = m.readNew(ctx, w); err != nil {
-			return err
-		}
-		if w.claim, err = get[corev1.PersistentVolumeClaim](ctx, m, "claim", w.Claim); err != nil {
-			return err
-		}
-		if err := errors.Join(m.checkOwners(w), m.checkDeletion(w), m.findOld(ctx, w)); err != nil {
-			return err
-		}
-		w.state, w.keep, w.digest = stateOf(w.claim), newSide, ""
-		if !w.IsCopied {
-			return nil
-		}
-		if w.state == takenBack && w.wasReturnedBySteps() {
-			w.state = superseded
-		}
-		return m.chooseWorld(ctx, w)
+func observe(ctx context.Context, m *move) (observed, error) {
+	seen := observed{hooks: m.hooks}
+	err := sequence.Each(m.Worlds, func(converted translate.World) error {
+		w := &world{World: converted, name: converted.Group.Name, edited: &v1alpha1.ServerGroup{}}
+		seen.worlds = append(seen.worlds, w)
+		o := observer{m}
+		return sequence.Each([]func(context.Context, *world) error{o.readServers, o.findRecord, o.followGroup, o.findClaim, o.compareFiles},
+			func(read func(context.Context, *world) error) error { return read(ctx, w) })
 	})
+	return seen, err
 }
 
-func (m *move) chooseWorld(ctx context.Context, w *world) error {
-	var err error
-	f := facts{state: w.state, choice: side(m.keep[w.name]), goingBack: m.rollback, oldRestarted: !m.rollback && w.hasRestarted()}
-	if w.state.hasOwnWorld() {
-		// In a cluster, the stop has deleted the original, so even an unused copy is a world of its own.
-		f.newRan = m.Compose == nil || w.newRan()
-		f.oldRan, err = m.oldRan(ctx, w)
+func (m *move) recordOf(w *world) *record.World { return m.cluster.Record.Worlds[w.name] }
+
+func (m *move) oldFiles(ctx context.Context, w *world) archive.Source {
+	return func(visit archive.Visitor) error { return m.old.Export(ctx, w.World, visit) }
+}
+
+func (o observer) readServers(ctx context.Context, w *world) error {
+	err := o.edited.Decode("ServerGroup", w.name, w.edited)
+	if err == nil {
+		w.now, err = newserver.Read(ctx, o.cluster, w.name)
 	}
-	if m.finalize && errors.Is(err, errNoContainer) {
-		// Nothing is left to remove, and the volumes stay.
-		f.oldRan, err = false, nil
+	if err == nil {
+		w.old, err = o.old.Observe(ctx, w.World)
 	}
-	w.keep = decide(f)
-	w.keepsPod = w.oldPod != nil && w.keep == oldSide && (!f.oldRestarted || f.choice == oldSide)
 	return err
 }
 
-// hasRestarted reads the name of the newest archive, which has the UID of its pod.
-func (w *world) hasRestarted() bool {
-	archive := w.latest(worldArchive)
-	return w.oldPod != nil && archive != "" && !strings.Contains(archive, string(w.oldPod.UID))
-}
-
-// wasReturnedBySteps recognizes the end of a rollback with the steps of 0.6.0. An archive that is older than
-// the claim belongs to an earlier move.
-func (w *world) wasReturnedBySteps() bool {
-	archive := w.name + returnArchive + ".tar"
-	info, err := os.Stat("unpacked-" + archive)
-	return err == nil && info.ModTime().After(w.claim.CreationTimestamp.Time) && !exists(archive) && w.claim.Annotations[oldDigest] == ""
-}
-
-// checkOwners keeps every mode away from the objects of another world.
-func (m *move) checkOwners(w *world) error {
-	if w.group != nil && claims.MountOf(w.group, 0).Claim != w.Claim {
-		return fmt.Errorf("the ServerGroup %s exists and does not use the claim %s; choose another namespace with -n, or rename the old server", w.name, w.Claim)
+func (o observer) findRecord(ctx context.Context, w *world) error {
+	origin := o.old.Origin(w.World)
+	if r := o.recordOf(w); r != nil && r.Origin != origin {
+		// Without its claim, an earlier move of the same name is over.
+		if claim, err := objects.Get[corev1.PersistentVolumeClaim](ctx, o.cluster, "claim", r.Claim); err != nil {
+			return err
+		} else if claim == nil {
+			delete(o.cluster.Record.Worlds, w.name)
+		}
 	}
-	if w.claim == nil {
+	if o.recordOf(w) == nil {
+		found, err := readMarks(ctx, o.move, w)
+		if err != nil {
+			return err
+		}
+		found.Origin = cmp.Or(found.Origin, origin)
+		o.cluster.Record.Worlds[w.name] = found
+	}
+	r := o.recordOf(w)
+	if r.Answers == nil {
+		r.Answers = map[string]string{}
+	}
+	if r.Origin == origin {
+		return nil
+	}
+	correction := o.Kubectl("patch", "configmap", setup.RecordName, "-p", setup.ToJSON(objects.Fields{"data": objects.Fields{record.OriginKey(w.name): origin}}))
+	if !o.cluster.Record.IsStored(w.name) {
+		correction = o.Kubectl("annotate", "pvc", w.Claim, "--overwrite", movedFrom+"="+origin)
+	}
+	return fmt.Errorf("the claim %s was created for %s, not for %s; choose another namespace with -n, or rename the old server.\n"+
+		"If both are the same server, run: %s", r.Claim, r.Origin, origin, correction)
+}
+
+// followGroup finds the claim that has the world now, because a restore gives the group another one.
+func (o observer) followGroup(ctx context.Context, w *world) error {
+	r, named := o.recordOf(w), claims.MountOf(w.edited, 0)
+	current := claims.Mount{Claim: r.Claim, SubPath: r.SubPath}
+	switch {
+	case w.now.Group != nil:
+		if err := o.adoptGroup(ctx, w); err != nil {
+			return err
+		}
+		current = claims.MountOf(w.now.Group, 0)
+	case r.Phase == record.HandedOver && named.Claim != w.Claim:
+		current = named
+	case !w.IsCopied && !w.old.IsFenced && !r.Phase.HasOwnWorld():
+		// The old server is in charge again, and may have got another claim.
+		current = claims.MountOf(w.Group, 0)
+	}
+	if current.Claim != r.Claim {
+		r.CopiedFor = ""
+	}
+	r.Claim, r.SubPath = current.Claim, current.SubPath
+	return nil
+}
+
+// adoptGroup accepts a group that runs on the move's claim, even if the owner or a GitOps tool has created it again.
+func (o observer) adoptGroup(ctx context.Context, w *world) error {
+	live, err := o.cluster.Reread(ctx, o.edited.Find("ServerGroup", w.name))
+	if err != nil {
+		return err
+	}
+	r, claim := o.recordOf(w), claims.MountOf(w.now.Group, 0).Claim
+	if claim != r.Claim && (r.Phase == record.New || !o.cluster.Owns(live) && claim != claims.MountOf(w.edited, 0).Claim) {
+		return fmt.Errorf("the ServerGroup %s exists and does not use the claim %s; choose another namespace with -n, or rename the old server", w.name, r.Claim)
+	}
+	o.cluster.Adopt(live)
+	return nil
+}
+
+// findClaim keeps every mode away from the objects of another world.
+func (o observer) findClaim(ctx context.Context, w *world) error {
+	var err error
+	r := o.recordOf(w)
+	if w.claim, err = objects.Get[corev1.PersistentVolumeClaim](ctx, o.cluster, "claim", r.Claim); err != nil {
+		return err
+	} else if w.claim == nil {
+		// The owner has deleted the claim, so no world is left to decide about.
+		if r.Phase, r.CopiedFor = record.New, ""; w.IsCopied && w.now.Group == nil {
+			r.Claim, r.SubPath = w.Claim, claims.MountOf(w.Group, 0).SubPath
+		}
 		return nil
 	}
 	if owner := w.claim.Labels[v1alpha1.LabelWorldOf]; owner != "" && owner != w.name {
-		return fmt.Errorf("the claim %s belongs to the ServerGroup %s; choose another namespace with -n, or rename the old server", w.Claim, owner)
+		return fmt.Errorf("the claim %s belongs to the ServerGroup %s; choose another namespace with -n, or rename the old server", r.Claim, owner)
 	}
-	if !w.IsCopied {
-		return nil
+	if w.IsCopied && r.Claim == w.Claim {
+		if _, err := o.cluster.CheckFree(ctx, w.claimRef()); err != nil {
+			return err
+		}
 	}
-	if other := w.claim.Annotations[movedFrom]; other != "" && other != m.origin(w) {
-		return fmt.Errorf("the claim %s was created for %s, not for %s; choose another namespace with -n, or rename the old server.\nIf both are the same server, run: %s",
-			w.Claim, other, m.origin(w), m.Kubectl("annotate", "pvc", w.Claim, "--overwrite", movedFrom+"="+m.origin(w)))
+	if w.isHandedOver() && r.Phase != record.HandedOver {
+		// Someone else has set the label, so a game may have run.
+		r.Phase, r.CopiedFor = record.HandedOver, ""
 	}
-	return checkCreated("claim", w.claim)
-}
-
-// origin tells old servers of the same name apart. Compose names a project after the directory of its file.
-func (m *move) origin(w *world) string {
-	if m.Compose == nil {
-		return w.Old.Ref().String()
-	}
-	host, _ := os.Hostname()
-	place, _ := filepath.Abs(cmp.Or(w.folder(), filepath.Dir(m.File)))
-	resolved, _ := filepath.EvalSymlinks(place)
-	return w.Old.Name + " in " + cmp.Or(resolved, place) + " on " + host
+	return o.checkDeletion(w)
 }
 
 // checkDeletion stops every mode, because a claim that is being deleted lasts only as long as its last pod.
-func (m *move) checkDeletion(w *world) error {
+func (o observer) checkDeletion(w *world) error {
 	switch {
-	case w.claim == nil || w.claim.DeletionTimestamp == nil:
+	case w.claim.DeletionTimestamp == nil:
 		return nil
-	case w.pod != nil:
-		return fmt.Errorf("the claim %s is being deleted, so a stop would lose its world. %s", w.Claim, claims.Rescue(m.Namespace, w.pod.Name))
+	case w.now.Pod != nil:
+		return fmt.Errorf("the claim %s is being deleted, so a stop would lose its world. %s", w.claim.Name, claims.Rescue(o.Namespace, w.now.Pod.Name))
 	}
-	return fmt.Errorf("the claim %s is being deleted, and its files are lost when its last pod stops; copy any that you need, and wait until the claim is gone", w.Claim)
+	return fmt.Errorf("the claim %s is being deleted, and its files are lost when its last pod stops; copy any that you need, and wait until the claim is gone",
+		w.claim.Name)
 }
 
-// checkCreated refuses an object that no move has created.
-func checkCreated(noun string, object client.Object) error {
-	if slices.ContainsFunc(object.GetManagedFields(), func(entry metav1.ManagedFieldsEntry) bool { return entry.Manager == string(creator) }) {
-		return nil
-	}
-	return fmt.Errorf("the %s %s exists, and no migration has created it; choose another namespace with -n, or rename the old server", noun, object.GetName())
-}
-
-func (m *move) findOld(ctx context.Context, w *world) error {
-	if m.Compose != nil {
-		ids, err := m.containers(ctx, w.Old.Name)
-		if w.oldRuns = len(ids) > 0; w.oldRuns || err != nil {
+// compareFiles finds out whether the old server has run since the hand-over.
+func (o observer) compareFiles(ctx context.Context, w *world) error {
+	r := o.recordOf(w)
+	w.hasOriginal, w.oldRan = archive.Size(r.Original.Name) > 0, true
+	switch {
+	case w.old.Runs:
+	case !w.old.KeepsFiles:
+		w.oldRan = !w.old.IsFenced
+	case r.OldHolds == record.Partial:
+		w.oldRan = w.old.Run != "" && w.old.Run != r.OldRun
+	case r.Phase.HasOwnWorld():
+		contents, err := archive.Survey(o.oldFiles(ctx, w))
+		if err != nil {
+			// After a finalization, nothing is left to remove, and the volumes stay.
+			if w.oldRan = false; o.finalize && errors.Is(err, old.ErrNoContainer) {
+				return nil
+			}
 			return err
 		}
-		return checkUnlocked(w)
+		w.oldDigest = contents.Digest()
+		w.oldRan = w.oldDigest != r.OldDigest
 	}
-	pods, err := m.oldPods(ctx, w.Old.Workload)
-	at := slices.IndexFunc(pods, func(pod corev1.Pod) bool {
-		return pod.Status.Phase == corev1.PodRunning && pod.DeletionTimestamp == nil
-	})
-	if w.oldRuns, w.oldPod = at >= 0, nil; w.oldRuns {
-		w.oldPod = &pods[at]
-	}
-	return err
-}
-
-// newRan also asks the pod, because the status is late while no manager runs.
-func (w *world) newRan() bool {
-	if uid := w.claim.Annotations[copiedFor]; w.group == nil || uid == "" || uid != string(w.group.UID) || w.group.Status.LastStart != (v1alpha1.GameStart{}) {
-		return true
-	}
-	return w.pod != nil && podstatus.HasStarted(podstatus.Container(w.pod.Status.ContainerStatuses, naming.ContainerServer))
-}
-
-// oldRan compares the old server's files with those of the hand-over. Times decide only where there is no
-// digest: for a copy by the steps of 0.6.0, and for files that an interrupted rollback has begun to replace.
-func (m *move) oldRan(ctx context.Context, w *world) (bool, error) {
-	if m.Compose == nil {
-		// The files of a stopped pod cannot be read. A rollback does not touch them.
-		return !m.rollback && (w.oldRuns || w.state == takenBack), nil
-	}
-	if w.oldRuns {
-		return true, nil
-	}
-	if err := m.checkContainer(ctx, w); err != nil {
-		return true, err
-	}
-	newest, err := m.survey(ctx, w, io.Discard)
-	recorded := w.claim.Annotations[oldDigest]
-	isAfterNewest := func(file string) bool {
-		info, err := os.Stat(file)
-		return err == nil && !newest.After(info.ModTime())
-	}
-	unchanged := w.digest == recorded || recorded == "" && isAfterNewest(w.name+".moved") || w.state == takenBack && isAfterNewest(w.latest(returnArchive))
-	return !unchanged, err
+	return nil
 }

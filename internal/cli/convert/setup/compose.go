@@ -229,8 +229,8 @@ func (r *composeReader) workload(service types.ServiceConfig) Workload {
 	return Workload{Kind: "service", Name: service.Name, Replicas: int32(service.GetScale()), Services: []corev1.Service{public, private}, BoundTo: bound}
 }
 
-// literal keeps Kubernetes from expanding $(NAME) and $$ in a text.
-func literal(text string) string {
+// Literal keeps Kubernetes from expanding $(NAME) and $$ in a text.
+func Literal(text string) string {
 	if strings.Contains(text, "$(") || strings.Contains(text, "$$") {
 		return strings.ReplaceAll(text, "$", "$$")
 	}
@@ -240,10 +240,10 @@ func literal(text string) string {
 func (r *composeReader) container(service types.ServiceConfig) corev1.Container {
 	container := corev1.Container{Name: service.Name, Image: service.Image, Resources: resourcesOf(service)}
 	for _, word := range service.Entrypoint {
-		container.Command = append(container.Command, literal(word))
+		container.Command = append(container.Command, Literal(word))
 	}
 	for _, word := range service.Command {
-		container.Args = append(container.Args, literal(word))
+		container.Args = append(container.Args, Literal(word))
 	}
 	for _, name := range slices.Sorted(maps.Keys(service.Environment)) {
 		switch value := service.Environment[name]; {
@@ -254,7 +254,7 @@ func (r *composeReader) container(service types.ServiceConfig) corev1.Container 
 		case value == nil:
 			r.Notef("%s: %s is left out, because it has no value.", service.Name, name)
 		default:
-			container.Env = append(container.Env, corev1.EnvVar{Name: name, Value: literal(*value)})
+			container.Env = append(container.Env, corev1.EnvVar{Name: name, Value: Literal(*value)})
 		}
 	}
 	if service.User != "" {

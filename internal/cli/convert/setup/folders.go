@@ -5,6 +5,7 @@ package setup
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path"
@@ -16,14 +17,17 @@ import (
 	"github.com/compose-spec/compose-go/v2/types"
 
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
-// systemPath matches the mounts that bring a part of the host's system into a container.
 var systemPath = regexp.MustCompile(`^/(etc/(localtime|timezone|machine-id|passwd|group)|(var/)?run/docker\.sock|dev|proc|sys|tmp)(/|$)`)
+
+// IsSystemPath reports whether a mount at a path brings a part of the host's system into a container.
+func IsSystemPath(target string) bool { return systemPath.MatchString(target) }
 
 // isFolder reports whether a mount holds files of the owner.
 func isFolder(volume types.ServiceVolumeConfig) bool {
-	return !systemPath.MatchString(volume.Target) && (volume.Type == types.VolumeTypeBind || volume.Type == types.VolumeTypeVolume)
+	return !IsSystemPath(volume.Target) && (volume.Type == types.VolumeTypeBind || volume.Type == types.VolumeTypeVolume)
 }
 
 func addFolders(server *Server, service types.ServiceConfig) {
@@ -96,9 +100,9 @@ func measure(directory string) int64 {
 	return bytes
 }
 
-// fileIn returns the file that the game sees at a path, or nil if it is not on this machine.
-func fileIn(folders []Folder, target string) []byte {
-	for _, folder := range slices.Backward(folders) {
+// gameFile returns the bytes that the game sees at a path, or nil if the file is not on this machine. It names a file that it cannot read.
+func (r *composeReader) gameFile(server *Server, target string) []byte {
+	for _, folder := range slices.Backward(server.Folders) {
 		rest, holds := strings.CutPrefix(target, folder.Target)
 		if !holds || rest != "" && rest[0] != '/' {
 			continue
@@ -106,21 +110,34 @@ func fileIn(folders []Folder, target string) []byte {
 		if folder.Path == "" {
 			return nil
 		}
-		content, _ := ReadFile(filepath.Join(folder.Path, rest))
+		content, err := readSettingsFile(filepath.Join(folder.Path, rest))
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			r.Warnings.Addf("%s: %v. The manifest ignores that file's settings, so make it readable and run convert again.", server.Name, err)
+		}
 		return content
 	}
 	return nil
+}
+
+func readSettingsFile(name string) ([]byte, error) {
+	// Opening a named pipe would block.
+	if info, err := os.Stat(name); err != nil {
+		return nil, err
+	} else if !info.Mode().IsRegular() || info.Size() > datadir.MaxPropertiesBytes {
+		return nil, fmt.Errorf("%s is not a regular file of at most %d MiB", name, datadir.MaxPropertiesBytes>>20)
+	}
+	return os.ReadFile(name)
 }
 
 var expectsProxyProtocol = regexp.MustCompile(`(?m)^\s+proxy-protocol: *true`)
 
 // readSettings reads the game's own files. The image copies /config into the world's config.
 func (r *composeReader) readSettings(server *Server) {
-	if content := fileIn(server.Folders, DataDir+"/server.properties"); content != nil {
+	if content := r.gameFile(server, DataDir+"/server.properties"); content != nil {
 		server.Properties = gameconfig.ReadProperties(content)
 	}
 	for _, file := range []string{"/config/paper-global.yml", DataDir + "/config/paper-global.yml"} {
-		if expectsProxyProtocol.Match(fileIn(server.Folders, file)) {
+		if expectsProxyProtocol.Match(r.gameFile(server, file)) {
 			r.Before.Addf("%s: %s turns on the PROXY protocol. %s", server.Name, file, noProxyProtocol)
 		}
 	}

@@ -18,6 +18,8 @@ import (
 )
 
 const (
+	// RecordName is the ConfigMap in which migrate records what it has done.
+	RecordName = "spawnery-migration"
 	// RollbackAnnotation holds the Rollback of an old workload, as JSON. Later releases must be able to read it.
 	RollbackAnnotation = v1alpha1.GroupName + "/rollback"
 	// Fence is a node label that no node has. In the old workload's nodeSelector, it keeps a second game off

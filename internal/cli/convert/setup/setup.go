@@ -103,6 +103,11 @@ type Workload struct {
 // Ref names a Deployment or a StatefulSet.
 func (w Workload) Ref() Ref { return Ref{w.Kind, w.Name} }
 
+// HasService reports whether a Service selects the workload's pods.
+func (w Workload) HasService(ref Ref) bool {
+	return slices.ContainsFunc(w.Services, func(service corev1.Service) bool { return service.Name == ref.Name })
+}
+
 // Server is a workload that runs the game.
 type Server struct {
 	Workload

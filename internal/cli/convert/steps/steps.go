@@ -50,6 +50,11 @@ func (w Writer) SaveObjects(file string, policies []string) string {
 	return w.Kubectl("get", strings.Join(kinds, ","), "--show-managed-fields", "-o", "yaml") + " > " + terminal.Shell(file)
 }
 
+// Incomplete returns the error for an input that does not describe the cluster. It takes the policies that the input lacks.
+func (w Writer) Incomplete(problem string, policies ...string) error {
+	return fmt.Errorf("the input %s; run convert and migrate on the output of: %s", problem, w.SaveObjects("old.yaml", append(policies, w.PolicyNames...)))
+}
+
 // Instructions returns what convert prints beside the manifest: the notes, and the steps to move in, go back and stay.
 func (w Writer) Instructions() string {
 	var move []step

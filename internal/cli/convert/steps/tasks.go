@@ -115,7 +115,7 @@ func (w Writer) TasksBeforeRollback() setup.Texts {
 	}
 	for _, world := range w.Worlds {
 		if world.IsCopied && w.Compose == nil {
-			tasks.Addf("%s did not keep its world on a claim, and may start with an empty world or an outdated one. To prevent that, add --no-start to the rollback. "+
+			tasks.Addf("%s did not keep its world on a claim, so migrate does not start it on an empty world or an outdated one. First add --no-start to the rollback. "+
 				"Then mount the claim %s in the old server, or unpack the newest archive in this directory into that server's volume, and repeat the rollback without that flag.", world.Old.Name, world.Claim)
 		}
 	}

@@ -39,7 +39,7 @@ func (t *translation) noteUnused() {
 	for _, ref := range t.Refs(setup.Secret, setup.ConfigMap, setup.Claim, setup.Service, setup.Namespace) {
 		isKept := ref.Kind == setup.Service && t.keepsService(ref.Name) || ref == setup.Ref{Kind: setup.Namespace, Name: t.Namespace}
 		// Kubernetes puts that ConfigMap into every namespace.
-		if !isKept && !slices.Contains(t.needed, ref) && ref.Name != "kube-root-ca.crt" {
+		if !isKept && !slices.Contains(t.needed, ref) && ref.Name != "kube-root-ca.crt" && ref.Name != setup.RecordName {
 			names = append(names, ref.String())
 		}
 	}

@@ -25,8 +25,8 @@ import (
 const (
 	// copiedSubPath is the world's directory on a new claim. The game's user may not own the claim's root.
 	copiedSubPath = "data"
-	// mountsDir holds, in the world's directory, the folders that Docker has mounted elsewhere.
-	mountsDir = ".mounts"
+	// MountsDir holds, in the world's directory, the folders that Docker has mounted elsewhere.
+	MountsDir = ".mounts"
 )
 
 // world says where the game's directory is.
@@ -91,7 +91,7 @@ func PlaceOf(folder setup.Folder) string {
 	if folder.IsInData() {
 		return datadir.Below(folder.Target, setup.DataDir)
 	}
-	return mountsDir + folder.Target
+	return MountsDir + folder.Target
 }
 
 func (g *group) addMounts() error {

@@ -109,9 +109,7 @@ func (s *Session) IsCurrent(ctx context.Context) bool {
 func (s *Session) Call(ctx context.Context, request files.Request, talk func(files.Stream) error) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	if s.created != nil {
-		go s.renew(ctx)
-	}
+	go s.KeepAlive(ctx)
 	err := s.exchange(ctx, request, talk)
 	if err != nil && request.Operation == files.Export && s.Target.isBeingDeleted() {
 		return s.Target.withRescue(err)
@@ -134,7 +132,11 @@ func (s *Session) List(ctx context.Context, request files.Request) ([]files.Entr
 	return entries, err
 }
 
-func (s *Session) renew(ctx context.Context) {
+// KeepAlive renews the lease of the Session's pod until ctx ends.
+func (s *Session) KeepAlive(ctx context.Context) {
+	if s.created == nil {
+		return
+	}
 	ticker := time.NewTicker(renewInterval)
 	defer ticker.Stop()
 	for {
