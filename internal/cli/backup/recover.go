@@ -18,6 +18,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	"github.com/spawnery/spawnery-operator/internal/cli/doctor"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
@@ -80,6 +81,8 @@ func (o *recoverOptions) run(ctx context.Context, connection *cluster.Connection
 	if err != nil {
 		return err
 	}
+	// The warnings come first, so that the owner can act during the restore, and again at the end if they still apply.
+	o.warnOfSecrets(ctx, group)
 	plan, err := o.plan(ctx, group)
 	if err == nil && !o.skipRules {
 		// A world starts as soon as it is restored.
@@ -88,6 +91,7 @@ func (o *recoverOptions) run(ctx context.Context, connection *cluster.Connection
 	if err == nil {
 		err = o.restoreAll(ctx, plan)
 		o.repeatWarnings(plan)
+		o.warnOfSecrets(ctx, group)
 	}
 	if err != nil {
 		return fmt.Errorf("%w\nThe recovery is not complete, so %s does not create new worlds. Run this command again to continue. To abandon the missing worlds: %s",
@@ -98,6 +102,13 @@ func (o *recoverOptions) run(ctx context.Context, connection *cluster.Connection
 	}
 	return fmt.Errorf("nothing was restored, because the worlds already have claims. If the group has started with an empty world, restore the old one with: %s",
 		o.command("spawnery restore "+plan.occupied[0]))
+}
+
+// warnOfSecrets does not stop the recovery, because no world is lost while its pod waits for a Secret.
+func (o *recoverOptions) warnOfSecrets(ctx context.Context, group *v1alpha1.ServerGroup) {
+	for _, sentence := range doctor.MissingSecrets(ctx, o.Client, group) {
+		o.Cmd.PrintErrln("Warning: " + terminal.Clean(sentence))
+	}
 }
 
 // checkSoftware comes before the first Restore, because a world starts as soon as it is restored. A copy in

@@ -85,6 +85,28 @@ func checkReferences(_ *Facts, namespace *Namespace, found *findings) {
 	}
 }
 
+// MissingSecrets returns a sentence for each Secret or ConfigMap that a group's pods need, and that does not exist
+// or that the caller may not look for.
+func MissingSecrets(ctx context.Context, reader client.Reader, group *v1alpha1.ServerGroup) []string {
+	namespace := &Namespace{Name: group.Namespace, ServerGroups: []v1alpha1.ServerGroup{*group}}
+	lookups := lookUpTargets(ctx, reader, namespace)
+	var sentences []string
+	for _, ref := range namespace.references() {
+		switch result := lookups[ref.target]; {
+		case ref.target == claim(ref.name):
+		case result.missing:
+			sentences = append(sentences, fmt.Sprintf("%s names %s %s, which does not exist. %s until you create it in namespace %s.",
+				ref.field, ref.kind, ref.name, ref.effect.text, group.Namespace))
+		case result.gap != "" && ref.effect == blocksPods:
+			sentences = append(sentences, fmt.Sprintf("%s names %s %s. Make sure that it exists. It was not checked, because %s.",
+				ref.field, ref.kind, ref.name, result.gap))
+		}
+		// Several variables often come from one Secret.
+		delete(lookups, ref.target)
+	}
+	return sentences
+}
+
 // references lists what the namespace's specs name, except for the references that are marked as optional.
 func (n *Namespace) references() []reference {
 	var c collector

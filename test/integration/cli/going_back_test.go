@@ -13,11 +13,14 @@ import (
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
+	"github.com/onsi/gomega/gbytes"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/cli-runtime/pkg/genericiooptions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	plugin "github.com/spawnery/spawnery-operator/internal/cli"
 	"github.com/spawnery/spawnery-operator/internal/manager/joinable"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
@@ -93,6 +96,29 @@ var _ = Describe("going back", func() {
 		trial := &v1alpha1.ServerGroup{ObjectMeta: n.meta("trial")}
 		Expect(env.Client.Get(ctx, client.ObjectKeyFromObject(trial), trial)).To(Succeed())
 		Expect(trial.Annotations[corev1.LastAppliedConfigAnnotation]).To(MatchJSON(manifest))
+	})
+
+	It("names a Secret that the recovered group lacks", func(ctx SpecContext) {
+		n.patchSurvival(ctx, `{"spec":{"envFrom":[{"secretRef":{"name":"mc-passwords"}},{"secretRef":{"name":"extra","optional":true}}]}}`)
+		// warningsOf ends the command at its first progress, which follows the warnings.
+		warningsOf := func(flags ...string) string {
+			running, cancel := context.WithCancel(ctx)
+			defer cancel()
+			stderr, ended := gbytes.NewBuffer(), make(chan error)
+			line := append([]string{"recover", "survival", "--kubeconfig", kubeconfig, "--namespace", n.namespace}, flags...)
+			go func() {
+				ended <- plugin.Run(running, line, genericiooptions.IOStreams{Out: GinkgoWriter, ErrOut: stderr})
+			}()
+			Eventually(stderr, actionTimeout).Should(gbytes.Say("Listing the repository"))
+			cancel()
+			Eventually(ended, actionTimeout).Should(Receive())
+			return string(stderr.Contents())
+		}
+		Expect(warningsOf()).To(And(
+			ContainSubstring("Warning: spec.envFrom names Secret mc-passwords, which does not exist. New pods cannot start"), Not(ContainSubstring("extra"))))
+		Expect(warningsOf("--as", n.namespace+"-admin")).To(ContainSubstring("Secret mc-passwords. Make sure that it exists."))
+		Expect(env.Client.Create(ctx, &corev1.Secret{ObjectMeta: n.meta("mc-passwords")})).To(Succeed())
+		Expect(warningsOf()).NotTo(ContainSubstring("mc-passwords"))
 	})
 
 	It("fails if the group has started an empty world before its recovery", func(ctx SpecContext) {
