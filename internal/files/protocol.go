@@ -65,6 +65,9 @@ const (
 	// Import: a Reply, the plugin's tar stream, and a Reply with the paths of the world and of the old one, if any.
 	// An undo has only the last Reply.
 	Import Operation = "import"
+	// PutBack: a Selection, an empty Entry from the plugin, its tar stream unless this is an undo, and a Reply. If the
+	// Place is InUse, another empty Entry and a Reply follow. It was added without a new Revision, so a pod may refuse it.
+	PutBack Operation = "putBack"
 	// Export: a Reply with one entry, and a tar stream that ends only if it is consistent.
 	Export Operation = "export"
 	// Worlds: a Reply with the paths of the worlds. It was added without a new Revision, so a pod may refuse it.
@@ -94,8 +97,9 @@ type Request struct {
 	Listed bool `json:"listed,omitempty"`
 	// ReplaceWorlds lets a Put set aside the worlds that it would otherwise mix with its own.
 	ReplaceWorlds bool `json:"replaceWorlds,omitempty"`
-	// Replaced turns an Import into an undo, which brings back the world in this folder.
+	// Replaced turns an Import or a PutBack into an undo, which brings back what this folder holds.
 	Replaced string `json:"replaced,omitempty"`
+	Part     Part   `json:"part,omitzero"`
 	// Version is the server's Minecraft version, if its spec names one.
 	Version string `json:"version,omitempty"`
 	// Force skips the checks of whether a world suits its destination.

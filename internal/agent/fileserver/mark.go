@@ -32,7 +32,7 @@ func (s *server) measureTerrain() terrain {
 
 // mayChangeTerrain is false for a claim that no persistent server uses, such as a template.
 func (s *server) mayChangeTerrain() bool {
-	writes := slices.Contains([]files.Operation{files.Put, files.Remove, files.Import, files.SFTP}, s.Operation)
+	writes := slices.Contains([]files.Operation{files.Put, files.Remove, files.Import, files.PutBack, files.SFTP}, s.Operation)
 	ofServer := s.Level != "" || s.LevelUnset || s.dir.Exists(serverspec.WorldMarkFile) || s.dir.Exists(serverspec.SoftwareFile)
 	return writes && ofServer && !s.DryRun && s.ReadOnly == "" && s.InUse == ""
 }

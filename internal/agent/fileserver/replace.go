@@ -36,8 +36,11 @@ func (s *server) newReplacement(from, world string) *replacement {
 	return &replacement{server: s, from: from, world: world, aside: s.nameForReplaced()}
 }
 
-func (s *server) nameForReplaced() string {
-	first := path.Join(datadir.ReplacedDir, s.clock.Now().UTC().Format("2006-01-02-150405"))
+func (s *server) nameForReplaced() string { return s.unusedName(datadir.ReplacedDir) }
+
+// unusedName returns a path in a folder that is named after the time.
+func (s *server) unusedName(folder string) string {
+	first := path.Join(folder, s.clock.Now().UTC().Format("2006-01-02-150405"))
 	name := first
 	for n := 2; s.dir.Exists(name); n++ {
 		name = first + "-" + strconv.Itoa(n)

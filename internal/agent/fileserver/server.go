@@ -72,7 +72,7 @@ func (s *server) serve(ctx context.Context) error {
 		return s.stream.Send(files.Reply{Revision: files.Revision})
 	}
 	operation, known := map[files.Operation]func(context.Context) error{
-		files.List: s.list, files.Get: s.get, files.Put: s.put, files.Remove: s.remove, files.Sum: s.sum,
+		files.List: s.list, files.Get: s.get, files.Put: s.put, files.Remove: s.remove, files.Sum: s.sum, files.PutBack: s.putBack,
 		files.Import: s.importWorld, files.Export: s.exportWorld, files.SFTP: s.serveSFTP, files.Worlds: s.listWorlds,
 	}[s.Operation]
 	if !known {
