@@ -34,6 +34,37 @@ var _ = Describe(backupSpecs+" on a claim", Label("backup"), orderBackups, func(
 		restoreDamagedWorld(ctx, "on-claim")
 	})
 
+	It("give an offline player's inventory back without a restart", func(ctx SpecContext) {
+		const group, server = "robbed", "robbed-0"
+		// The double has no inventories, so the spec writes the file that a game would.
+		file := "world/playerdata/" + protocol.OfflineUUID("Ada").String() + ".dat"
+		withRCON := map[string]string{"enable-rcon": "true", "rcon.password": "not-a-secret"}
+		createBackedUpGroup(ctx, persistentGroup{name: group, replicas: 1, properties: withRCON}, createRepositoryClaim(ctx, "robbed-repository"))
+		players := startScenario(ctx)
+		joinWorld(ctx, players, "Ada", group)
+		joinWorld(ctx, players, "Ben", group)
+		inWorld(ctx, framework.Namespace, server, "mkdir -p world/playerdata && echo diamonds >"+file)
+		runToEnd(ctx, "backup", server)
+		inWorld(ctx, framework.Namespace, server, "echo dirt >"+file)
+		pod := podUID(ctx, server)
+
+		By("refusing while the player is online")
+		_, err := spawnery(ctx, "restore", group, "--player", "Ada", timeoutArg)
+		Expect(err).To(MatchError(ContainSubstring("Ada is online")))
+
+		By("restoring after the player has left")
+		players.Leave("Ada")
+		Eventually(ctx, spawnery).WithArguments("exec", server, "--", "list").Should(ContainSubstring("There are 1 of"))
+		undo := findIn(runToEnd(ctx, "restore", group, "--player", "Ada"), printedRestore)
+		Expect(inWorld(ctx, framework.Namespace, server, "cat "+file)).To(ContainSubstring("diamonds"))
+
+		By("running the printed undo")
+		runToEnd(ctx, strings.Fields(undo)...)
+		Expect(inWorld(ctx, framework.Namespace, server, "cat "+file)).To(ContainSubstring("dirt"))
+		Expect(podUID(ctx, server)).To(Equal(pod))
+		Expect(players.On(server)).To(ConsistOf("Ben"))
+	})
+
 	It("give one file back, and undo an update", Label(slowLabel), func(ctx SpecContext) {
 		const group, server, file = "undone", "undone-0", "world/notes.txt"
 		createBackedUpGroup(ctx, persistentGroup{name: group, replicas: 1}, createRepositoryClaim(ctx, "undone-repository"))
@@ -47,10 +78,10 @@ var _ = Describe(backupSpecs+" on a claim", Label("backup"), orderBackups, func(
 
 		By("fetching one file of the backup before the update")
 		local := GinkgoT().TempDir()
-		Expect(runToEnd(ctx, "restore", group, "--file", file, "--to", local)).To(ContainSubstring("files put " + server))
+		putBack := findIn(runToEnd(ctx, "restore", group, "--file", file, "--to", local), printedRestore)
 		Expect(os.ReadFile(filepath.Join(local, file))).To(BeEquivalentTo("old\n"))
 		pod = podUID(ctx, server)
-		Expect(spawnery(ctx, "files", "put", server, filepath.Join(local, file), file, "--restart")).Error().NotTo(HaveOccurred())
+		runToEnd(ctx, strings.Fields(putBack)...)
 		waitForNewPod(ctx, server, pod)
 		Expect(inWorld(ctx, framework.Namespace, server, "cat "+file+" && echo converted >"+file)).To(ContainSubstring("old"))
 

@@ -132,6 +132,8 @@ var (
 	createdBackup = regexp.MustCompile(`Created Backup (\S+) of`)
 	restoredClaim = regexp.MustCompile(`Restored snapshot .* to claim (\S+):`)
 	printedPatch  = regexp.MustCompile(`(?m)^kubectl patch .* -p '(.*)' -n `)
+	// printedRestore finds the arguments of a suggested restore, without the flags that select the cluster.
+	printedRestore = regexp.MustCompile(`kubectl spawnery (restore .*?) -n `)
 )
 
 // findIn returns the first group of a pattern in the plugin's output.

@@ -54,6 +54,7 @@ type persistentGroup struct {
 	backup         *v1alpha1.BackupPolicy
 	// secondClaim is mounted at the directory with its name in the data directory.
 	secondClaim string
+	properties  map[string]string
 }
 
 // manifest returns the ServerGroup without empty fields, like a manifest that a user writes.
@@ -68,6 +69,9 @@ func (p persistentGroup) manifest() map[string]any {
 	server := map[string]any{"acceptEula": true}
 	if p.user != nil {
 		server["user"] = p.user
+	}
+	if p.properties != nil {
+		server["properties"] = p.properties
 	}
 	if p.template != nil {
 		server["template"] = p.template

@@ -16,6 +16,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/base/shorten"
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 // fetchSocket in the scratch directory connects Fetch with the drill.
@@ -41,7 +42,7 @@ func Fetch(scratchDir string, input io.Reader, output io.Writer) error {
 	return err
 }
 
-// sendFiles streams the files of Spec.Paths to one client, and stores none of them.
+// sendFiles streams the files and folders of Spec.Paths to one client, and stores none of them.
 func (r *run) sendFiles(ctx context.Context) (job.Result, error) {
 	conn, err := r.awaitClient(ctx)
 	if err != nil {
@@ -63,11 +64,11 @@ func (r *run) sendFiles(ctx context.Context) (job.Result, error) {
 	if slices.Equal(r.Spec.Paths, []string{job.RulesFile}) {
 		return r.sendRules(ctx, &fetcher{run: r, conn: conn}, all, chosen)
 	}
-	headers, err := r.findFiles(ctx, chosen)
+	wanted, err := r.findFiles(ctx, chosen)
 	if err != nil {
 		return job.Result{}, err
 	}
-	return r.writeArchive(ctx, &fetcher{run: r, conn: conn}, chosen, headers)
+	return r.writeArchive(ctx, &fetcher{run: r, conn: conn}, chosen, wanted)
 }
 
 func (r *run) awaitClient(ctx context.Context) (*net.UnixConn, error) {
@@ -85,8 +86,8 @@ func (r *run) awaitClient(ctx context.Context) (*net.UnixConn, error) {
 	return conn, nil
 }
 
-// findFiles checks all paths before the first file is sent.
-func (r *run) findFiles(ctx context.Context, chosen snapshot) ([]*tar.Header, error) {
+// findFiles leaves out the paths that the snapshot lacks, because only the client knows which of them it needs.
+func (r *run) findFiles(ctx context.Context, chosen snapshot) ([]node, error) {
 	args := []string{chosen.ID, "--no-lock", "/"}
 	for _, name := range r.Spec.Paths {
 		for at := path.Join("/", name); at != "/"; at = path.Dir(at) {
@@ -97,16 +98,19 @@ func (r *run) findFiles(ctx context.Context, chosen snapshot) ([]*tar.Header, er
 	if err := r.listNodes(ctx, args, func(found node) { nodes[found.Path] = found }); err != nil {
 		return nil, err
 	}
-	var headers []*tar.Header
-	for _, name := range r.Spec.Paths {
-		found := nodes[path.Join("/", name)]
-		if !found.isFile() {
-			return nil, fail(job.SnapshotNotFound, "Snapshot %s has no regular file %s. Correct the path, or choose another snapshot. %s",
-				chosen, name, describeNearest(nodes, path.Join("/", name)))
+	var wanted []node
+	for _, name := range slices.Sorted(maps.Keys(nodes)) {
+		isAskedFor := slices.ContainsFunc(r.Spec.Paths, func(whole string) bool { return datadir.IsPartOf(name, path.Join("/", whole)) })
+		isInFolder := slices.ContainsFunc(wanted, func(folder node) bool { return datadir.Within(name, folder.Path) })
+		if isAskedFor && !isInFolder && (nodes[name].isFile() || nodes[name].isFolder()) {
+			wanted = append(wanted, nodes[name])
 		}
-		headers = append(headers, &tar.Header{Name: found.Path[1:], Size: found.Size, Mode: 0o644, ModTime: found.ModTime})
 	}
-	return headers, nil
+	if first := r.Spec.Paths[0]; len(wanted) == 0 {
+		return nil, fail(job.SnapshotNotFound, "Snapshot %s has no regular file or folder %s. Correct the path, or choose another snapshot. %s",
+			chosen, first, describeNearest(nodes, path.Join("/", first)))
+	}
+	return wanted, nil
 }
 
 // describeNearest lists the deepest directory on a path that has entries.
@@ -119,26 +123,38 @@ func describeNearest(nodes map[string]node, at string) string {
 	}
 }
 
-func (r *run) writeArchive(ctx context.Context, client *fetcher, chosen snapshot, headers []*tar.Header) (job.Result, error) {
-	result := job.Result{SnapshotID: chosen.ID, SnapshotTime: chosen.Time.UTC(), Files: int64(len(headers)), Software: chosen.software()}
+func (r *run) writeArchive(ctx context.Context, client *fetcher, chosen snapshot, wanted []node) (job.Result, error) {
+	result := job.Result{SnapshotID: chosen.ID, SnapshotTime: chosen.Time.UTC(), Software: chosen.software()}
 	archive := tar.NewWriter(client)
-	for _, header := range headers {
-		err := archive.WriteHeader(header)
-		if err == nil {
-			err = r.dump(ctx, chosen, "/"+header.Name, archive)
-		}
+	for _, found := range wanted {
+		sent, err := r.sendNode(ctx, chosen, found, archive)
 		switch {
 		case client.lost:
 			return job.Result{}, errNoClient
 		case err != nil:
-			return job.Result{}, explainDamage(fmt.Errorf("reading %s: %w", header.Name, err))
+			return job.Result{}, explainDamage(fmt.Errorf("reading %s: %w", found.Path[1:], err))
 		}
-		result.SizeBytes += header.Size
+		result.Files, result.SizeBytes = result.Files+sent.Files, result.SizeBytes+sent.SizeBytes
 	}
 	if err := archive.Close(); err != nil {
 		return job.Result{}, err
 	}
 	return result, client.awaitEnd()
+}
+
+// sendNode returns the number and the size of the files that it has sent.
+func (r *run) sendNode(ctx context.Context, chosen snapshot, found node, archive *tar.Writer) (job.Result, error) {
+	header := &tar.Header{Typeflag: tar.TypeReg, Name: found.Path[1:], Size: found.Size, Mode: int64(found.Mode.Perm()), ModTime: found.ModTime}
+	if found.isFolder() {
+		header.Typeflag, header.Size = tar.TypeDir, 0
+	}
+	switch err := archive.WriteHeader(header); {
+	case err != nil:
+		return job.Result{}, err
+	case found.isFolder():
+		return r.sendFolder(ctx, chosen, header.Name, archive)
+	}
+	return job.Result{Files: 1, SizeBytes: found.Size}, r.dump(ctx, chosen, found.Path, archive)
 }
 
 // fetcher is the connection to Fetch. It gives up on a client that has stopped reading.

@@ -15,6 +15,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
@@ -27,16 +29,17 @@ func (o *restoreOptions) parsePaths() ([]string, error) {
 	flags := o.Cmd.Flags()
 	switch {
 	case len(o.paths) == 0 && flags.Changed("to"):
-		return nil, errors.New("--to needs --file, because a whole world is restored to a claim")
-	case len(o.paths) > 0 && (!o.Wait || slices.ContainsFunc([]string{"new-claim", "size", "storage-class"}, flags.Changed)):
-		return nil, errors.New("with --file, the command does not create a claim, and always waits for the files; " +
+		return nil, errors.New("--to needs --file, because nothing else is copied to this machine")
+	case len(o.paths) == 0 && !o.putBack.Wanted():
+	case !o.Wait || slices.ContainsFunc([]string{"new-claim", "size", "storage-class"}, flags.Changed):
+		return nil, errors.New("with --player, --path, --region or --file, the command does not create a claim, and always waits for the files; " +
 			"omit --new-claim, --size, --storage-class and --wait")
 	}
 	var paths []string
 	for _, given := range o.paths {
 		name := path.Clean(strings.TrimLeft(filepath.ToSlash(given), "/"))
 		if !fs.ValidPath(name) || name == "." {
-			return nil, fmt.Errorf("--file is %q; specify a file inside the data directory, such as world/level.dat", given)
+			return nil, fmt.Errorf("--file is %q; specify a file or folder inside the data directory, such as world/level.dat", given)
 		}
 		paths = append(paths, name)
 	}
@@ -44,34 +47,62 @@ func (o *restoreOptions) parsePaths() ([]string, error) {
 	return slices.Compact(paths), nil
 }
 
-// fetch copies single files to this machine.
+// fetch copies files and folders to this machine.
 func (o *restoreOptions) fetch(ctx context.Context, spec v1alpha1.RestoreSpec) error {
 	restore := &v1alpha1.Restore{ObjectMeta: o.metadata(spec.GroupRef.Name, o.ordinal.value, "files"), Spec: spec}
-	if err := o.readFiles(ctx, restore, func(archive *tar.Reader) error { return o.receive(archive, spec.Paths) }); err != nil {
+	var missing []string
+	err := o.readFiles(ctx, restore, func(archive *tar.Reader) error {
+		var err error
+		missing, err = o.receive(archive, spec.Paths)
+		return err
+	})
+	if err != nil {
 		return err
 	}
-	o.reportFiles(ctx, restore)
+	status := &restore.Status
+	o.Say("Copied %s from snapshot %s%s to %s.",
+		describeFiles(status.Files, status.SizeBytes), shortID(status.SnapshotID), madeAt(status.SnapshotTime), o.directory)
+	if len(missing) > 0 {
+		return fmt.Errorf("the snapshot has no %s; correct the path, or choose another snapshot", english.WordSeries(missing, "or"))
+	}
+	o.Say("The world is unchanged. To put the snapshot's files back (a running server restarts once):")
+	o.Say("  %s", cluster.HintsOf(o.Cmd.Flags()).Line(o.putBackCommand(ctx, restore)))
 	return nil
 }
 
-// receive accepts only the files that were asked for.
-func (o *restoreOptions) receive(archive *tar.Reader, paths []string) error {
-	for _, name := range paths {
+// eachFetched accepts only what was asked for.
+func eachFetched(archive *tar.Reader, paths []string, visit func(*tar.Header, io.Reader) error) error {
+	for {
 		header, err := archive.Next()
-		if err != nil {
+		switch {
+		case errors.Is(err, io.EOF) && !errors.Is(err, errStream):
+			return nil
+		case err != nil:
 			return err
 		}
-		if header.Name != name || header.Typeflag != tar.TypeReg {
-			return fmt.Errorf("the pod sent %q instead of the file %s; check repository.image", header.Name, name)
+		if header.Name = path.Clean(header.Name); !(files.Selection{Paths: paths}).Covers(header.Name) || header.Typeflag == tar.TypeLink {
+			return fmt.Errorf("the pod sent %q, which was not asked for; check repository.image", header.Name)
 		}
-		o.Cmd.PrintErrf("Copying %s (%s).\n", name, describeSize(&header.Size))
-		if err := o.store(header, archive); err != nil {
-			return fmt.Errorf("copying %s to %s: %w", name, o.directory, err)
+		if err := visit(header, archive); err != nil {
+			return err
 		}
 	}
-	// The pod writes the end of the archive, too.
-	_, _ = archive.Next()
-	return nil
+}
+
+// receive returns the paths that the archive lacks.
+func (o *restoreOptions) receive(archive *tar.Reader, paths []string) ([]string, error) {
+	missing := slices.Clone(paths)
+	err := eachFetched(archive, paths, func(header *tar.Header, content io.Reader) error {
+		if at := slices.Index(missing, header.Name); at >= 0 {
+			missing = slices.Delete(missing, at, at+1)
+			o.Cmd.PrintErrf("Copying %s.\n", terminal.Clean(header.Name))
+		}
+		if err := o.store(header, content); err != nil {
+			return fmt.Errorf("copying %s to %s: %w", header.Name, o.directory, err)
+		}
+		return nil
+	})
+	return missing, err
 }
 
 // store replaces a local file only with a complete one.
@@ -84,42 +115,29 @@ func (o *restoreOptions) store(header *tar.Header, content io.Reader) error {
 		return err
 	}
 	defer dir.Close()
-	return dir.Write(files.Entry{Name: header.Name, Size: header.Size, Mode: 0o644, Modified: header.ModTime}, content)
+	dir.Note = func(text string) { o.Cmd.PrintErrln(terminal.Clean(text)) }
+	return dir.Store(header, content)
 }
 
-func (o *restoreOptions) reportFiles(ctx context.Context, restore *v1alpha1.Restore) {
-	status, world := &restore.Status, putBack{name: "SERVER", from: o.directory}
+// putBackCommand returns the arguments that restore the same paths of the same snapshot in the world itself.
+func (o *restoreOptions) putBackCommand(ctx context.Context, restore *v1alpha1.Restore) []string {
+	world := "SERVER"
 	// The files are here, so a group that cannot be read only makes the advice less exact.
 	group, _ := readGroup(ctx, o.Client, restore.Spec.GroupRef.Name)
 	if ordinal := o.targetOf(ctx, restore, group); ordinal != nil {
-		world.name = naming.PersistentServerName(restore.Spec.GroupRef.Name, *ordinal)
-		world.isStopped = group != nil && cluster.World{Group: group, Ordinal: *ordinal}.IsStopped()
+		world = naming.PersistentServerName(restore.Spec.GroupRef.Name, *ordinal)
 	}
-	o.Say("Copied %s from snapshot %s%s to %s.", describeFiles(status.Files, status.SizeBytes), shortID(status.SnapshotID), madeAt(status.SnapshotTime), o.directory)
-	o.Say("The world is unchanged. To copy the fetched files into the world (a running server restarts once):")
-	for _, command := range world.commands(restore.Spec.Paths) {
-		o.Say("  %s", o.command("spawnery "+command))
+	args := []string{"restore", world, "--snapshot", shortID(restore.Status.SnapshotID)}
+	add := func(flag, value string) {
+		if value != "" {
+			args = append(args, flag, value)
+		}
 	}
-}
-
-// putBack describes a world, and the local folder with its restored files.
-type putBack struct {
-	name, from string
-	isStopped  bool
-}
-
-// commands keeps the game from running between two files. It names each file, because the folder may
-// hold those of an earlier restore.
-func (p putBack) commands(paths []string) []string {
-	var puts []string
-	for _, name := range paths {
-		puts = append(puts, fmt.Sprintf("files put %s %s %s", p.name, terminal.Shell(filepath.Join(p.from, name)), terminal.Shell(name)))
+	add("--secret", restore.Spec.Repository.SecretRef.Name)
+	add("--repository-claim", restore.Spec.Repository.ClaimName)
+	add("--restic-image", o.repository.image)
+	for _, name := range restore.Spec.Paths {
+		add("--path", name)
 	}
-	switch {
-	case len(puts) == 1:
-		return []string{puts[0] + " --restart"}
-	case p.isStopped:
-		return puts
-	}
-	return slices.Concat([]string{"stop " + p.name}, puts, []string{"start " + p.name})
+	return append(args, "--restart")
 }

@@ -21,6 +21,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/channel/requestrules"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
+	filescli "github.com/spawnery/spawnery-operator/internal/cli/files"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
@@ -37,6 +38,7 @@ type restoreOptions struct {
 	paths                        []string
 	directory                    string
 	skipRules                    bool
+	putBack                      filescli.PutBack
 }
 
 // NewRestoreCommand returns the restore command.
@@ -44,14 +46,19 @@ func NewRestoreCommand(connection *cluster.Connection) *cobra.Command {
 	var o restoreOptions
 	cmd := &cobra.Command{
 		Use:   "restore BACKUP|GROUP|SERVER",
-		Short: "Restore a world to a new claim, or fetch individual files from a snapshot",
+		Short: "Restore a world to a new claim, or put back a player, a region or a folder",
 		Long: "Restores a snapshot to a new claim, and verifies the files. Specify a Backup, a server, a group with\n" +
 			"one world, or a group with --ordinal or --snapshot. No existing claim is changed, and no server is\n" +
 			"stopped. The command then prints the edit that starts a server on the new claim, with the software\n" +
-			"that last ran the world. With --file, it only copies files to this machine, and does not create a claim.\n" +
-			"With --secret and --size, the group does not have to exist. Ctrl-C cancels only a copy with --file.",
+			"that last ran the world. With --secret and --size, the group does not have to exist.\n" +
+			"With --player, --region, --region-at or --path, it instead replaces that part on the world's own claim, and\n" +
+			"keeps the replaced files for --undo. A player must be offline. The other parts need a stopped game, or --restart.\n" +
+			"With --file, it only copies files to this machine. Ctrl-C does not cancel the restore of a whole world.",
 		Example: "  kubectl spawnery restore survival-0-manual-x7k2p\n" +
 			"  kubectl spawnery restore survival-0 --before 2d\n" +
+			"  kubectl spawnery restore survival --before 12h --player Ada\n" +
+			"  kubectl spawnery restore survival --region-at 350,-1200 --dimension the_nether --restart\n" +
+			"  kubectl spawnery restore survival --path plugins/Shop --restart\n" +
 			"  kubectl spawnery restore survival --before 24h --file world/players/data/UUID.dat\n" +
 			"  kubectl spawnery restore survival --snapshot 4f1c9a2e\n" +
 			"  kubectl spawnery restore survival --ordinal 0 --secret backups --size 10Gi --source-namespace minecraft",
@@ -72,18 +79,23 @@ func NewRestoreCommand(connection *cluster.Connection) *cobra.Command {
 	o.repository.addTo(cmd)
 	o.AddFlags(cmd)
 	addSkipRulesFlag(cmd, &o.skipRules)
-	flags.StringArrayVar(&o.paths, "file", nil, "copy only this file of the data directory to this machine; may be repeated")
+	flags.StringArrayVar(&o.paths, "file", nil, "copy only this file or folder of the data directory to this machine; may be repeated")
 	flags.StringVar(&o.directory, "to", "restored", "with --file: the local directory to copy the files to; they keep their relative paths")
+	o.putBack.AddFlags(cmd)
 	return cmd
 }
 
 func (o *restoreOptions) run(cmd *cobra.Command, connection *cluster.Connection, name string) error {
 	ctx := cmd.Context()
-	if err := o.connect(connection); err != nil {
+	if err := cmp.Or(o.putBack.Parse(), o.connect(connection)); err != nil {
 		return err
 	}
 	// kubectl get -o name puts the kind in front.
-	name, err := o.findWorld(ctx, name[strings.LastIndex(name, "/")+1:])
+	name = name[strings.LastIndex(name, "/")+1:]
+	if o.putBack.IsUndo() {
+		return o.undo(ctx, name)
+	}
+	name, err := o.findWorld(ctx, name)
 	if err != nil {
 		return err
 	}
@@ -94,9 +106,16 @@ func (o *restoreOptions) run(cmd *cobra.Command, connection *cluster.Connection,
 	if err := o.resolve(ctx, name, &spec); err != nil {
 		return err
 	}
-	if len(spec.Paths) > 0 {
+	switch {
+	case o.putBack.Wanted():
+		return o.restorePart(ctx, spec)
+	case len(spec.Paths) > 0:
 		return o.fetch(ctx, spec)
 	}
+	return o.restoreWorld(ctx, spec)
+}
+
+func (o *restoreOptions) restoreWorld(ctx context.Context, spec v1alpha1.RestoreSpec) error {
 	restore := &v1alpha1.Restore{ObjectMeta: o.metadata(spec.GroupRef.Name, o.ordinal.value, "restored"), Spec: spec}
 	if err := o.Client.Create(ctx, restore); err != nil {
 		return fmt.Errorf("creating the Restore: %w", explainRefusal(err))
@@ -248,7 +267,7 @@ func (o *restoreOptions) resolve(ctx context.Context, name string, spec *v1alpha
 			return err
 		}
 	}
-	if group == nil && spec.Size == nil && len(spec.Paths) == 0 {
+	if group == nil && spec.Size == nil && len(spec.Paths) == 0 && !o.putBack.Wanted() {
 		return fmt.Errorf("ServerGroup %s does not exist, so the size of the new claim is unknown; set --size", spec.GroupRef.Name)
 	}
 	return nil
