@@ -52,16 +52,17 @@ func (v volumes) stale(ctx context.Context, source archive.Source) ([]string, er
 		return nil, err
 	}
 	var names []string
-	var visit archive.Visitor = func(header *tar.Header, _ io.Reader) error {
+	list := func(header *tar.Header) {
 		folder, isKept := isFolder[header.Name]
 		hasMount := slices.ContainsFunc(inData(v.world), func(other setup.Folder) bool { return datadir.Within(translate.PlaceOf(other), header.Name) })
 		isListed := len(names) > 0 && datadir.Within(header.Name, names[len(names)-1])
 		if (!isKept || folder != (header.Typeflag == tar.TypeDir)) && !hasMount && !isListed && !datadir.Within(header.Name, datadir.LostAndFound) {
 			names = append(names, header.Name)
 		}
-		return nil
 	}
-	err := sequence.Each(v.writable, func(folder setup.Folder) error { return v.project.eachIn(ctx, v.world, folder, visit) })
+	err := sequence.Each(v.writable, func(folder setup.Folder) error {
+		return v.project.eachIn(ctx, v.world, folder, func(header *tar.Header, _ io.Reader) error { list(header); return nil })
+	})
 	return names, err
 }
 
