@@ -156,7 +156,8 @@ func NewMigrateCommand(connection *cluster.Connection) *cobra.Command {
 		Use:   "migrate FILE",
 		Short: "Move servers that run itzg's image to Spawnery, or move them back",
 		Long: `Takes the same FILE and flags as convert, and applies the manifest that convert has printed, with your edits.
-It runs its checks, shows its plan and asks once. It then stops the old server, copies the world and starts the new server.
+It compares the input with what runs, shows its plan and asks once. It then stops the old server, copies the world,
+checks the copy and starts the new server.
 After an interruption, run it again in the same directory. It never deletes a folder, a volume, a claim or an archive.`,
 		Example: `  kubectl spawnery convert compose.yaml > spawnery.yaml
   kubectl spawnery migrate compose.yaml

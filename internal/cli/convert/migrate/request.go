@@ -36,7 +36,8 @@ func (r *Request) AddFlags(cmd *cobra.Command) {
 	flags.BoolVar(&r.rollback, "rollback", false, "go back to the old server, with the newest world")
 	flags.BoolVar(&r.finalize, "finalize", false, "remove the old containers or workloads")
 	flags.BoolVarP(&r.yes, "yes", "y", false, "do not ask for confirmation; this never chooses between two worlds")
-	flags.StringToStringVar(&r.keep, "keep", nil, "GROUP=old or GROUP=new: the world to continue with if both servers have run")
+	flags.StringToStringVar(&r.keep, "keep", nil,
+		"GROUP=old or GROUP=new: the world to continue with; with --rollback, old is the world from before the migration")
 	flags.StringVarP(&r.manifest, "manifest", "f", steps.ManifestFile, "the manifest that convert has printed, with your edits")
 	flags.StringArrayVar(&r.folders, "folder", nil, "stop unless the Compose file still mounts this folder, as it did for convert")
 	flags.BoolVar(&r.committed, "committed", false, "confirm a change in Git that migrate cannot see in the cluster")
