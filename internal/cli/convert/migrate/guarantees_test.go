@@ -257,8 +257,9 @@ func TestAnImageWithoutRmIsRefusedOnlyIfFilesMustGo(t *testing.T) {
 	h.lacksRm = true
 	h.succeeds(forward)
 	h.must(os.Rename(filepath.Join(h.claim, "mods/old.jar"), filepath.Join(h.claim, "mods/new.jar")))
-	h.fails(back, "such as mods/old.jar")
+	h.fails(back, "are: mods/old.jar", "run the same command again")
 	h.must(os.Remove("w/mods/old.jar"))
+	h.fails(back, "two different worlds")
 	h.succeeds(back + " --keep mc=new")
 	h.expectOn(oldSide)
 }

@@ -251,6 +251,7 @@ func (p planner) planRollback() {
 	}
 	p.addf(startOld, nil, "Start %s", p.oldNames())
 	p.addHooks(afterRollback)
+	p.after = append(p.after, "Join the old server, and check your buildings and your inventory. To move in again: "+p.Migrate())
 }
 
 // keepsOldFiles reports whether an archive has all that is worth keeping of the old server's files.
@@ -270,7 +271,7 @@ func (p planner) planReturn(w *world) {
 		p.addf(takeBack, w, "Take the claim %s back from the group %s", r.Claim, w.name)
 	}
 	if from == fromOriginal {
-		p.addf(copyBack, w, "Copy the world from before the migration, in %s, back to %s", r.Original.Name, w.Old.Name)
+		p.addf(copyBack, w, "Copy the old server's own world, in %s, back to %s", r.Original.Name, w.Old.Name)
 	} else if p.importsInto(w) {
 		p.addf(copyBack, w, "Copy the world back to %s, and keep the files that it replaces", w.Old.Name)
 	}

@@ -9,6 +9,7 @@ import (
 	"io"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/migrate/archive"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/migrate/sequence"
@@ -18,8 +19,11 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
-// removalBatch keeps a command line within the limit of Windows.
-const removalBatch = 100
+const (
+	// removalBatch keeps a command line within the limit of Windows.
+	removalBatch = 100
+	shownPaths   = 20
+)
 
 // volumes are the parts of a data directory that only Docker can write.
 type volumes struct {
@@ -86,8 +90,9 @@ func (v volumes) check(ctx context.Context, source archive.Source) error {
 	if err != nil || len(names) == 0 {
 		return err
 	}
-	return fmt.Errorf("the volume of %s has %d paths that must not stay, such as %s, but its image cannot remove them: %w; "+
-		"save and delete them yourself, and add --keep %s=new", v.world.Old.Name, len(names), names[0], failure, v.world.Group.Name)
+	return fmt.Errorf("the image of %s cannot remove outdated files from its volume: %w. Nothing was changed.\n"+
+		"Save and delete them yourself, and run the same command again. The first %d of %d are: %s",
+		v.world.Old.Name, failure, min(len(names), shownPaths), len(names), strings.Join(names[:min(len(names), shownPaths)], ", "))
 }
 
 // replace writes through the container's mounts (pkg/compose/cp.go). Without --archive, the files get the owner
