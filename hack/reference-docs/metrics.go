@@ -36,7 +36,7 @@ When a busy manager postpones a reconcile, this is counted in ` + "`workqueue_re
 
 const proxyMetricsHead = `
 No label identifies a server, a pod, a claim or a player, so the number of series does not grow with them.
-There are 65 series for each Ephemeral group, 69 for each Persistent group, 11 for each ProxyGroup, six for each ExternalServer, five for
+There are 64 series for each Ephemeral group, 68 for each Persistent group, 11 for each ProxyGroup, six for each ExternalServer, five for
 each Network, and two for each deleted group that left claims behind. Backups are the exception: they add
 six series for each world and one for the group. Drills and scheduled restarts add one each.
 

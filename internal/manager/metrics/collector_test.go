@@ -250,7 +250,7 @@ func TestWithheldServersHaveOneCause(t *testing.T) {
 
 // docs/reference/metrics.md gives these numbers.
 func TestNumberOfSeriesDependsOnlyOnGroups(t *testing.T) {
-	const want = 3 + 5 + 11 + 6 + 65 + 69 + 3 + 6 + 9 // the manager, the Network, edge, modded, hub, survival, its schedules, its backups and its sleep
+	const want = 3 + 5 + 11 + 6 + 64 + 68 + 3 + 6 + 9 // the manager, the Network, edge, modded, hub, survival, its schedules, its backups and its sleep
 	for _, servers := range []int{0, 1, 100} {
 		survival := withSchedules()
 		survival.Status.Worlds = worldsIn(v1alpha1.WorldAsleep)
