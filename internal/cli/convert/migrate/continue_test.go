@@ -67,6 +67,7 @@ func helmStepsOf060(h *harness) []func() {
 }
 
 func TestAHelmMoveOf060Continues(t *testing.T) {
+	skipIfShort(t)
 	for last := range helmStepsOf060(nil) {
 		for next, want := range map[string]side{forward: newSide, back: oldSide} {
 			t.Run(fmt.Sprintf("after step %d, %s", last+1, next), func(t *testing.T) {
@@ -104,6 +105,7 @@ func (h *harness) begin(marks string) {
 }
 
 func TestAMoveOf060Continues(t *testing.T) {
+	skipIfShort(t)
 	const moved = "/world-of=mc,/managed-by=spawnery-operator"
 	returnedWorld := func(h *harness, archive string) {
 		h.built = "played"

@@ -282,6 +282,7 @@ func TestKeepOldNeedsItsArchiveWhole(t *testing.T) {
 }
 
 func TestAnInterruptedSwapNeverStartsAMixture(t *testing.T) {
+	skipIfShort(t)
 	for next, want := range map[string]string{forward: "house+", back: "house+", forward + " --keep mc=old": "house", back + " --keep mc=old": "house"} {
 		h := start(t, inFolder)
 		h.succeeds(forward)
@@ -304,6 +305,7 @@ func TestAnInterruptedSwapNeverStartsAMixture(t *testing.T) {
 }
 
 func TestAMixtureThatWasStartedByHandNeedsAChoiceAndIsKept(t *testing.T) {
+	skipIfShort(t)
 	h := start(t, inVolume)
 	h.succeeds(forward)
 	h.killWhile(back, func() bool { return h.recorded().OldHolds != record.Partial })

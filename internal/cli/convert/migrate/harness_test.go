@@ -474,6 +474,14 @@ func (h *harness) fails(flags string, want ...string) {
 	}
 }
 
+// skipIfShort is for the scenarios that run the command many times.
+func skipIfShort(t *testing.T) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("it runs in the full form")
+	}
+}
+
 func exists(file string) bool {
 	_, err := os.Lstat(file)
 	return err == nil

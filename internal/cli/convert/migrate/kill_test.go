@@ -14,7 +14,7 @@ import (
 )
 
 // killSample is the distance between the effects that a short run kills at.
-const killSample = 13
+const killSample = 19
 
 // An effect is the start of an action, a write to the cluster, a change by Docker, or a request to a pod.
 // Players build in two dimensions on whichever server runs between the commands.
@@ -36,7 +36,7 @@ func TestAKillAfterAnyEffectLeavesEveryWayOpen(t *testing.T) {
 			nexts = append(nexts, forward+" --keep mc=old", forward+" --keep mc=new", back+" --keep mc=old", back+" --keep mc=new")
 		}
 		if testing.Short() {
-			step = killSample
+			step, nexts = killSample, nexts[max(0, len(nexts)-3):]
 		}
 		for i, next := range nexts {
 			for effects, killed := 1+2*i%step, true; killed; effects += step {

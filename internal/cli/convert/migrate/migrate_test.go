@@ -235,6 +235,7 @@ func TestAMoveInsideTheDataFolderIgnoresItsOwnFiles(t *testing.T) {
 }
 
 func TestAWorldWithoutAClaimIsArchivedBeforeItsPodStops(t *testing.T) {
+	skipIfShort(t)
 	h := start(t, inPod)
 	h.killWhile(forward, func() bool { return h.oldRuns })
 	h.must(os.RemoveAll("w"))
@@ -255,6 +256,7 @@ func TestAWorldWithoutAClaimIsArchivedBeforeItsPodStops(t *testing.T) {
 }
 
 func TestARestartedPodDoesNotReplaceItsArchivedWorld(t *testing.T) {
+	skipIfShort(t)
 	for name, restart := range map[string]func(*harness){
 		"a rollback before the hand-over": func(h *harness) {
 			h.killWhile(forward, func() bool { return h.oldRuns })
@@ -289,6 +291,7 @@ func TestARestartedPodDoesNotReplaceItsArchivedWorld(t *testing.T) {
 }
 
 func TestAnArchiveDoesNotStandForAServerThatItsOwnerHasStopped(t *testing.T) {
+	skipIfShort(t)
 	for name, row := range map[string]struct {
 		attempt func(*harness)
 		flags   string
@@ -311,6 +314,7 @@ func TestAnArchiveDoesNotStandForAServerThatItsOwnerHasStopped(t *testing.T) {
 }
 
 func TestTheOnlyCopyOfAPodsWorldIsArchivedBeforeItIsReplaced(t *testing.T) {
+	skipIfShort(t)
 	for name, restart := range map[string]func(*harness){
 		"a rollback":      (*harness).rollBackPod,
 		"a start by hand": func(h *harness) { h.add(inPod) },
