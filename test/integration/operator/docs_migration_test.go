@@ -19,6 +19,16 @@ const (
 	convertFixtures = "internal/cli/convert/translate/testdata/"
 )
 
+// dockerOfPage describes the running container of the page's Compose file.
+const dockerOfPage = `#!/bin/sh
+case $1 in
+container) echo '[{"State": {"Running": true}, "Mounts": [{"Type": "bind", "Source": "data", "Destination": "/data"}],
+	"Config": {"Image": "itzg/minecraft-server:java25", "Env": ["EULA=true", "TYPE=PAPER", "VERSION=26.3"]}}]' ;;
+image) echo '[{}]' ;;
+*) echo 1d ;;
+esac
+`
+
 // The specs run the commands of migrationPage. What needs a kubelet or a garbage collector is left to the e2e specs.
 var _ = Describe("Moving in, as the manual describes it,", Ordered, Label("docs", "import"), func() {
 	var (
@@ -42,7 +52,8 @@ var _ = Describe("Moving in, as the manual describes it,", Ordered, Label("docs"
 
 	It("shows the page's plan for its Compose file", func() {
 		c.shell.writeFile("compose.yaml", guide.block("services:"))
-		c.shell.run(`mkdir data && echo online-mode=true > data/server.properties && printf '#!/bin/sh\necho 1d' > docker && chmod +x docker`)
+		c.shell.writeFile("docker", dockerOfPage)
+		c.shell.run("mkdir -p data/world && touch data/world/level.dat && echo online-mode=true > data/server.properties && chmod +x docker")
 		_, plan, _ := strings.Cut(guide.block("Plan for"), "6443:")
 		plan, _, _ = strings.Cut(plan, "Continue?")
 		Expect(run("convert compose.yaml", "--dry-run")).To(ContainSubstring(plan))
