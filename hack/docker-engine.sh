@@ -29,8 +29,8 @@ chmod +x client
 
 # Docker 20.10 cannot load an OCI archive, so the image is made from the double's only layer, its largest file.
 layer=$(tar -tvf "$bin/image/double-paper.tar" | sort -k3,3n | awk 'END {print $6}')
-tar -xOf "$bin/image/double-paper.tar" "$layer" >layer
-tar -xf layer -C image
+tar -xOf "$bin/image/double-paper.tar" "$layer" >layer.tar
+tar -xf layer.tar -C image
 cp -L "$bin/busybox" image/bin/rm
 chown 1000:1000 image/data
 
