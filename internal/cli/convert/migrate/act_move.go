@@ -194,6 +194,7 @@ func (a mover) recordOldFiles(ctx context.Context, w *world) error {
 // handOver writes the record before the labels, with which the manager starts the server.
 func (a mover) handOver(ctx context.Context, w *world) error {
 	a.closeClaim(ctx, w)
+	newserver.AwaitFilesPods(ctx, a.cluster)
 	now, err := newserver.Read(ctx, a.cluster, w.name)
 	if err == nil && now.Group == nil {
 		err = fmt.Errorf("the ServerGroup %s has been deleted", w.name)

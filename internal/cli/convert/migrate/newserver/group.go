@@ -7,10 +7,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
@@ -92,5 +95,15 @@ func AwaitStop(ctx context.Context, c *objects.Cluster, name string) error {
 	return c.Until(ctx, "the new server to stop; to see why it does not: kubectl spawnery why servergroup/"+name, func(ctx context.Context) (bool, error) {
 		now, err := Read(ctx, c, name)
 		return now.Server == nil && now.Pod == nil && (now.Group == nil || worlds.IsObserved(now.Group)), err
+	})
+}
+
+// AwaitFilesPods gives the deleted files pods a few seconds to end. A Server that finds one on its claim looks again
+// only at its next poll, which would add to the downtime.
+func AwaitFilesPods(ctx context.Context, c *objects.Cluster) {
+	_ = wait.PollUntilContextTimeout(ctx, 100*time.Millisecond, 3*time.Second, true, func(ctx context.Context) (bool, error) {
+		var pods corev1.PodList
+		err := c.Client.List(ctx, &pods, client.InNamespace(c.Client.Namespace), client.MatchingLabels{naming.LabelRole: naming.RoleFiles})
+		return !slices.ContainsFunc(pods.Items, func(pod corev1.Pod) bool { return pod.DeletionTimestamp != nil }), err
 	})
 }
