@@ -265,6 +265,7 @@ func TestAnImageWithoutRmIsRefusedOnlyIfFilesMustGo(t *testing.T) {
 }
 
 func TestKeepOldNeedsItsArchiveWhole(t *testing.T) {
+	skipIfShort(t)
 	for want, damage := range map[string]func(string) error{
 		"which this directory lacks": os.Remove,
 		"ended early":                func(name string) error { return os.Truncate(name, 2048) },
@@ -355,6 +356,7 @@ func (h *harness) restore() {
 }
 
 func TestLaterCommandsFollowARestore(t *testing.T) {
+	skipIfShort(t)
 	for name, later := range map[string]func(*harness){
 		"in the cluster":  func(*harness) {},
 		"in the manifest": func(h *harness) { h.editManifest("mc-world", "restored") },

@@ -89,6 +89,7 @@ func TestPasswordsAndEditsReachTheCluster(t *testing.T) {
 }
 
 func TestTwoWorldsNeedAChoiceAndBothAreKept(t *testing.T) {
+	skipIfShort(t)
 	for _, input := range []string{inFolder, inVolume} {
 		for flags, server := range map[string]side{forward: newSide, back: oldSide} {
 			for chosen, other := range map[string]string{"old": "new", "new": "old"} {
@@ -520,6 +521,7 @@ func TestFinalizeNeedsAServerThatIsReadyOrAsleep(t *testing.T) {
 }
 
 func TestEachToolLetsGoBeforeTheOldServerStops(t *testing.T) {
+	skipIfShort(t)
 	const (
 		kustomization = "---\n{apiVersion: kustomize.toolkit.fluxcd.io/v1, kind: Kustomization, metadata: {name: k, namespace: flux}, status: {inventory: {entries: [{id: %s}]}}}"
 		release       = "\n---\n{apiVersion: helm.toolkit.fluxcd.io/v2, kind: HelmRelease, metadata: {name: h, namespace: flux}, spec: {suspend: %t}, status: {storageNamespace: games}}"
