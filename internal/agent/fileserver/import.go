@@ -108,16 +108,25 @@ func (s *server) checkShape(source files.Entry, world string) error {
 	return nil
 }
 
-func (s *server) receiveWorld() error {
+// openReceived creates the folder in which new files wait for a swap. The caller must close it.
+func (s *server) openReceived() (*files.Dir, error) {
 	if err := s.dir.Root.Mkdir(receivedDir, 0o777); err != nil {
-		return err
+		return nil, err
 	}
 	received, err := files.Open(filepath.Join(s.dir.Root.Name(), receivedDir))
+	if err != nil {
+		return nil, err
+	}
+	received.MinMode = s.dir.MinMode
+	return received, nil
+}
+
+func (s *server) receiveWorld() error {
+	received, err := s.openReceived()
 	if err != nil {
 		return err
 	}
 	defer received.Close()
-	received.MinMode = s.dir.MinMode
 	if err := s.stream.Send(files.Reply{}); err != nil {
 		return err
 	}

@@ -12,7 +12,6 @@ import (
 	"io"
 	"io/fs"
 	"path"
-	"path/filepath"
 	"slices"
 
 	"golang.org/x/sys/unix"
@@ -88,15 +87,12 @@ func (s *server) planPutBack(selection files.Selection) (swap, error) {
 }
 
 func (s *server) receivePart(selection files.Selection) error {
-	if err := s.dir.Root.Mkdir(receivedDir, 0o777); err != nil {
-		return err
-	}
-	received, err := files.Open(filepath.Join(s.dir.Root.Name(), receivedDir))
+	received, err := s.openReceived()
 	if err != nil {
 		return err
 	}
 	defer received.Close()
-	received.MinMode, received.KeepsAnyLink = s.dir.MinMode, true
+	received.KeepsAnyLink = true
 	err = files.EachEntry(s.stream.Reader, func(header *tar.Header, content io.Reader) error {
 		if !selection.Covers(header.Name) {
 			return errNotSelected(header.Name)

@@ -25,7 +25,7 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 	return newCommand(connection, podexec.NewRunner)
 }
 
-// NewCommandThrough returns the files command for another command to call.
+// NewCommandThrough returns the files command with a given client and runner, for tests in other packages.
 func NewCommandThrough(c *cluster.Client, run podexec.Runner) *cobra.Command {
 	return newCommand(cluster.Through(c), func(*cluster.Client) podexec.Runner { return run })
 }

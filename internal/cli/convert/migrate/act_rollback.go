@@ -46,7 +46,7 @@ func (a returner) archiveOld(ctx context.Context, w *world) error {
 	return a.cluster.Save(ctx)
 }
 
-// takeBack stops a copied world first, so that nobody plays on a claim that the record calls outdated.
+// takeBack stops a copied world first, so that no game runs on the claim when the record says that it is no longer in use.
 func (a returner) takeBack(ctx context.Context, w *world) error {
 	r := a.recordOf(w)
 	if w.IsCopied && (r.Phase.HasOwnWorld() || w.now.Pod != nil) {

@@ -63,7 +63,7 @@ func partOf(source archive.Source, all []setup.Folder, folder setup.Folder) arch
 			if top := mountOf(all, header.Name); !datadir.Within(header.Name, place) || top != folder && header.Name != translate.PlaceOf(top) {
 				return nil
 			}
-			if header.Name = cmp.Or(datadir.Below(header.Name, place), "."); header.Typeflag == tar.TypeLink {
+			if header.Name = datadir.Below(header.Name, place); header.Typeflag == tar.TypeLink {
 				header.Linkname = datadir.Below(header.Linkname, place)
 			}
 			return visit(header, content)
