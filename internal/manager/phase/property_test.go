@@ -13,6 +13,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 )
@@ -52,9 +53,20 @@ func anyInput(t *rapid.T) phase.Input {
 	return in
 }
 
+// failures holds what the next reconcile reads from the reason of the Ready condition. Any other reason is final.
+var failures = map[string]phase.Failure{
+	v1alpha1.ReasonStartupTimeout:  phase.FailureDeadline,
+	v1alpha1.ReasonRecoveryTimeout: phase.FailureDeadline,
+	v1alpha1.ReasonUnresponsive:    phase.FailureDeadline,
+	v1alpha1.ReasonGameCrashed:     phase.FailureDead,
+}
+
 // applied returns the input after the decision was applied.
 func applied(in phase.Input, d phase.Decision) phase.Input {
 	in.Phase, in.Clocks, in.Losses = d.Next, d.Clocks, d.Losses
+	if d.Reason != "" {
+		in.Failure = failures[d.Reason]
+	}
 	if d.Effects.Has(phase.Register) {
 		in.Registration = model.Registered
 	}
@@ -64,20 +76,36 @@ func applied(in phase.Input, d phase.Decision) phase.Input {
 	return in
 }
 
-func TestRepeatedDecisionsConverge(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		in := anyInput(t)
-		path := []string{string(in.Phase)}
-		for range phases {
-			d := phase.Decide(in)
-			settled := d.Next == in.Phase
-			if in = applied(in, d); settled {
-				return
-			}
-			path = append(path, string(d.Next))
+// settle applies decisions until the phase stays the same. It returns the phases on the way, and the last input.
+func settle(t rapid.TB, in phase.Input) ([]v1alpha1.ServerPhase, phase.Input) {
+	t.Helper()
+	path := []v1alpha1.ServerPhase{in.Phase}
+	for range phases {
+		d := phase.Decide(in)
+		settled := d.Next == in.Phase
+		if in = applied(in, d); settled {
+			return path, in
 		}
-		t.Fatalf("the phases did not converge: %v", path)
-	})
+		path = append(path, d.Next)
+	}
+	t.Fatalf("the phases did not converge: %v", path)
+	return nil, in
+}
+
+func TestRepeatedDecisionsConverge(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) { settle(t, anyInput(t)) })
+}
+
+func TestRaisedDeadlineDoesNotReviveADeadWorld(t *testing.T) {
+	in, _ := stateSpace(failed)
+	in.Kind, in.Acceptance, in.Pod = phase.World, phase.Accepted, phase.PodRunning
+	in.Failure, in.StartedAt = phase.FailureDeadline, ago(limits.Startup-time.Second)
+	doing(phase.ActivityDead)(&in)
+
+	path, got := settle(t, in)
+	if got.Phase != failed || got.Failure != phase.FailureDead {
+		t.Errorf("the phases are %v and the failure is %v, want Failed with a dead game", path, got.Failure)
+	}
 }
 
 func TestDecisionIsConstantUntilRecheck(t *testing.T) {
