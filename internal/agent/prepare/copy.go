@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"slices"
 	"sync/atomic"
@@ -82,12 +83,28 @@ func (d dataDir) copyBefore(ctx context.Context, s start) error {
 		// The new copy may already lack their blocks.
 		plan.replaceable = nil
 	}
+	plan.replaceable = slices.DeleteFunc(plan.replaceable, func(old worldcopy.Record) bool { return d.returnsTo(old, s) })
 	job := copyJob{dataDir: d, dir: dir, start: s, change: change, record: next, replaceable: plan.replaceable}
 	err = job.run(ctx)
 	if _, held := errors.AsType[serverspec.Hold](err); err != nil && !held {
 		return fmt.Errorf("copying the world to %s before %s: %w", serverspec.CopyDir, change, d.permissionError(failedPath(err), err))
 	}
 	return err
+}
+
+// returnsTo reports whether the owner has gone back to the software of a copy. The update that is undone
+// may have damaged the world, so that copy may be the only intact one.
+func (d dataDir) returnsTo(old worldcopy.Record, s start) bool {
+	copied, err := fs.Sub(d.root.FS(), old.Folder)
+	if err != nil {
+		return true
+	}
+	// A restart that moves to the newest release is no edit, and undoes none.
+	s.past.Restart = ""
+	edited := len(s.removedJars) > 0 || d.spec.Change(s.past) != ""
+	notes := lastrun.ReadNotes(copied)
+	past := serverspec.Past{Software: lastrun.Read(copied), Version: old.Version, Mods: notes.Mods}
+	return edited && d.spec.Change(past) == "" && len(notes.MissingJars(d.root.FS())) == 0
 }
 
 func failedPath(err error) string {

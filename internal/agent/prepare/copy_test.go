@@ -130,7 +130,50 @@ func TestCopyIsReplacedOnlyAfterAGameHasBeenReady(t *testing.T) {
 	// A recreated group does not know whether 26.3 has been Ready.
 	c.Spec.Safeguard.LastReady, c.Spec.Safeguard.WatchedSince = 0, c.Spec.Safeguard.Serial+1
 	c.edit(variables{"TYPE": "PURPUR"}).mustStart().expectCopies("played, perhaps played").play("26.3", "last")
-	c.edit(variables{"TYPE": "PAPER"}).mustStart().expectCopies("last")
+	c.edit(variables{"TYPE": "FOLIA"}).mustStart().expectCopies("last")
+}
+
+func TestUndoneUpdateKeepsTheCopyFromBeforeIt(t *testing.T) {
+	editing := func(name string) func(*claim, string) {
+		return func(c *claim, value string) { c.edit(variables{name: value}) }
+	}
+	for name, choose := range map[string]func(c *claim, value string){
+		"a server type":         editing("TYPE"),
+		"a mod in a list":       editing("MODRINTH_PROJECTS"),
+		"a release of a loader": editing("FORGE_VERSION"),
+		"an image":              func(c *claim, value string) { c.Spec.Software.Image = "images.test/modded:" + value },
+		"a value in a ConfigMap": func(c *claim, value string) {
+			c.Environment = []string{serverspec.SourcePrefix + "FORGE_VERSION=" + value}
+		},
+		"a jar": func(c *claim, value string) {
+			must(t, os.RemoveAll(c.path("mods")))
+			filetree.Tree{"mods/" + value + ".jar": "jar"}.Write(t, c.Spec.DataDir)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newClaim(t, paper)
+			run := func(value, terrain string) {
+				choose(c, value)
+				c.mustStart().play("1.21.4", terrain).mustStart()
+			}
+			run("forge", "intact")
+			run("fabric", "damaged")
+			c.expectCopies("intact")
+			run("forge", "later")
+			c.expectCopies("intact, damaged")
+			run("quilt", "last")
+			c.expectCopies("later")
+		})
+	}
+}
+
+func TestUndoneUpdateDoesNotTakeTheRoomOfTheCopyFromBeforeIt(t *testing.T) {
+	terrain := strings.Repeat("x", 4*mebibyte)
+	c := newClaim(t, paper).play("1.21.4", terrain)
+	c.limitDisk(9 * mebibyte)
+	c.edit(variables{"TYPE": "FABRIC"}).mustStart().play("1.21.4", "y"+terrain)
+	_ = c.edit(variables{"TYPE": "PAPER"}).expectHold(serverspec.HoldNoRoomForCopy)
+	c.expectCopies(terrain)
 }
 
 func TestCopyThatTheOwnerHasRenamedStays(t *testing.T) {

@@ -27,7 +27,8 @@ func importCommand(in *invocation) (*cobra.Command, action) {
 			"Worlds that plugins have created are not changed. The old world is moved to\n" +
 			"replaced-worlds/, so the claim needs room for the old and the new world.\n" +
 			"To go back to the worlds from before an update, undo the update in the group, and use\n" +
-			"--undo replaced-worlds/before-update.",
+			"--undo replaced-worlds/before-update. If the world has started again since that edit, and\n" +
+			"has made a new copy, use replaced-worlds/before-update-NUMBER.",
 		Example: "  kubectl spawnery files import survival castle.zip --restart\n" +
 			"  kubectl spawnery files import survival arena.tar.gz --into arena --restart\n" +
 			"  kubectl spawnery files import survival --undo replaced-worlds/2026-12-31-202041 --restart",
