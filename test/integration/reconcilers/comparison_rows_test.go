@@ -47,6 +47,7 @@ var differencesOfEveryRow = []exception{
 	{`^Pod \S+ metadata\.annotations\.spawnery\.cloud/created-for$`, "It is the UID of the Server."},
 	{`^Pod \S+ spec\.nodeName$`, "The scheduler chooses the node of a new pod."},
 	{`^Server \S+ spec\.groupGeneration$`, "It counts the edits of the group."},
+	{`^ConfigMap spawnery-join-rules metadata\.annotations\.spawnery\.cloud/summary\.digest$`, "It covers the generations of the JoinRules."},
 	{`^Server \S+ metadata\.annotations\.spawnery\.cloud/surge$`, "It records that a rollout has created the server."},
 }
 
@@ -103,7 +104,10 @@ var editRows = []editRow{
 	},
 	{of: theWorld, edit: `image: "itzg/minecraft-server:java25-graalvm", imagePullPolicy: Always, command: [/start], args: [--nogui]`, stays: softwareHistory},
 	{of: theWorld, edit: `env: ` + someEnv},
-	{of: theWorld, edit: `env: [{name: VERSION, value: "26.1.2"}, {name: TYPE, value: MODRINTH}]`, stays: softwareHistory},
+	{
+		of: theWorld, edit: `env: [{name: VERSION, value: "26.1.2"}, {name: TYPE, value: MODRINTH}]`,
+		stays: append([]exception{{`^File \S+ replaced-worlds/before-update(-\d+)?/`, "A world is copied before new software opens it."}}, softwareHistory...),
+	},
 	{of: theWorld, edit: `envFrom: ` + someEnvFrom},
 	{of: theWorld, edit: `resources: ` + someResources + `, agentResources: ` + someResources + `, terminationGracePeriodSeconds: 120`},
 	{of: theWorld, edit: `scheduling: ` + someScheduling},

@@ -35,6 +35,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/objects/joinrules"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/filetree"
 	"github.com/spawnery/spawnery-operator/internal/testing/kubelet"
@@ -337,6 +338,11 @@ func (s *simulation) snapshot() snapshot {
 		}
 		delete(content["metadata"].(map[string]any), "managedFields")
 		taken.add(name, content)
+		if summary, found := object.GetAnnotations()[joinrules.AnnotationSummary]; found {
+			path := name + "metadata.annotations." + joinrules.AnnotationSummary
+			delete(taken, path)
+			taken.addJSON(path+".", json.RawMessage(summary))
+		}
 		if folder := s.emptyDirs[object.GetUID()]; folder != "" {
 			taken.addFiles(object.GetName(), folder)
 		}
