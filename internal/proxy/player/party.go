@@ -233,16 +233,12 @@ func (m PartyMember) Move(ctx context.Context, seat string) error {
 	if !m.submit(func(ctx context.Context) { m.move(ctx, req) }) {
 		return errBusy
 	}
-	select {
-	case err := <-done:
-		if refused, ok := errors.AsType[*SwitchError](err); ok {
-			p.QueueChat(messages.Text(messages.PartyLeft, protocol.Plain(m.To), refused.Reason))
-			return p.recordRefusal(m.To, err)
-		}
-		return err
-	case <-p.done:
-		return errSessionEnded
+	err := p.awaitMove(context.WithoutCancel(ctx), m.To, done)
+	if refused, ok := errors.AsType[*SwitchError](err); ok {
+		p.QueueChat(messages.Text(messages.PartyLeft, protocol.Plain(m.To), refused.Reason))
+		return p.recordRefusal(m.To, err)
 	}
+	return err
 }
 
 func (m PartyMember) move(ctx context.Context, req moveRequest) {

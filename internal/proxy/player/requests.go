@@ -211,16 +211,29 @@ func (p *Player) submitMove(ctx context.Context, req moveRequest) error {
 	default:
 		return &SwitchError{Reason: messages.Text(messages.JoinBusy), Cause: errBusy}
 	}
+	err := p.awaitMove(ctx, req.target, done)
+	if _, refused := errors.AsType[*SwitchError](err); refused {
+		return p.recordRefusal(req.target, err)
+	}
+	return err
+}
+
+// awaitMove waits for the result of a move. A player may leave right after the move, so a result
+// takes precedence over the end of the session or of ctx.
+func (p *Player) awaitMove(ctx context.Context, target string, done <-chan error) error {
+	cause := errSessionEnded
 	select {
 	case err := <-done:
-		if _, refused := errors.AsType[*SwitchError](err); refused {
-			return p.recordRefusal(req.target, err)
-		}
 		return err
 	case <-p.done:
-		return errSessionEnded
 	case <-ctx.Done():
-		return fmt.Errorf("switching to %s: %w", req.target, context.Cause(ctx))
+		cause = fmt.Errorf("switching to %s: %w", target, context.Cause(ctx))
+	}
+	select {
+	case err := <-done:
+		return err
+	default:
+		return cause
 	}
 }
 
