@@ -41,7 +41,7 @@ func (a *Agent) watchDisk(ctx context.Context) {
 		// A system call cannot be interrupted, and a volume that hangs must not delay the agent's exit.
 		measured := make(chan *agentv1alpha1.DiskUsage, 1)
 		go func() {
-			measured <- gauge.read(a.cfg.MeasureDisk(gauge.dataDir), reading{wasReady: s.wasReady, withFiles: isDue})
+			measured <- gauge.read(a.cfg.MeasureDisk(gauge.dataDir), reading{wasReady: s.wasReady, withFiles: isDue, at: now})
 		}()
 		pause := spacePollInterval
 		select {
@@ -73,12 +73,17 @@ type diskGauge struct {
 	full bool
 	// emptyRuns counts the consecutive looks at which a game that was ready had written nothing.
 	emptyRuns int
-	// copySize is what a new copy of the worlds adds to the disk. It was measured when sizedAt was in use.
+	// copySize is what a new copy of the worlds adds to the disk. It was measured when sizedAt was in use,
+	// and a new copy could replace expendable others.
 	copySize, sizedAt volume.Amount
+	expendable        int
 }
 
 // reading says what a measurement includes.
-type reading struct{ wasReady, withFiles bool }
+type reading struct {
+	wasReady, withFiles bool
+	at                  time.Time
+}
 
 // read returns nil if the file system reports no size.
 func (g *diskGauge) read(space volume.Space, with reading) *agentv1alpha1.DiskUsage {
@@ -90,7 +95,7 @@ func (g *diskGauge) read(space volume.Space, with reading) *agentv1alpha1.DiskUs
 	}
 	g.full = g.lows > 1 || g.full && !space.Fits(space.StartReserve(g.claimBytes))
 	if with.withFiles {
-		g.sizeCopy(space)
+		g.sizeCopy(space, with.at)
 		if g.emptyRuns++; !with.wasReady || !datadir.IsUnused(os.DirFS(g.dataDir)) {
 			g.emptyRuns = 0
 		}
@@ -102,14 +107,11 @@ func (g *diskGauge) read(space volume.Space, with reading) *agentv1alpha1.DiskUs
 }
 
 // sizeCopy visits each file of the worlds. It does so only if the disk is more than half full, and if its use
-// has changed by a hundredth.
-func (g *diskGauge) sizeCopy(space volume.Space) {
+// has changed by a hundredth or other copies are expendable.
+func (g *diskGauge) sizeCopy(space volume.Space, now time.Time) {
 	used := space.Used()
 	if space.Fits(used.Plus(space.StartReserve(g.claimBytes))) {
 		g.copySize, g.sizedAt = volume.Amount{}, volume.Amount{}
-		return
-	}
-	if change := used.Bytes - g.sizedAt.Bytes; max(change, -change) < used.Bytes/100 {
 		return
 	}
 	dir, err := files.Open(g.dataDir)
@@ -117,13 +119,17 @@ func (g *diskGauge) sizeCopy(space volume.Space) {
 		return
 	}
 	defer dir.Close()
+	expendable := worldcopy.Expendable(worldcopy.List(dir.FS()), now)
+	if change := used.Bytes - g.sizedAt.Bytes; max(change, -change) < used.Bytes/100 && len(expendable) == g.expendable {
+		return
+	}
 	// What cannot be read is left to the prepare container.
 	g.copySize, _ = worldcopy.Size(dir.Root, worldcopy.Paths(dir, datadir.MainWorld(dir.FS()))...)
-	for _, old := range worldcopy.List(dir.FS()) {
+	for _, old := range expendable {
 		replaced, _ := worldcopy.Size(dir.Root, old.Folder)
 		g.copySize = g.copySize.Minus(replaced)
 	}
-	g.sizedAt = used
+	g.sizedAt, g.expendable = used, len(expendable)
 }
 
 // usedPercent counts space or inodes, whichever is fuller.

@@ -5,7 +5,9 @@ package agent
 import (
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/spawnery/spawnery-operator/internal/agent/worldcopy"
 	"github.com/spawnery/spawnery-operator/internal/base/volume"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/testing/filetree"
@@ -49,7 +51,11 @@ func TestRoomForACopyCountsOnlyTheWorlds(t *testing.T) {
 		}
 	}
 	world[serverspec.CopyDir+"/world/region/r.0.0.mca"], world[serverspec.CopyDir+"/.spawnery-copy"] = terrain, `{"paths":["world"]}`
-	if gauge().read(diskWithFree(11<<20), reading{withFiles: true}).GetLacksRoomForCopy() {
+	updated := gauge()
+	if !updated.read(diskWithFree(11<<20), reading{withFiles: true, at: time.Now()}).GetLacksRoomForCopy() {
+		t.Error("the room of a copy that is kept counts as free")
+	}
+	if updated.read(diskWithFree(11<<20), reading{withFiles: true, at: time.Now().Add(worldcopy.SeriesGap)}).GetLacksRoomForCopy() {
 		t.Error("the room of the copy that the next one replaces does not count")
 	}
 }
@@ -67,7 +73,9 @@ func TestClaimIsUnusedOnlyIfAReadyGameWritesNothing(t *testing.T) {
 	} {
 		tree := filetree.Tree{"server.properties": "", serverspec.WorldMarkFile: "", test.file: ""}
 		gauge := diskGauge{dataDir: tree.Write(t, t.TempDir())}
-		look := func() bool { return gauge.read(diskWithFree(diskBytes), reading{test.wasReady, true}).GetUnused() }
+		look := func() bool {
+			return gauge.read(diskWithFree(diskBytes), reading{wasReady: test.wasReady, withFiles: true}).GetUnused()
+		}
 		if first, second := look(), look(); first || second != test.want {
 			t.Errorf("%s: the claim is unused at first: %t, and then: %t, want false and %t", name, first, second, test.want)
 		}

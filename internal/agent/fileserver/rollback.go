@@ -50,6 +50,11 @@ func (s *server) goBack(ctx context.Context, copied worldcopy.Record, main strin
 	if err != nil {
 		return err
 	}
+	for _, other := range worldcopy.List(s.dir.FS()) {
+		if other.Serial < copied.Serial {
+			s.note("The worlds from before an earlier update are in " + other.Folder + ". If these are damaged too, pass that folder to --undo.")
+		}
+	}
 	return s.stream.Send(files.Reply{Paths: []string{files.Escape(main), aside}})
 }
 

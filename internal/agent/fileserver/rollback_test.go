@@ -65,6 +65,21 @@ func TestGoingBackSwapsAllWorldsAndCanBeUndone(t *testing.T) {
 	}
 }
 
+func TestGoingBackNamesAnOlderCopy(t *testing.T) {
+	const older = serverspec.CopyDir + "-1"
+	for folder, want := range map[string]bool{serverspec.CopyDir: true, older: false} {
+		dir, before, _ := updatedClaim(t)
+		before.Write(t, dir.Root.Name()+"/"+older)
+		for name, serial := range map[string]int64{older: 1, serverspec.CopyDir: 2} {
+			must(t, worldcopy.Record{Paths: []string{"plugins/Plots/plots", "world"}, Serial: serial}.Write(dir.Root, name+"/"+worldcopy.RecordFile))
+		}
+		messages := request(t, dir, files.Request{Operation: files.Import, Replaced: folder})
+		if strings.Contains(messages, "earlier update are in "+older) != want || (messages != "") != want || dir.Exists(folder) {
+			t.Errorf("going back to %s prints %q, want the older copy: %t", folder, messages, want)
+		}
+	}
+}
+
 func TestGoingBackIsRefusedIfItCouldNotWork(t *testing.T) {
 	for want, test := range map[string]struct {
 		files.Request

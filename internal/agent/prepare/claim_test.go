@@ -26,6 +26,7 @@ const (
 	itzgImage = "docker.io/itzg/minecraft-server:2026.8.1-java25"
 	region    = "world/region/r.0.0.mca"
 	mebibyte  = 1 << 20
+	day       = 24 * time.Hour
 )
 
 // variables is the spec.env of a group.
@@ -44,7 +45,7 @@ func newClaim(t *testing.T, env variables) *claim {
 	t.Helper()
 	c := &claim{t: t, Config: newConfig(t)}
 	c.Spec.Ordinal, c.Spec.Software.Image = new(int32(0)), itzgImage
-	c.Spec.Safeguard = serverspec.Safeguard{Restart: "never", Guardians: "first", WatchedSince: 1}
+	c.Spec.Safeguard = serverspec.Safeguard{Serial: time.Now().Unix(), Restart: "never", Guardians: "first", WatchedSince: 1}
 	c.edit(env).mustStart()
 	return c.play("1.21.4", "first terrain")
 }
@@ -113,6 +114,15 @@ func (c *claim) play(version, terrain string) *claim {
 	c.t.Helper()
 	c.Spec.Safeguard.LastReady = c.Spec.Safeguard.Serial
 	return c.convert(version, terrain)
+}
+
+// wait lets time pass without an update.
+func (c *claim) wait(duration time.Duration) *claim {
+	c.t.Helper()
+	for _, copied := range worldcopy.List(os.DirFS(c.Spec.DataDir)) {
+		must(c.t, os.Chtimes(c.path(copied.Folder+"/"+worldcopy.RecordFile), time.Time{}, copied.Updated.Add(-duration)))
+	}
+	return c
 }
 
 // copies returns the terrain of each copy, oldest first.

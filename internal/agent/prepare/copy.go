@@ -33,7 +33,7 @@ const progressInterval = 2 * time.Second
 // copyPlan says what a change needs, given the copies that exist.
 type copyPlan struct {
 	needed bool
-	// replaceable has the copies after which a game has been Ready.
+	// replaceable has the expendable copies after which a game has been Ready.
 	replaceable []worldcopy.Record
 }
 
@@ -42,12 +42,13 @@ type copyPlan struct {
 func planCopy(existing []worldcopy.Record, next worldcopy.Record, guard serverspec.Safeguard) copyPlan {
 	plan := copyPlan{needed: true}
 	knownSince := max(guard.LastReady, guard.WatchedSince)
+	expendable := worldcopy.Expendable(existing, time.Unix(guard.Serial, 0))
 	for _, old := range existing {
 		wasReady := guard.LastReady != 0 && old.Serial <= guard.LastReady
 		unplayed := !wasReady && knownSince != 0 && old.Serial >= knownSince
 		untouched := old.Fingerprint == next.Fingerprint && len(old.Paths) == len(next.Paths)
 		plan.needed = old.Mark != next.Mark || !unplayed && !untouched
-		if wasReady {
+		if wasReady && slices.ContainsFunc(expendable, old.Is) {
 			plan.replaceable = append(plan.replaceable, old)
 		}
 	}
@@ -70,6 +71,16 @@ func (d dataDir) copyBefore(ctx context.Context, s start) error {
 		return err
 	}
 	defer unlock()
+	if err := d.copyIfNeeded(ctx, dir, s, change); err != nil {
+		return err
+	}
+	if err := worldcopy.NoteUpdate(dir); err != nil {
+		logr.FromContextOrDiscard(ctx).Info("the time of the update was not recorded in the world's copy", "cause", err.Error())
+	}
+	return nil
+}
+
+func (d dataDir) copyIfNeeded(ctx context.Context, dir *files.Dir, s start, change string) error {
 	mark := worldmark.Load(dir.FS())
 	next := worldcopy.Record{
 		Paths: worldcopy.Paths(dir, s.world), Serial: d.spec.Safeguard.Serial, Version: s.past.Version,
@@ -85,7 +96,7 @@ func (d dataDir) copyBefore(ctx context.Context, s start) error {
 	}
 	plan.replaceable = slices.DeleteFunc(plan.replaceable, func(old worldcopy.Record) bool { return d.returnsTo(old, s) })
 	job := copyJob{dataDir: d, dir: dir, start: s, change: change, record: next, replaceable: plan.replaceable}
-	err = job.run(ctx)
+	err := job.run(ctx)
 	if _, held := errors.AsType[serverspec.Hold](err); err != nil && !held {
 		return fmt.Errorf("copying the world to %s before %s: %w", serverspec.CopyDir, change, d.permissionError(failedPath(err), err))
 	}
@@ -178,8 +189,7 @@ func (j copyJob) replaceableSize() volume.Amount {
 // removeReplaceable lists the copies again, because a new copy renames the one before it.
 func (j copyJob) removeReplaceable() error {
 	for _, old := range worldcopy.List(j.dir.FS()) {
-		isNew := old.Serial == j.record.Serial && old.Fingerprint == j.record.Fingerprint
-		if !isNew && slices.ContainsFunc(j.replaceable, func(r worldcopy.Record) bool { return r.Serial == old.Serial }) {
+		if !old.Is(j.record) && slices.ContainsFunc(j.replaceable, old.Is) {
 			if err := worldcopy.Remove(j.dir, old.Folder); err != nil {
 				return err
 			}

@@ -116,24 +116,26 @@ func TestCopyHoldsEveryWorldAndNothingElse(t *testing.T) {
 			t.Errorf("the copy has %s", name)
 		}
 	}
-	c.edit(variables{"VERSION": "26.3"}).mustStart().expectCopies("converted")
+	c.wait(8 * day).edit(variables{"VERSION": "26.3"}).mustStart().expectCopies("converted")
 	imported.Expect(t, c.path("replaced-worlds/2027-01-01-000000"))
 }
 
 func TestCopyIsReplacedOnlyAfterAGameHasBeenReady(t *testing.T) {
 	c := newClaim(t, paper).edit(variables{"VERSION": "26.1"}).mustStart()
 	c.mustStart().expectCopies("first terrain").convert("26.1", "half converted")
-	c.edit(variables{"VERSION": "26.2"}).mustStart().expectCopies("first terrain").play("26.2", "played")
+	c.wait(8*day).edit(variables{"VERSION": "26.2"}).mustStart().expectCopies("first terrain").play("26.2", "played")
 	c.mustStart().expectCopies("first terrain")
-	c.edit(variables{"VERSION": "26.3"}).mustStart().expectCopies("played").convert("26.3", "perhaps played")
+	c.wait(8*day).edit(variables{"VERSION": "26.3"}).mustStart().expectCopies("played").convert("26.3", "perhaps played")
 
 	// A recreated group does not know whether 26.3 has been Ready.
 	c.Spec.Safeguard.LastReady, c.Spec.Safeguard.WatchedSince = 0, c.Spec.Safeguard.Serial+1
-	c.edit(variables{"TYPE": "PURPUR"}).mustStart().expectCopies("played, perhaps played").play("26.3", "last")
-	c.edit(variables{"TYPE": "FOLIA"}).mustStart().expectCopies("last")
+	c.wait(8*day).edit(variables{"TYPE": "PURPUR"}).mustStart().expectCopies("played, perhaps played").play("26.3", "last")
+	c.wait(8 * day).edit(variables{"TYPE": "FOLIA"}).mustStart().expectCopies("last")
 }
 
-func TestUndoneUpdateKeepsTheCopyFromBeforeIt(t *testing.T) {
+// forEachKindOfUpdate gives a test a claim, and a function that plays it with other software.
+func forEachKindOfUpdate(t *testing.T, test func(c *claim, run func(software, terrain string))) {
+	t.Helper()
 	editing := func(name string) func(*claim, string) {
 		return func(c *claim, value string) { c.edit(variables{name: value}) }
 	}
@@ -146,23 +148,63 @@ func TestUndoneUpdateKeepsTheCopyFromBeforeIt(t *testing.T) {
 			c.Environment = []string{serverspec.SourcePrefix + "FORGE_VERSION=" + value}
 		},
 		"a jar": func(c *claim, value string) {
-			must(t, os.RemoveAll(c.path("mods")))
-			filetree.Tree{"mods/" + value + ".jar": "jar"}.Write(t, c.Spec.DataDir)
+			must(c.t, os.RemoveAll(c.path("mods")))
+			filetree.Tree{"mods/" + value + ".jar": "jar"}.Write(c.t, c.Spec.DataDir)
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := newClaim(t, paper)
-			run := func(value, terrain string) {
-				choose(c, value)
+			run := func(software, terrain string) {
+				choose(c, software)
 				c.mustStart().play("1.21.4", terrain).mustStart()
 			}
 			run("forge", "intact")
-			run("fabric", "damaged")
-			c.expectCopies("intact")
-			run("forge", "later")
-			c.expectCopies("intact, damaged")
-			run("quilt", "last")
-			c.expectCopies("later")
+			test(c.wait(8*day), run)
+		})
+	}
+}
+
+func TestUndoneUpdateKeepsTheCopyFromBeforeIt(t *testing.T) {
+	forEachKindOfUpdate(t, func(c *claim, run func(software, terrain string)) {
+		run("fabric", "damaged")
+		c.expectCopies("intact").wait(30 * day)
+		run("forge", "later")
+		c.expectCopies("intact, damaged").wait(8 * day)
+		run("quilt", "last")
+		c.expectCopies("later")
+	})
+}
+
+func TestSeriesOfUpdatesKeepsTheCopyFromBeforeTheFirst(t *testing.T) {
+	forEachKindOfUpdate(t, func(c *claim, run func(software, terrain string)) {
+		run("fabric", "damaged")
+		run("quilt", "second")
+		c.expectCopies("intact, damaged").wait(6 * day)
+		run("neoforge", "third")
+		c.expectCopies("intact, second").wait(6 * day)
+		run("mohist", "fourth")
+		c.expectCopies("intact, third").wait(8 * day)
+		run("magma", "last")
+		c.expectCopies("fourth")
+	})
+}
+
+func TestUpdateWithoutACopyOfItsOwnContinuesTheSeries(t *testing.T) {
+	terrain := strings.Repeat("x", 4*mebibyte)
+	for name, update := range map[string]func(*claim){
+		"the game before it was never Ready": func(c *claim) { c.wait(30 * day).edit(variables{"TYPE": "FORGE"}).mustStart() },
+		"the owner has confirmed it": func(c *claim) {
+			c.limitDisk(9 * mebibyte)
+			c.play("1.21.4", "y"+terrain).wait(6 * day).edit(variables{"TYPE": "FORGE"})
+			c.Spec.Safeguard.Confirmed = []string{c.expectHold(serverspec.HoldNoRoomForCopy).Confirmation}
+			c.mustStart().Measure = nil
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newClaim(t, paper).play("1.21.4", terrain).edit(variables{"TYPE": "FABRIC"}).mustStart()
+			update(c)
+			c.expectCopies(terrain).play("1.21.4", "damaged").wait(6 * day)
+			c.edit(variables{"TYPE": "QUILT"}).mustStart().expectCopies(terrain + ", damaged")
 		})
 	}
 }
@@ -172,7 +214,7 @@ func TestUndoneUpdateDoesNotTakeTheRoomOfTheCopyFromBeforeIt(t *testing.T) {
 	c := newClaim(t, paper).play("1.21.4", terrain)
 	c.limitDisk(9 * mebibyte)
 	c.edit(variables{"TYPE": "FABRIC"}).mustStart().play("1.21.4", "y"+terrain)
-	_ = c.edit(variables{"TYPE": "PAPER"}).expectHold(serverspec.HoldNoRoomForCopy)
+	_ = c.wait(8 * day).edit(variables{"TYPE": "PAPER"}).expectHold(serverspec.HoldNoRoomForCopy)
 	c.expectCopies(terrain)
 }
 
@@ -186,7 +228,7 @@ func TestCopyThatTheOwnerHasRenamedStays(t *testing.T) {
 }
 
 func TestInterruptedCopyDoesNotCount(t *testing.T) {
-	c := newClaim(t, paper).edit(variables{"VERSION": "26.1"}).mustStart().play("26.1", "second").edit(variables{"VERSION": "26.3"})
+	c := newClaim(t, paper).edit(variables{"VERSION": "26.1"}).mustStart().play("26.1", "second").wait(8 * day).edit(variables{"VERSION": "26.3"})
 	stopped, cancel := context.WithCancel(t.Context())
 	cancel()
 	if prepare.Run(stopped, c.Config) == nil {
@@ -230,9 +272,9 @@ func TestChangeWithoutRoomIsHeldUntilThereIsRoomOrAConfirmation(t *testing.T) {
 	}
 	c.limitDisk(9 * mebibyte)
 	c.mustStart().expectCopies(terrain).play("26.1", "y"+terrain)
-	c.edit(variables{"VERSION": "26.2"}).mustStart().expectCopies("y"+terrain).play("26.2", terrain+terrain[:mebibyte/2])
+	c.wait(8*day).edit(variables{"VERSION": "26.2"}).mustStart().expectCopies("y"+terrain).play("26.2", terrain+terrain[:mebibyte/2])
 
-	c.edit(variables{"VERSION": "26.3"})
+	c.wait(8 * day).edit(variables{"VERSION": "26.3"})
 	c.Spec.Safeguard.Confirmed = []string{hold.Confirmation}
 	c.Spec.Safeguard.Confirmed = []string{c.expectHold(serverspec.HoldNoRoomForCopy).Confirmation}
 	c.expectCopies("y" + terrain).mustStart().expectCopies("y" + terrain)
@@ -329,7 +371,7 @@ func TestACopyThatComesTooLateReplacesNoOther(t *testing.T) {
 	for lockedAfter, want := range map[time.Duration]string{time.Hour: "first terrain, later terrain", -time.Hour: "later terrain"} {
 		c := newClaim(t, paper)
 		filetree.Tree{"mods/a.jar": "", "world/session.lock": ""}.Write(t, c.Spec.DataDir)
-		c.edit(variables{"VERSION": "1.21.8"}).mustStart().play("1.21.8", "terrain").mustStart().play("1.21.8", "later terrain")
+		c.edit(variables{"VERSION": "1.21.8"}).mustStart().play("1.21.8", "terrain").mustStart().play("1.21.8", "later terrain").wait(8 * day)
 		locked := time.Now().Add(lockedAfter)
 		if err := errors.Join(os.Remove(c.path("mods/a.jar")), os.Chtimes(c.path("world/session.lock"), locked, locked)); err != nil {
 			t.Fatal(err)

@@ -65,7 +65,7 @@ func TestLatestMovesOnceAfterARestartOfTheGroup(t *testing.T) {
 	c := newClaim(t, variables{"VERSION": "LATEST"})
 	for _, next := range []struct{ restart, copied, version string }{{"monday", "first terrain", "26.1"}, {"friday", "26.1", "26.3"}} {
 		c.Spec.Safeguard.Restart = next.restart
-		c.mustStart().expectCopies(next.copied).expectInstalled("VERSION", "LATEST")
+		c.wait(8*day).mustStart().expectCopies(next.copied).expectInstalled("VERSION", "LATEST")
 		c.play(next.version, next.version).expectInstalled("VERSION", next.version)
 	}
 	c.mustStart().expectInstalled("VERSION", "26.3").expectCopies("26.1")

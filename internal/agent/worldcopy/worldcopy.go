@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/spawnery/spawnery-operator/internal/base/folders"
 	"github.com/spawnery/spawnery-operator/internal/base/limited"
@@ -36,12 +37,18 @@ const (
 	// WorldDepth is how far below the data directory worlds are looked for. It reaches plugins/NAME/WORLD,
 	// and spares the millions of tiles of a web map.
 	WorldDepth = 3
+
+	// SeriesGap is the time without an update that ends a series of updates. An owner who notices damage
+	// often tries another update first, and the copy before that one is damaged too.
+	SeriesGap = 7 * 24 * time.Hour
 )
 
 // Record describes a folder that holds all worlds of a data directory, each at its own path.
 type Record struct {
 	// Folder is the path of that folder.
 	Folder string `json:"-"`
+	// Updated is the time of the last update for which this was the newest copy. Only List sets it.
+	Updated time.Time `json:"-"`
 	// Paths are the worlds' folders, as files.Escape returns them.
 	Paths []string `json:"paths"`
 	// Serial is the serverspec.Safeguard.Serial of the pod that made the copy.
@@ -63,6 +70,11 @@ func Read(data fs.FS, folder string) (Record, bool) {
 	return record, true
 }
 
+// Is reports whether both records describe the same copy, whose folder may have been renamed.
+func (r Record) Is(other Record) bool {
+	return r.Serial == other.Serial && r.Fingerprint == other.Fingerprint
+}
+
 // Write stores the record as a file.
 func (r Record) Write(root *os.Root, name string) error {
 	content, err := json.Marshal(r)
@@ -76,11 +88,38 @@ func List(data fs.FS) []Record {
 	for _, name := range folders.Select(data, datadir.ReplacedDir, func(entry fs.DirEntry) bool { return !entry.Type().IsRegular() }) {
 		folder := path.Join(datadir.ReplacedDir, name)
 		if record, found := Read(data, folder); found && (folder == serverspec.CopyDir || folder == earlierName(record.Serial)) {
+			if info, err := fs.Stat(data, path.Join(folder, RecordFile)); err == nil {
+				record.Updated = info.ModTime()
+			}
 			records = append(records, record)
 		}
 	}
-	slices.SortFunc(records, func(a, b Record) int { return cmp.Compare(a.Serial, b.Serial) })
+	slices.SortFunc(records, func(a, b Record) int { return cmp.Or(cmp.Compare(a.Serial, b.Serial), a.Updated.Compare(b.Updated)) })
 	return records
+}
+
+// Expendable returns those copies of a List that a new one may replace. During a series of updates, that
+// excludes the oldest.
+func Expendable(copies []Record, now time.Time) []Record {
+	if slices.ContainsFunc(copies, func(r Record) bool { return now.Sub(r.Updated) < SeriesGap }) {
+		return copies[1:]
+	}
+	return copies
+}
+
+// NoteUpdate records an update, which may not have made a copy of its own.
+func NoteUpdate(dir *files.Dir) error {
+	copies := List(dir.FS())
+	if len(copies) == 0 {
+		return nil
+	}
+	// Some file servers refuse to set a time, so the file is written again.
+	name := path.Join(copies[len(copies)-1].Folder, RecordFile)
+	content, err := dir.Root.ReadFile(name)
+	if err != nil {
+		return err
+	}
+	return volume.Replace(dir.Root, name, content)
 }
 
 func earlierName(serial int64) string {

@@ -71,8 +71,9 @@ func Describe(server *v1alpha1.Server, hold serverspec.Hold) Hold {
 		described.Reason = v1alpha1.ReasonDiskFull
 		described.Message = fmt.Sprintf("%s is stopped, because its disk has no room for a save. It starts by itself when there is room. %s", server.Name, makeRoom)
 	case serverspec.HoldNoRoomForCopy:
-		described.Message = fmt.Sprintf("%s is held for %s, because it cannot be undone, and the claim has no room for a copy of the world. %s. "+
-			"You can also undo the change. To continue without a copy, run: %s", subject, server.Name, makeRoom, annotate(v1alpha1.AnnotationConfirmNoCopy))
+		described.Message = fmt.Sprintf("%s is held for %s, because it cannot be undone, and the claim has no room for a copy of the world. "+
+			"If the last update was less than a week ago, the earlier copy stays too. %s. You can also undo the change. To continue without a copy, run: %s",
+			subject, server.Name, makeRoom, annotate(v1alpha1.AnnotationConfirmNoCopy))
 	case serverspec.HoldMountInWorld:
 		described.Message = fmt.Sprintf("the upgrade of %s is held, because the new version moves the world into a new folder, and the mount at %s "+
 			"would make that fail. Remove the mount, and copy its files with a layer of server.template instead. Or set VERSION back", server.Name, subject)

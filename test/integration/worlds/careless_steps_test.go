@@ -23,6 +23,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/agent/worldcopy"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/world/datadir"
@@ -47,6 +48,7 @@ func carelessSteps() []carelessStep {
 		{name: "raise-version", do: (*carelessOwner).raiseVersion},
 		{name: "unset-version", do: (*carelessOwner).unsetVersion},
 		{name: "remove-mod", do: (*carelessOwner).removeMod},
+		{name: "update-twice", do: (*carelessOwner).updateTwice},
 		{name: "slow-save", do: (*carelessOwner).restartDuringSlowSave},
 		{name: "drain-upgrade", do: (*carelessOwner).drainDuringUpgrade},
 		{name: "fill-disk", do: (*carelessOwner).fillDisk},
@@ -98,6 +100,27 @@ func (c *carelessOwner) removeMod() {
 		return
 	}
 	c.replaceGame(func() { c.mustFiles("rm", worldName, jar, "--restart") })
+}
+
+// updateTwice removes a mod, and tries a newer version when its blocks are gone.
+func (c *carelessOwner) updateTwice() {
+	c.removeMod()
+	c.checkWorld()
+	c.checkWayBack()
+	want := c.oldestCopy()
+	c.raiseVersion()
+	c.awaitGame()
+	if got := c.oldestCopy(); got != want {
+		c.fail("lost world", "the oldest copy holds %+v, want %+v", got, want)
+	}
+}
+
+// oldestCopy returns the zero value if the claim has no copy.
+func (c *carelessOwner) oldestCopy() worldState {
+	if copies := worldcopy.List(os.DirFS(c.game.Load().dataDir)); len(copies) > 0 {
+		return c.fetch(worldName, copies[0].Folder)
+	}
+	return worldState{}
 }
 
 func (c *carelessOwner) restartDuringSlowSave() {
