@@ -129,7 +129,7 @@ func (s *server) undoImport(ctx context.Context, world string) error {
 func (s *server) findReplaced(world string) (string, error) {
 	if path.Dir(s.Replaced) != datadir.ReplacedDir || !s.dir.IsFolder(s.Replaced) {
 		return "", fmt.Errorf("%s is not a world that an import or an update replaced, or it has already been brought back; set --undo to a folder that the "+
-			"files ls command shows in %s",
+			"files ls command shows in %s, as %[2]s/NAME",
 			s.Replaced, datadir.ReplacedDir)
 	}
 	for _, from := range []string{path.Join(s.Replaced, world), path.Join(s.Replaced, path.Base(world))} {

@@ -6,14 +6,17 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io/fs"
 	"path"
 	"slices"
+	"time"
 
 	"github.com/spawnery/spawnery-operator/internal/agent/worldcopy"
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/world/datadir"
+	"github.com/spawnery/spawnery-operator/internal/world/lastrun"
 )
 
 // goBack swaps all worlds with those of a copy from before an update. The records of their software go with
@@ -50,10 +53,8 @@ func (s *server) goBack(ctx context.Context, copied worldcopy.Record, main strin
 	if err != nil {
 		return err
 	}
-	for _, other := range worldcopy.List(s.dir.FS()) {
-		if other.Serial < copied.Serial {
-			s.note("The worlds from before an earlier update are in " + other.Folder + ". If these are damaged too, pass that folder to --undo.")
-		}
+	for _, older := range s.olderThan(copied) {
+		s.note(fmt.Sprintf("A copy from before the update of %s UTC is in %s.", time.Unix(older.Serial, 0).UTC().Format(time.DateTime), older.Folder))
 	}
 	return s.stream.Send(files.Reply{Paths: []string{files.Escape(main), aside}})
 }
@@ -64,7 +65,14 @@ func (s *server) checkWayBack(copied worldcopy.Record, folders []string) error {
 			return err
 		}
 	}
-	if s.Force || s.Version == "" || copied.Version == "" {
+	if s.Force {
+		return nil
+	}
+	if intact := s.beforeUndoneUpdate(copied); intact != "" {
+		return fmt.Errorf("%s was saved by the software that you have undone; to go back to before that update, use --undo %s, "+
+			"or add --force to use this copy", copied.Folder, intact)
+	}
+	if s.Version == "" || copied.Version == "" {
 		return nil
 	}
 	if protocol.IsNewer(s.Version, copied.Version) {
@@ -72,6 +80,38 @@ func (s *server) checkWayBack(copied worldcopy.Record, folders []string) error {
 			"set VERSION to %[1]s first, or add --force", copied.Version, s.Version)
 	}
 	return s.CheckVersion(copied.Version, s.note)
+}
+
+// beforeUndoneUpdate returns the folder that the owner probably means instead of the newest copy, or "".
+// Undoing an update is itself an update, so the newest copy then has the world that the owner wants to leave.
+func (s *server) beforeUndoneUpdate(copied worldcopy.Record) string {
+	if copied.Folder != serverspec.CopyDir || s.hasCurrentSoftware(copied) {
+		return ""
+	}
+	for _, older := range s.olderThan(copied) {
+		if older.Mark == copied.Mark && s.hasCurrentSoftware(older) {
+			return older.Folder
+		}
+	}
+	return ""
+}
+
+// olderThan returns the copies from before another one, newest first.
+func (s *server) olderThan(copied worldcopy.Record) []worldcopy.Record {
+	older := slices.DeleteFunc(worldcopy.List(s.dir.FS()), func(other worldcopy.Record) bool { return other.Serial >= copied.Serial })
+	slices.Reverse(older)
+	return older
+}
+
+// hasCurrentSoftware reports whether a copy was saved by the software of the last start, and all its mods are installed.
+func (s *server) hasCurrentSoftware(copied worldcopy.Record) bool {
+	data := s.dir.FS()
+	folder, err := fs.Sub(data, copied.Folder)
+	if err != nil || copied.Version != s.dir.Inspect(s.lastWorld()).Version() {
+		return false
+	}
+	notes := lastrun.ReadNotes(folder)
+	return lastrun.Read(folder).SameSettings(lastrun.Read(data)) && !lastrun.ReadNotes(data).Mods.Lacks(notes.Mods) && len(notes.MissingJars(data)) == 0
 }
 
 // setAllAside moves worlds and the records of their software to a new folder, which gets a record of its own.

@@ -3,8 +3,10 @@
 package prepare_test
 
 import (
+	"bytes"
 	"context"
 	"errors"
+	"io"
 	"os"
 	"strings"
 	"testing"
@@ -14,9 +16,12 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/agent/fileserver"
 	"github.com/spawnery/spawnery-operator/internal/agent/prepare"
+	"github.com/spawnery/spawnery-operator/internal/agent/worldcopy"
 	"github.com/spawnery/spawnery-operator/internal/base/volume"
+	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/testing/filetree"
+	"github.com/spawnery/spawnery-operator/internal/world/worldmark"
 )
 
 var paper = variables{"TYPE": "PAPER", "VERSION": "1.21.4"}
@@ -187,6 +192,82 @@ func TestSeriesOfUpdatesKeepsTheCopyFromBeforeTheFirst(t *testing.T) {
 		run("magma", "last")
 		c.expectCopies("fourth")
 	})
+}
+
+// serve runs a request of kubectl spawnery files, and returns its messages.
+func (c *claim) serve(request files.Request) string {
+	c.t.Helper()
+	var input, messages bytes.Buffer
+	request.Mount = c.Spec.DataDir
+	must(c.t, files.NewStream(nil, &input).Send(request))
+	fileserver.Serve(c.t.Context(), fileserver.Config{In: &input, Out: io.Discard, Err: &messages, Clock: clock.RealClock{}})
+	return messages.String()
+}
+
+func TestRollbackAfterAnUndoLeadsToTheIntactWorld(t *testing.T) {
+	forEachKindOfUpdate(t, func(c *claim, run func(software, terrain string)) {
+		run("fabric", "damaged")
+		run("forge", "still damaged")
+		intact := worldcopy.List(os.DirFS(c.Spec.DataDir))[0].Folder
+		rollback := files.Request{Operation: files.Import, Replaced: serverspec.CopyDir, DryRun: true}
+		if got := c.serve(rollback); !strings.Contains(got, "use --undo "+intact+",") {
+			c.t.Errorf("going back to the newest copy prints %q, want a refusal that names %s", got, intact)
+		}
+		if rollback.Force = true; c.serve(rollback) != "" {
+			c.t.Error("--force is refused")
+		}
+		if got := c.serve(files.Request{Operation: files.Import, Replaced: intact}); got != "" || read(c.t, c.path(region)) != "intact" {
+			c.t.Fatalf("going back to %s prints %q, and gives the world %q", intact, got, read(c.t, c.path(region)))
+		}
+		// The damaged copy is left over, and must not count as the first of the next series.
+		c.mustStart().play("1.21.4", "good")
+		run("quilt", "bad")
+		run("magma", "worse")
+		run("mohist", "worst")
+		c.expectCopies("damaged, good, worse")
+	})
+}
+
+func TestRollbackIsNotRefusedForAnOlderCopyThatOnlyHasTheSameSettings(t *testing.T) {
+	for name, history := range map[string]func(*claim){
+		"an unset VERSION stands for another version": func(c *claim) {
+			c.edit(variables{"VERSION": "26.1"}).mustStart().play("26.1", "second")
+			c.edit(variables{"VERSION": "26.3"}).mustStart().play("26.3", "third")
+			c.edit(variables{"VERSION": ""}).mustStart().play("26.3", "fourth")
+		},
+		"an update is repeated after its rollback": func(c *claim) {
+			c.edit(variables{"TYPE": "FABRIC"}).mustStart().play("1.21.4", "damaged")
+			c.edit(variables{"TYPE": "PAPER"}).mustStart().play("1.21.4", "still damaged")
+			c.serve(files.Request{Operation: files.Import, Replaced: worldcopy.List(os.DirFS(c.Spec.DataDir))[0].Folder})
+			c.mustStart().play("1.21.4", "good").edit(variables{"TYPE": "FABRIC"}).mustStart().play("1.21.4", "damaged again")
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newClaim(t, variables{"TYPE": "PAPER"})
+			history(c)
+			if got := c.serve(files.Request{Operation: files.Import, Replaced: serverspec.CopyDir, DryRun: true}); got != "" {
+				t.Errorf("going back to the newest copy prints %q", got)
+			}
+		})
+	}
+}
+
+func TestNewTerrainBeginsASeriesOfItsOwn(t *testing.T) {
+	for name, mark := range map[string]func(*worldmark.Mark){
+		"an imported world":  func(m *worldmark.Mark) { m.ID = "imported" },
+		"a repaired terrain": func(m *worldmark.Mark) { m.Edit = "repaired" },
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newClaim(t, paper).edit(variables{"TYPE": "FABRIC"}).mustStart().play("1.21.4", "new")
+			root, err := os.OpenRoot(c.Spec.DataDir)
+			must(t, err)
+			changed := worldmark.Load(root.FS())
+			mark(&changed)
+			must(t, errors.Join(worldmark.Store(root, changed), root.Close()))
+			c.edit(variables{"TYPE": "FORGE"}).mustStart().play("1.21.4", "damaged")
+			c.edit(variables{"TYPE": "QUILT"}).mustStart().expectCopies("first terrain, new, damaged")
+		})
+	}
 }
 
 func TestUpdateWithoutACopyOfItsOwnContinuesTheSeries(t *testing.T) {

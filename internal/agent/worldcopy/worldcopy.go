@@ -99,12 +99,18 @@ func List(data fs.FS) []Record {
 }
 
 // Expendable returns those copies of a List that a new one may replace. During a series of updates, that
-// excludes the oldest.
+// excludes the oldest copy of each Mark, because a rollback or an import brings terrain that no earlier copy has.
 func Expendable(copies []Record, now time.Time) []Record {
-	if slices.ContainsFunc(copies, func(r Record) bool { return now.Sub(r.Updated) < SeriesGap }) {
-		return copies[1:]
+	if !slices.ContainsFunc(copies, func(r Record) bool { return now.Sub(r.Updated) < SeriesGap }) {
+		return copies
 	}
-	return copies
+	var expendable []Record
+	for i, copied := range copies {
+		if slices.ContainsFunc(copies[:i], func(older Record) bool { return older.Mark == copied.Mark }) {
+			expendable = append(expendable, copied)
+		}
+	}
+	return expendable
 }
 
 // NoteUpdate records an update, which may not have made a copy of its own.

@@ -28,8 +28,8 @@ func importCommand(in *invocation) (*cobra.Command, action) {
 			"Worlds that plugins have created are not changed. The old world is moved to\n" +
 			"replaced-worlds/, so the claim needs room for the old and the new world.\n" +
 			"To go back to the worlds from before an update, undo the update in the group, and use\n" +
-			"--undo replaced-worlds/before-update. The copy from before an earlier update is in\n" +
-			"replaced-worlds/before-update-NUMBER.",
+			"--undo replaced-worlds/before-update. The command names any older copy, and refuses\n" +
+			"if that is the one from before the update.",
 		Example: "  kubectl spawnery files import survival castle.zip --restart\n" +
 			"  kubectl spawnery files import survival arena.tar.gz --into arena --restart\n" +
 			"  kubectl spawnery files import survival --undo replaced-worlds/2026-12-31-202041 --restart",
@@ -162,7 +162,7 @@ func (in *invocation) sayReplaced(request files.Request, replaced string) {
 	}
 	in.say("%s is kept in %s.", which, replaced)
 	if strings.HasPrefix(path.Clean(request.Replaced), serverspec.CopyDir) {
-		in.say("That world needs the updated software, so update the group again before you go back to it.")
+		in.say("If that world ran with other software, set that in the group before you go back to it.")
 	}
 	in.say("To go back: %s", in.hint(undo...))
 	in.say("To free its space: %s", in.hint("files", "rm", "-r", in.target.Name, replaced))
