@@ -148,7 +148,19 @@ func (g *moddedGame) load(ctx context.Context, container *corev1.Container) erro
 func (g *moddedGame) save(ctx context.Context) error {
 	g.writing.Lock()
 	defer g.writing.Unlock()
-	if !g.is(&g.ready) {
+	return g.saveLocked(ctx)
+}
+
+// stop saves for the last time. An order to save that still waits finds no game.
+func (g *moddedGame) stop(ctx context.Context) error {
+	g.writing.Lock()
+	defer g.writing.Unlock()
+	defer g.update(func() { g.hasEnded = true })
+	return g.saveLocked(ctx)
+}
+
+func (g *moddedGame) saveLocked(ctx context.Context) error {
+	if g.is(&g.hasEnded) || !g.is(&g.ready) {
 		return errors.New("the game is not ready")
 	}
 	g.update(func() { g.saving = true })

@@ -140,7 +140,7 @@ func (c *carelessOwner) runGame(alive, wanted context.Context, pod *corev1.Pod, 
 	}
 	c.setStatus(pod, func(p *corev1.Pod) { kubelet.SetReady(p, "127.0.0.1") })
 	<-wanted.Done()
-	return game.save(alive)
+	return game.stop(alive)
 }
 
 func (c *carelessOwner) setStatus(pod *corev1.Pod, change func(*corev1.Pod)) {
