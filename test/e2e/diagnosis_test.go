@@ -31,8 +31,8 @@ var _ = Describe("The diagnosis of a game", Label("cli", slowLabel), orderSleep,
 		DeferCleanup(deleteWorlds, []string{group})
 		apply(ctx, fmt.Sprintf(worldGroupManifest, group, spec))
 	}
-	eventuallyWhy := func(ctx context.Context, group string) AsyncAssertion {
-		return Eventually(ctx, func() (string, error) { return spawnery(ctx, "why", group) }).WithTimeout(3 * timeout)
+	eventuallyWhy := func(ctx context.Context, args ...string) AsyncAssertion {
+		return Eventually(ctx, func() (string, error) { return spawnery(ctx, append([]string{"why"}, args...)...) }).WithTimeout(3 * timeout)
 	}
 
 	It("names the CPU limit that throttles Minestom, until the limit is raised", func(ctx SpecContext) {
@@ -44,7 +44,7 @@ var _ = Describe("The diagnosis of a game", Label("cli", slowLabel), orderSleep,
 		old := podUID(ctx, group+"-0")
 		patchGroup(ctx, group, `{"spec":{"resources":{"limits":{"cpu":"2"}}}}`)
 		waitForNewPod(ctx, group+"-0", old)
-		eventuallyWhy(ctx, group).Should(And(MatchRegexp(`CPU: \d+m of 2000m`), Not(ContainSubstring("throttles"))))
+		eventuallyWhy(ctx, group, "--measure").Should(And(MatchRegexp(`CPU: \d+m of 2000m`), Not(ContainSubstring("throttles"))))
 	})
 
 	It("keeps the output of a frozen game after its pod is gone", func(ctx SpecContext) {

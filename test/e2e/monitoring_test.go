@@ -9,6 +9,7 @@ import (
 	"math"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
@@ -49,6 +50,13 @@ var _ = Describe("Prometheus", Label("monitoring", slowLabel), orderManager, fun
 		prometheus.waitForValue(ctx, `ALERTS{alertname="SpawneryCeilingHoldsDemandBack", namespace="minecraft", group="npm"}`, 1)
 		Expect(prometheus.query(ctx, "ALERTS")).To(HaveLen(1), "no other alert is pending")
 
+		By("letting more players join than there are seats, so that some wait")
+		joinBots(ctx, players, botNames(17)[4:]...)
+		prometheus.waitForValue(ctx, `sum(increase(spawnery_proxy_wait_seconds_count{reason="seat"}[10m])) > bool 0`, 1)
+
+		By("waiting for a full minute, at which the peaks are sampled")
+		prometheus.waitForValue(ctx, `max_over_time(sum(spawnery_servergroup_servers)[1h:1m]) > bool 0`, 1)
+
 		By("running the queries of the dashboards")
 		queries, err := dashboards.Queries(filepath.Join(repoRoot, "config/grafana"), dashboards.Selection{
 			Namespace: framework.Namespace, ManagerNamespace: framework.SystemNamespace, ServerGroup: hub, RateInterval: "10m",
@@ -58,6 +66,10 @@ var _ = Describe("Prometheus", Label("monitoring", slowLabel), orderManager, fun
 		for _, query := range queries {
 			samples, err := prometheus.query(ctx, query.Expr)
 			GinkgoWriter.Printf("%s: %v\n", query.Name, samples)
+			if strings.Contains(query.Expr, "spawnery_proxy_wait_seconds") {
+				// The other kinds of waits have not occurred, so they have no percentile.
+				samples = slices.DeleteFunc(samples, func(s sample) bool { return s.Labels["reason"] != "seat" })
+			}
 			if err != nil || len(samples) == 0 || slices.ContainsFunc(samples, func(s sample) bool { return !s.isComplete(query.Labels) }) {
 				withoutData = append(withoutData, query.Name)
 			}
