@@ -67,8 +67,7 @@ cp bin/scorecard/image.tar "$out/scorecard.tar"
 
 for platform in $PLUGIN_PLATFORMS; do
 	folder=plugin/$platform
-	go -C "$root" run ./hack/release/licenses "$source/$folder" "$platform" "$source" ./cmd/kubectl-spawnery
-	GOOS=${platform%/*} GOARCH=${platform#*/} go build -ldflags '-s -w' -o "$folder/" ./cmd/kubectl-spawnery
+	"$root/hack/plugin-build.sh" "$source" "$platform" "$source/$folder"
 	"$root/hack/archive.sh" "$folder" "$out/assets/kubectl-spawnery_${version}_${platform/\//_}.tar.gz"
 done
 go -C "$root" run ./hack/release krew "$version" "$REPOSITORY_URL" "$out/assets"

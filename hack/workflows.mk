@@ -17,6 +17,13 @@ PLUGIN_PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/am
 # The GitHub repository that gets the release. The krew manifest points to its files.
 REPOSITORY_URL ?= https://$(shell go list -m)
 
+.PHONY: plugin-platforms
+plugin-platforms: ## Build the kubectl plugin for each platform of a release, in bin/plugin.
+	@rm -rf $(BIN)/plugin
+	@for platform in $(PLUGIN_PLATFORMS); do \
+		hack/plugin-build.sh $(CURDIR) $$platform $(abspath $(BIN))/plugin/$$platform; echo "built the plugin for $$platform"; \
+	done
+
 .PHONY: release-files
 release-files: kubectl ## Build what is published for the last stored version, or RELEASED=x.y.z, in bin/release-files.
 	@BIN=$(BIN) KUBECTL=$(abspath $(KUBE))/kubectl IMAGE_TAG_BASE='$(IMAGE_TAG_BASE)' PLUGIN_PLATFORMS='$(PLUGIN_PLATFORMS)' REPOSITORY_URL='$(REPOSITORY_URL)' hack/release-files.sh $(RELEASED)

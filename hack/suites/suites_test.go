@@ -24,7 +24,7 @@ var besideUnitTests = []string{
 }
 
 // platformConstraints are the build constraints that do not name a suite.
-var platformConstraints = []string{"linux", "race", "!race", "!purego"}
+var platformConstraints = []string{"linux", "unix", "race", "!race", "!purego"}
 
 type testFile struct {
 	path, folder, tag, text string

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package volume flushes and measures the file system of a world.
+//go:build unix
+
 package volume
 
 import (
@@ -39,23 +40,6 @@ func IsLocked(file *os.File) (bool, error) {
 	lock := syscall.Flock_t{Type: syscall.F_WRLCK}
 	err := syscall.FcntlFlock(file.Fd(), syscall.F_GETLK, &lock)
 	return err == nil && lock.Type != syscall.F_UNLCK, err
-}
-
-// Replace writes a small file, so that a kill or a power cut leaves either the old or the new content.
-func Replace(root *os.Root, name string, content []byte) error {
-	draft := name + ".new"
-	if err := root.RemoveAll(draft); err != nil {
-		return err
-	}
-	file, err := root.OpenFile(draft, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o664)
-	if err != nil {
-		return err
-	}
-	_, err = file.Write(content)
-	if err = errors.Join(err, file.Sync(), file.Close()); err == nil {
-		err = root.Rename(draft, name)
-	}
-	return errors.Join(err, root.RemoveAll(draft))
 }
 
 // ErrBusy means that another process holds the lock of a data directory.
