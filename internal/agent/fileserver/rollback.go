@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"io/fs"
 	"path"
 	"slices"
 	"time"
@@ -106,12 +105,11 @@ func (s *server) olderThan(copied worldcopy.Record) []worldcopy.Record {
 // hasCurrentSoftware reports whether a copy was saved by the software of the last start, and all its mods are installed.
 func (s *server) hasCurrentSoftware(copied worldcopy.Record) bool {
 	data := s.dir.FS()
-	folder, err := fs.Sub(data, copied.Folder)
-	if err != nil || copied.Version != s.dir.Inspect(s.lastWorld()).Version() {
+	past, missingJars, err := copied.Software(data)
+	if err != nil || past.Version != s.dir.Inspect(s.lastWorld()).Version() {
 		return false
 	}
-	notes := lastrun.ReadNotes(folder)
-	return lastrun.Read(folder).SameSettings(lastrun.Read(data)) && !lastrun.ReadNotes(data).Mods.Lacks(notes.Mods) && len(notes.MissingJars(data)) == 0
+	return past.Software.SameSettings(lastrun.Read(data)) && !lastrun.ReadNotes(data).Mods.Lacks(past.Mods) && len(missingJars) == 0
 }
 
 // setAllAside moves worlds and the records of their software to a new folder, which gets a record of its own.

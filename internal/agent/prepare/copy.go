@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"slices"
 	"sync/atomic"
@@ -106,16 +105,14 @@ func (d dataDir) copyIfNeeded(ctx context.Context, dir *files.Dir, s start, chan
 // returnsTo reports whether the owner has gone back to the software of a copy. The update that is undone
 // may have damaged the world, so that copy may be the only intact one.
 func (d dataDir) returnsTo(old worldcopy.Record, s start) bool {
-	copied, err := fs.Sub(d.root.FS(), old.Folder)
+	past, missingJars, err := old.Software(d.root.FS())
 	if err != nil {
 		return true
 	}
 	// A restart that moves to the newest release is no edit, and undoes none.
 	s.past.Restart = ""
 	edited := len(s.removedJars) > 0 || d.spec.Change(s.past) != ""
-	notes := lastrun.ReadNotes(copied)
-	past := serverspec.Past{Software: lastrun.Read(copied), Version: old.Version, Mods: notes.Mods}
-	return edited && d.spec.Change(past) == "" && len(notes.MissingJars(d.root.FS())) == 0
+	return edited && d.spec.Change(past) == "" && len(missingJars) == 0
 }
 
 func failedPath(err error) string {

@@ -23,6 +23,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/world/datadir"
+	"github.com/spawnery/spawnery-operator/internal/world/lastrun"
 )
 
 const (
@@ -73,6 +74,16 @@ func Read(data fs.FS, folder string) (Record, bool) {
 // Is reports whether both records describe the same copy, whose folder may have been renamed.
 func (r Record) Is(other Record) bool {
 	return r.Serial == other.Serial && r.Fingerprint == other.Fingerprint
+}
+
+// Software returns what the copy's worlds last ran with, and those of its jars that the data directory now lacks.
+func (r Record) Software(data fs.FS) (serverspec.Past, []string, error) {
+	folder, err := fs.Sub(data, r.Folder)
+	if err != nil {
+		return serverspec.Past{}, nil, err
+	}
+	notes := lastrun.ReadNotes(folder)
+	return serverspec.Past{Software: lastrun.Read(folder), Version: r.Version, Mods: notes.Mods}, notes.MissingJars(data), nil
 }
 
 // Write stores the record as a file.
