@@ -5,6 +5,7 @@ package files
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"path"
 	"strings"
@@ -45,6 +46,9 @@ func importCommand(in *invocation) (*cobra.Command, action) {
 	cmd.Args = func(cmd *cobra.Command, args []string) error {
 		if *undo != "" {
 			return arguments(0, "TARGET")(cmd, args)
+		}
+		if cmd.Flags().Changed("undo") {
+			return errors.New("the value of --undo is empty; name a folder of replaced-worlds/")
 		}
 		return arguments(0, "TARGET", "ZIP_OR_FOLDER")(cmd, args)
 	}

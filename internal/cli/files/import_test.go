@@ -98,6 +98,8 @@ func TestImportRefusesAnUnsuitableDestinationBeforeTheStop(t *testing.T) {
 		"Arena --world Arena":          `--into "arena"`,
 		"--undo plugins":               "is not a world that an import or an update replaced",
 		"map --undo replaced-worlds/x": "unexpected argument",
+		"--undo=":                      "the value of --undo is empty",
+		"map --undo=":                  "the value of --undo is empty",
 	} {
 		h.fails("import survival --restart "+arguments, want)
 	}
