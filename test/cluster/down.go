@@ -39,7 +39,7 @@ func down(ctx context.Context, o options) error {
 	if err := removeFiles(o.folder, ephemeralFiles); err != nil {
 		return err
 	}
-	fmt.Printf("no cluster is running; logs are in %s\n", o.folder)
+	fmt.Printf("the cluster is down; logs are in %s\n", o.folder)
 	return nil
 }
 
