@@ -96,7 +96,7 @@ func running(name string) string {
 		"startedAt: %s, readySince: %[3]s, servedAt: %[3]s, conditions: [%s]", name, uuid.NewString(), ago(time.Hour), strings.Join(conditions, ", "))
 }
 
-// churn changes 20 Servers a second until the returned function is called. The manager writes 17
+// churn changes 20 Servers a second until the returned function is called. The manager writes about 16
 // statuses a second at this size (docs/reference/performance.md).
 func (n network) churn() func() {
 	ctx, cancel := context.WithCancel(n.t.Context())
