@@ -44,13 +44,18 @@ func (s *soak) recordFailure(format string, args ...any) {
 	s.failures = append(s.failures, fmt.Sprintf(format, args...))
 }
 
+// sessionName is new for each session, so that anything that is kept per name shows as a leak.
+func sessionName(number, attempt int) string {
+	return fmt.Sprintf("p%dn%d", number, attempt)
+}
+
 // simulatePlayer repeats sessions until the run ends. Each session joins through a random proxy,
 // chats, switches servers and leaves, sometimes before it reaches a server.
 func (s *soak) simulatePlayer(number int, random *rand.Rand) {
 	for attempt := 0; s.until.Err() == nil; attempt++ {
 		s.pause(random, 3*time.Second)
 		p := s.proxies[random.IntN(len(s.proxies))]
-		b, err := mctest.Join(s.ctx, mctest.BotSettings{Address: p.address(), Name: fmt.Sprintf("p%dn%d", number, attempt), Moves: 2})
+		b, err := mctest.Join(s.ctx, mctest.BotSettings{Address: p.address(), Name: sessionName(number, attempt), Moves: 2})
 		if err != nil {
 			s.recordFailure("%v", err)
 			return
@@ -163,6 +168,7 @@ func TestSoak(t *testing.T) {
 	}
 	s.proxies = []*Proxy{s.startProxy(), s.startProxy()}
 	s.fillKnownNames()
+	s.fillUserCaches(players, *soakFor)
 	begin := s.steadyFootprint()
 	t.Logf("before the first player: %s", begin)
 	s.run(players, seed+1, 5*time.Second)
@@ -201,6 +207,20 @@ func (s *soak) fillKnownNames() {
 		for i := range 50_000 {
 			outcomes.Joined(fmt.Sprintf("e%d", i))
 			outcomes.Left()
+		}
+	}
+}
+
+// fillUserCaches makes the games look up the names of a run in advance. They remember every name,
+// and share the measured heap. The proxies and agents still see each name for the first time.
+func (s *soak) fillUserCaches(players int, d time.Duration) {
+	// A session takes about nine seconds on average.
+	sessions := int(d / (4 * time.Second))
+	for _, game := range s.network.servers {
+		for number := range players {
+			for attempt := range sessions {
+				game.Console("pardon " + sessionName(number, attempt))
+			}
 		}
 	}
 }
