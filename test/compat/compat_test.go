@@ -19,11 +19,7 @@ import (
 const root = "../.."
 
 // announced maps a pattern for breaks to the text of their upgrade step in the changelog.
-var announced = map[string]string{
-	`^java cloud\.spawnery\.api\.(Network\$Group|PartyMove) public cloud\.spawnery\.api\.\S+\(`: "add the new components that the compiler names.",
-	`^metric spawnery_servergroup_unjoinable\{reason="ProxiesOutdated"`:                         "Alert on `AgentOutdated` instead.",
-	`^route \S+ \S+ 501\b`: "Code that handles 501 needs no change.",
-}
+var announced = map[string]string{}
 
 func TestTreeKeepsWhatTheLastReleaseDocumented(t *testing.T) {
 	baseline, err := compat.Load(filepath.Join(root, compat.Baseline))

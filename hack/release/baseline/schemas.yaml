@@ -559,6 +559,9 @@ crds:
             required:
             - spec
             type: object
+        selectableFields:
+        - jsonPath: .spec.type
+        - jsonPath: .spec.networkRef.name
         served: true
         storage: true
         subresources: {}
@@ -2904,6 +2907,10 @@ crds:
                     format: int64
                     minimum: 0
                     type: integer
+                  joinRulesOrigin:
+                    maxLength: 64
+                    minLength: 1
+                    type: string
                   observedGeneration:
                     format: int64
                     minimum: 0
@@ -4012,6 +4019,12 @@ crds:
                     type: object
                   rolloutOnConfigMapChange:
                     type: boolean
+                  routingStrategy:
+                    enum:
+                    - Spread
+                    - Fill
+                    - Adaptive
+                    type: string
                   scaling:
                     properties:
                       consolidation:
@@ -4059,6 +4072,11 @@ crds:
                               maxLength: 128
                               minLength: 1
                               type: string
+                            spareSlots:
+                              format: int32
+                              maximum: 1000000
+                              minimum: 1
+                              type: integer
                             timeZone:
                               maxLength: 64
                               minLength: 1
@@ -4066,7 +4084,6 @@ crds:
                           required:
                           - durationSeconds
                           - name
-                          - replicas
                           - schedule
                           type: object
                         maxItems: 16
@@ -6250,7 +6267,11 @@ crds:
                     type: object
                   disk:
                     properties:
+                      lacksRoomForCopy:
+                        type: boolean
                       shared:
+                        type: boolean
+                      unused:
                         type: boolean
                       usedPercent:
                         format: int32
@@ -6531,6 +6552,13 @@ requests:
   GET /v1/events: {}
   GET /v1/network: {}
   GET /v1/network/events: {}
+  GET /v1/players/{player}:
+    properties:
+      path:player:
+        maxLength: 64
+        type: string
+    required:
+    - path:player
   GET /v1/self: {}
   PATCH /v1/labels:
     properties:
@@ -6571,6 +6599,8 @@ requests:
       body:application/json:
         additionalProperties: false
         properties:
+          exclusive:
+            type: boolean
           labels:
             additionalProperties:
               minLength: 1

@@ -21,7 +21,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/testing/poll"
 )
 
-// eachRelease runs a test once for every released version of the protocol.
+// eachRelease runs a test once for every stored version of the protocol. The tests use its field names.
 func eachRelease(t *testing.T, test func(*testing.T, *channeltest.Schema)) {
 	t.Helper()
 	versions, err := released.Versions()
@@ -94,7 +94,7 @@ func TestAgentsOfReleasedVersionsAreServed(t *testing.T) {
 			Server: "pod-a", Group: "lobby", DisplayName: "The Lobby", MaxPlayers: 20, PlayableSlots: new(int32(12)), EnforcePlayableSlots: true,
 		})
 		agent := f.dialAsRelease(release, channeltest.ServerSession, "spawnery-server/a")
-		agent.send(`{"hello":{"version":"0.7.0","capabilities":["watchers","closing"]}}`)
+		agent.send(`{"hello":{"version":"0.8.0","capabilities":["watchers","closing"]}}`)
 		agent.expect("welcome", `"version":"test"`, `"reportIntervalSeconds":5`)
 		agent.expect("settings", `"server":"pod-a"`, `"group":"lobby"`, `"displayName":"The Lobby"`, `"maxPlayers":20`, `"playableSlots":12`)
 		now := time.Now().UTC().Format(time.RFC3339Nano)
@@ -102,7 +102,7 @@ func TestAgentsOfReleasedVersionsAreServed(t *testing.T) {
 			"online":2,"players":[{"name":"Ada"},{"name":"Ben"}],"slots":20,"joinsOpen":true,"seatsPending":1}}`)
 		poll.Until(f, "the report", func() bool { return f.store.Server("a").Freshness == sessions.Fresh })
 		state, counts := f.store.Server("a"), f.store.CountPlayers(types.NamespacedName{Namespace: "minecraft", Name: "lobby"}, map[string]types.UID{"pod-a": "a"})
-		if state.Version != "0.7.0" || state.Report.GetSlots() != 20 || !state.Report.GetJoinsOpen() || counts.Seated["pod-a"] != 2 {
+		if state.Version != "0.8.0" || state.Report.GetSlots() != 20 || !state.Report.GetJoinsOpen() || counts.Seated["pod-a"] != 2 {
 			t.Errorf("state = %+v, counts = %+v, want the values of the report", state, counts)
 		}
 
@@ -110,7 +110,7 @@ func TestAgentsOfReleasedVersionsAreServed(t *testing.T) {
 		poll.Until(f, "the proxy", func() bool {
 			return f.store.Presence(types.NamespacedName{Namespace: "minecraft", Name: "pod-a"}).Online == 2
 		})
-		agent.expect("watchers", `"name":"Ada"`)
+		agent.expect("spectators", `"name":"Ada"`)
 		var saving sync.WaitGroup
 		saving.Go(func() {
 			if err := f.save(t.Context(), "a"); err != nil {
@@ -144,11 +144,11 @@ func TestProxiesOfReleasedVersionsAreServed(t *testing.T) {
 		groups := []*agentv1alpha1.DirectoryGroup{{Name: "lobby", DisplayName: "The Lobby"}}
 		f.store.SetDirectory(production, sessions.Directory{Servers: []*agentv1alpha1.DirectoryServer{server}, Groups: groups, Players: 2})
 		proxy := f.dialAsRelease(release, channeltest.ProxySession, "spawnery-proxy/p")
-		proxy.send(`{"hello":{"version":"0.7.0","capabilities":["connect","labels","config","newcomers","parties","rule-deltas","errands",
-			"roster-deltas","join-rules","address-bans","queues","sleep","entries","private-worlds","pass-through","known-hosts"]}}`)
+		proxy.send(`{"hello":{"version":"0.8.0","capabilities":["connect","labels","config","newcomers","parties","rule-deltas","errands",
+			"roster-deltas","join-rules","address-bans","queues","sleep","entries","private-worlds","pass-through","known-hosts","rounds"]}}`)
 		proxy.expect("welcome", `"version":"test"`)
 		proxy.expect("settings", `"onlineMode":true`, `"fallbackGroups":["lobby"]`, `"strategy":"ROUTING_STRATEGY_SPREAD"`, `"holdSeconds":120`, `"permissions":["spawnery.cloud.*"]`)
-		proxy.expect("directory", `"full":true`, `"door":"DOOR_STATE_OPEN"`, `"address":"10.0.0.7:25565"`, `"seatAddress":"10.0.0.7:9357"`, `"players":2`,
+		proxy.expect("directory", `"full":true`, `"door":"ADMISSION_STATE_OPEN"`, `"address":"10.0.0.7:25565"`, `"seatAddress":"10.0.0.7:9357"`, `"players":2`,
 			`"playableSlots":12`, `"forwarding":true`, `"networkPlayers":2`)
 		f.store.SetDirectory(production, sessions.Directory{Groups: groups})
 		proxy.expect("directory", `"removed":["pod-a"]`)
