@@ -32,6 +32,7 @@ const (
 	firstWithSoftware  = "0.5.0"
 	firstWithMark      = "0.7.0"
 	firstWithSettings  = "0.7.0"
+	firstWithNotes     = "0.8.0"
 )
 
 // recording is an unpacked archive. A test may change its files.

@@ -92,6 +92,9 @@ func TestRecordsOnAClaimLoad(t *testing.T) {
 			must(t, err)
 			expectSameJSON(t, "the settings", stored, settings)
 		}
+		if r.since(firstWithNotes) {
+			expectSameJSON(t, "the notes", r.read(t, "claims", claim, serverspec.NotesFile), lastrun.ReadNotes(data))
+		}
 	})
 }
 
@@ -121,7 +124,10 @@ func (r *recording) nextStart(t *testing.T, w world) prepare.Config {
 	group.Spec.ConfigOverlay = nil
 	server := &v1alpha1.Server{}
 	server.Name, server.Spec.GroupRef.Name, server.Spec.Ordinal = w.group+"-0", w.group, new(int32(0))
-	spec, _ := podspec.NextSpec(group, server)
+	network := named[v1alpha1.Network](t, r, "Network", group.Spec.NetworkRef.Name)
+	pod, err := podspec.BuildServerPod(podspec.ResolveServer(network, group), podspec.Runtime{Server: server, StopToken: "token"})
+	must(t, err)
+	spec := podspec.SpecOf(pod)
 	spec.DataDir, spec.Title = r.path("claims", w.claim), w.title
 	return prepare.Config{
 		Spec: spec, RunDir: t.TempDir(), LookupEnv: func(string) (string, bool) { return "", false },
