@@ -359,8 +359,8 @@ metadata:
     capabilities: Seamless Upgrades
     categories: Networking
     certified: "false"
-    containerImage: ghcr.io/spawnery/spawnery-operator:v0.8.0
-    createdAt: "2027-01-06T06:45:33Z"
+    containerImage: ghcr.io/spawnery/spawnery-operator:v0.9.0
+    createdAt: "2027-01-09T12:10:04Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -370,7 +370,7 @@ metadata:
     features.operators.openshift.io/token-auth-aws: "false"
     features.operators.openshift.io/token-auth-azure: "false"
     features.operators.openshift.io/token-auth-gcp: "false"
-    olm.skipRange: '>=0.1.0 <0.8.0'
+    olm.skipRange: '>=0.1.0 <0.9.0'
     operatorframework.io/suggested-namespace: spawnery-system
     operatorframework.io/suggested-namespace-template: '{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"spawnery-system","labels":{"pod-security.kubernetes.io/enforce":"restricted","pod-security.kubernetes.io/audit":"restricted","pod-security.kubernetes.io/warn":"restricted"}}}'
     operators.operatorframework.io/builder: operator-sdk-v1.42.3
@@ -381,7 +381,7 @@ metadata:
     operatorframework.io/arch.amd64: supported
     operatorframework.io/arch.arm64: supported
     operatorframework.io/os.linux: supported
-  name: spawnery-operator.v0.8.0
+  name: spawnery-operator.v0.9.0
   namespace: placeholder
 spec:
   apiservicedefinitions: {}
@@ -2122,7 +2122,7 @@ spec:
                 - /manager
                 env:
                 - name: RELATED_IMAGE_OPERATOR
-                  value: ghcr.io/spawnery/spawnery-operator:v0.8.0
+                  value: ghcr.io/spawnery/spawnery-operator:v0.9.0
                 - name: RELATED_IMAGE_RESTIC
                   value: docker.io/restic/restic@sha256:39d9072fb5651c80d75c7a811612eb60b4c06b32ffe87c2e9f3c7222e1797e76
                 - name: POD_NAMESPACE
@@ -2134,8 +2134,8 @@ spec:
                     fieldRef:
                       fieldPath: metadata.name
                 - name: OPERATOR_IMAGE
-                  value: ghcr.io/spawnery/spawnery-operator:v0.8.0
-                image: ghcr.io/spawnery/spawnery-operator:v0.8.0
+                  value: ghcr.io/spawnery/spawnery-operator:v0.9.0
+                image: ghcr.io/spawnery/spawnery-operator:v0.9.0
                 imagePullPolicy: IfNotPresent
                 livenessProbe:
                   failureThreshold: 6
@@ -2268,9 +2268,9 @@ spec:
     name: Spawnery
     url: https://github.com/spawnery
   relatedImages:
-  - image: ghcr.io/spawnery/spawnery-operator:v0.8.0
+  - image: ghcr.io/spawnery/spawnery-operator:v0.9.0
     name: operator
   - image: docker.io/restic/restic@sha256:39d9072fb5651c80d75c7a811612eb60b4c06b32ffe87c2e9f3c7222e1797e76
     name: restic
-  replaces: spawnery-operator.v0.7.0
-  version: 0.8.0
+  replaces: spawnery-operator.v0.8.0
+  version: 0.9.0

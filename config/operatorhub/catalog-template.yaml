@@ -6,11 +6,9 @@ generateMajorChannels: true
 generateMinorChannels: false
 candidate:
   bundles:
-  - image: IMAGE_TAG_BASE-bundle:v0.7.0
   - image: IMAGE_TAG_BASE-bundle:v0.8.0
   - image: WORKING_TREE
 stable:
   bundles:
-  - image: IMAGE_TAG_BASE-bundle:v0.7.0
   - image: IMAGE_TAG_BASE-bundle:v0.8.0
   - image: WORKING_TREE

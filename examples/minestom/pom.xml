@@ -10,7 +10,7 @@
   <properties>
     <!-- Minestom speaks one version of Minecraft: the one after the dash. -->
     <minestom.version>2026.07.01-26.1.2</minestom.version>
-    <spawnery.version>0.8.0</spawnery.version>
+    <spawnery.version>0.9.0</spawnery.version>
 
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>

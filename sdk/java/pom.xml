@@ -5,7 +5,7 @@
 
   <groupId>cloud.spawnery</groupId>
   <artifactId>spawnery-api</artifactId>
-  <version>0.8.0</version>
+  <version>0.9.0</version>
 
   <name>Spawnery API</name>
   <description>Lets a Minecraft plugin set its server's seats and talk to its Spawnery network.</description>

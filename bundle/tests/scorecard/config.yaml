@@ -70,7 +70,7 @@ stages:
   - entrypoint:
     - /spawnery-scorecard
     - descriptors
-    image: ghcr.io/spawnery/spawnery-operator-scorecard:v0.8.0
+    image: ghcr.io/spawnery/spawnery-operator-scorecard:v0.9.0
     labels:
       suite: custom
       test: descriptors
@@ -80,7 +80,7 @@ stages:
   - entrypoint:
     - /spawnery-scorecard
     - related-images
-    image: ghcr.io/spawnery/spawnery-operator-scorecard:v0.8.0
+    image: ghcr.io/spawnery/spawnery-operator-scorecard:v0.9.0
     labels:
       suite: custom
       test: related-images
@@ -90,7 +90,7 @@ stages:
   - entrypoint:
     - /spawnery-scorecard
     - permissions
-    image: ghcr.io/spawnery/spawnery-operator-scorecard:v0.8.0
+    image: ghcr.io/spawnery/spawnery-operator-scorecard:v0.9.0
     labels:
       suite: custom
       test: permissions
@@ -100,7 +100,7 @@ stages:
   - entrypoint:
     - /spawnery-scorecard
     - upgrade-edges
-    image: ghcr.io/spawnery/spawnery-operator-scorecard:v0.8.0
+    image: ghcr.io/spawnery/spawnery-operator-scorecard:v0.9.0
     labels:
       suite: custom
       test: upgrade-edges
@@ -110,7 +110,7 @@ stages:
   - entrypoint:
     - /spawnery-scorecard
     - live
-    image: ghcr.io/spawnery/spawnery-operator-scorecard:v0.8.0
+    image: ghcr.io/spawnery/spawnery-operator-scorecard:v0.9.0
     labels:
       suite: custom
       test: live

@@ -16,7 +16,7 @@ metadata:
     features.operators.openshift.io/token-auth-aws: "false"
     features.operators.openshift.io/token-auth-azure: "false"
     features.operators.openshift.io/token-auth-gcp: "false"
-    olm.skipRange: '>=0.1.0 <0.8.0'
+    olm.skipRange: '>=0.1.0 <0.9.0'
     operatorframework.io/suggested-namespace: spawnery-system
     operatorframework.io/suggested-namespace-template: '{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"spawnery-system","labels":{"pod-security.kubernetes.io/enforce":"restricted","pod-security.kubernetes.io/audit":"restricted","pod-security.kubernetes.io/warn":"restricted"}}}'
     repository: https://github.com/spawnery/spawnery-operator
@@ -1571,5 +1571,5 @@ spec:
   provider:
     name: Spawnery
     url: https://github.com/spawnery
-  replaces: spawnery-operator.v0.7.0
+  replaces: spawnery-operator.v0.8.0
   version: 0.0.0

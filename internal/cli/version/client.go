@@ -10,7 +10,7 @@ import (
 
 // source is a copy of the file VERSION, which `make generate` keeps current. Unlike a linker flag,
 // it also reaches a plugin that is built with `go install`.
-const source = "0.8.0"
+const source = "0.9.0"
 
 // pseudoVersion matches the end of the version that Go gives to a commit without a tag.
 var pseudoVersion = regexp.MustCompile(`[-.]\d{14}-([0-9a-f]{12})(\+dirty)?$`)
