@@ -56,7 +56,6 @@ func startWithDNS(t *testing.T, m *managertest.Manager, lookup func(ctx context.
 	a.pointAt(m)
 	// This is no valid DNS name, so gRPC cannot resolve it and sends no query.
 	a.write("endpoint", net.JoinHostPort("the..managers", port))
-	a.write("serverName", ip)
 	a.cfg.lookupHost = func(ctx context.Context, _ string) ([]string, error) { return lookup(ctx, ip) }
 	a.start()
 }

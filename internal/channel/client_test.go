@@ -96,6 +96,7 @@ func (a *testClient) write(name, content string) {
 func (a *testClient) pointAt(m *managertest.Manager) {
 	a.Helper()
 	a.write("ca.crt", m.CA)
+	a.write("serverName", managertest.ServerName)
 	a.write("endpoint", m.Address+"\n")
 }
 
@@ -134,6 +135,7 @@ func TestClientConnectsOnceManagerIsReachable(t *testing.T) {
 		})
 	})
 	a.write("ca.crt", "nothing")
+	a.write("serverName", managertest.ServerName)
 	a.write("endpoint", m.Address)
 	time.Sleep(100 * time.Millisecond)
 	if got := m.Opened(); got != 0 {
@@ -166,6 +168,15 @@ func TestEveryDialRereadsEndpointAndToken(t *testing.T) {
 	}
 }
 
+func TestServerNameDefaultsToTheEndpointsHost(t *testing.T) {
+	a := newTestClient(t, clock.RealClock{}, fastTiming)
+	a.write("ca.crt", startManager(t, nil).CA)
+	a.write("endpoint", "managers.example.com:9443\n")
+	if got, err := readEndpoint(a.cfg.Directory); err != nil || got.serverName != "managers.example.com" {
+		t.Errorf("server name without its file = %q, %v, want managers.example.com", got.serverName, err)
+	}
+}
+
 func TestClientVerifiesServerName(t *testing.T) {
 	a := newTestClient(t, clock.RealClock{}, fastTiming)
 	m := startManager(t, func(_ int, stream serverStream) error { return greet(stream, ignore) })
@@ -176,7 +187,7 @@ func TestClientVerifiesServerName(t *testing.T) {
 	if got := m.Opened(); got != 0 {
 		t.Errorf("sessions with the wrong server name = %d, want 0", got)
 	}
-	a.write("serverName", "example.com")
+	a.write("serverName", managertest.ServerName)
 	poll.Until(t, "a session with the correct server name", func() bool { return m.Open() == 1 })
 }
 

@@ -73,15 +73,7 @@ func (f *entryNetwork) addEntryAt(listener net.Listener, name, group string) {
 		s.Upstream.Entries = append(s.Upstream.Entries, &agentv1alpha1.UpstreamEntry{Name: name, Group: group, Port: int32(port.number())})
 	})
 	f.sendSettings()
-	go func() {
-		for from, err := port.Accept(); err == nil; from, err = port.Accept() {
-			port.open.Add(1)
-			go func() {
-				defer port.open.Add(-1)
-				pipe(from, addressAt(f.current(), port.number()))
-			}()
-		}
-	}()
+	go f.service.forward(port, &port.open, func(p *Proxy) string { return addressAt(p, port.number()) })
 }
 
 func (f *entryNetwork) sendSettings() {

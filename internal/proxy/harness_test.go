@@ -312,9 +312,10 @@ func (n *network) startProxy(changes ...func(*Config)) *Proxy {
 	return p
 }
 
+// listen listens on an IP address that no other test uses.
 func listen(t testing.TB) net.Listener {
 	t.Helper()
-	return listenOn(t, "127.0.0.1")
+	return listenOn(t, loopback.IP())
 }
 
 func listenOn(t testing.TB, ip string) net.Listener {

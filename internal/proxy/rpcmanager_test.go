@@ -20,6 +20,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/rpc"
 	"github.com/spawnery/spawnery-operator/internal/manager/rpc/auth"
 	"github.com/spawnery/spawnery-operator/internal/manager/sessions"
+	"github.com/spawnery/spawnery-operator/internal/testing/managertest"
 )
 
 // rpcManager runs the manager's real gRPC server and session store. No controllers run, so the test
@@ -107,7 +108,8 @@ func (n *network) startRPCManager() *rpcManager {
 func (m *rpcManager) startProxy(name string, changes ...func(*Config)) *Proxy {
 	m.n.t.Helper()
 	dir := m.n.t.TempDir()
-	for file, content := range map[string][]byte{"endpoint": []byte(m.endpoint), "ca.crt": m.authority, "token": []byte(name)} {
+	files := map[string][]byte{"endpoint": []byte(m.endpoint), "serverName": []byte(managertest.ServerName), "ca.crt": m.authority, "token": []byte(name)}
+	for file, content := range files {
 		if err := os.WriteFile(filepath.Join(dir, file), content, 0o600); err != nil {
 			m.n.t.Fatal(err)
 		}

@@ -42,20 +42,25 @@ func (n *network) newLoadBalancer(to *Proxy) *loadBalancer {
 	b := &loadBalancer{Listener: listen(n.t)}
 	b.to.Store(to)
 	n.t.Cleanup(func() { b.Close() })
-	go func() {
-		for {
-			from, err := b.Accept()
-			if err != nil {
-				return
-			}
-			b.open.Add(1)
-			go func() {
-				defer b.open.Add(-1)
-				pipe(from, b.to.Load().address())
-			}()
-		}
-	}()
+	go b.forward(b, &b.open, (*Proxy).address)
 	return b
+}
+
+// forward connects the listener's clients to an address of the current proxy, and counts them in open.
+// Without a proxy, it closes their connections.
+func (b *loadBalancer) forward(listener net.Listener, open *atomic.Int32, address func(*Proxy) string) {
+	for from, err := listener.Accept(); err == nil; from, err = listener.Accept() {
+		to := b.to.Load()
+		if to == nil {
+			from.Close()
+			continue
+		}
+		open.Add(1)
+		go func() {
+			defer open.Add(-1)
+			pipe(from, address(to))
+		}()
+	}
 }
 
 // pipe connects from to an address until both sides have closed.
@@ -380,9 +385,9 @@ func TestLateRefusalTransfersPlayerToLobbyWithReason(t *testing.T) {
 		},
 		"on the first join": func(n *network, p *Proxy) *mctest.Bot {
 			n.configure(func(s *agentv1alpha1.ProxySettings) {
-				s.ForcedHosts = []*agentv1alpha1.ForcedHost{{Host: "127.0.0.1", Groups: []string{"survival"}}}
+				s.ForcedHosts = []*agentv1alpha1.ForcedHost{{Host: "smp.example.org", Groups: []string{"survival"}}}
 			})
-			return n.connect(p, "Ada")
+			return n.connect(p, "Ada", func(s *mctest.BotSettings) { s.Host = "smp.example.org" })
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -11,7 +11,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -20,6 +19,7 @@ import (
 	"time"
 
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
+	"github.com/spawnery/spawnery-operator/internal/testing/loopback"
 )
 
 // drill runs without a world, as the pod does, and with an empty cache.
@@ -156,10 +156,8 @@ func TestDrillNamesEachFault(t *testing.T) {
 		"no snapshot yet":      {func(f *fixture) { f.Spec.World.Ordinal = new(int32(1)) }, job.SnapshotNotFound, "no snapshot of games/smp/1 yet. Back up"},
 		"no repository yet":    {func(f *fixture) { f.RepositoryDir = f.t.TempDir() }, job.RepositoryNotFound, "make a backup"},
 		"an unreachable repository": {func(f *fixture) {
-			closed := httptest.NewServer(nil)
-			closed.Close()
 			f.Spec.RepositoryOnClaim, f.Limits.Connect = false, 200*time.Millisecond
-			f.setenv(locationVariable, "rest:"+closed.URL)
+			f.setenv(locationVariable, "rest:http://"+loopback.Address())
 		}, job.RepositoryUnreachable, "cannot be reached"},
 		"a restore without files": {func(f *fixture) { f.setenv("BEFORE_COMMAND", `[ "$1" != restore ] || exit 0`) }, job.ResticFailed, "only 0 of 4 files"},
 		"a full node": {func(f *fixture) {

@@ -16,6 +16,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/spawnery/spawnery-operator/internal/proxy/guard"
+	"github.com/spawnery/spawnery-operator/internal/testing/loopback"
 )
 
 const adaID = "069a79f444e94726a5befca90e38aaf5"
@@ -183,9 +184,7 @@ func TestLoginsOverRateLimitWaitOrFail(t *testing.T) {
 }
 
 func TestUnreachableSessionServerIsNotATimeout(t *testing.T) {
-	stopped := httptest.NewServer(nil)
-	stopped.Close()
-	sessions, err := NewSessionServer(stopped.URL, DefaultSessionLimits(), clock.RealClock{})
+	sessions, err := NewSessionServer("http://"+loopback.Address(), DefaultSessionLimits(), clock.RealClock{})
 	if err != nil {
 		t.Fatal(err)
 	}

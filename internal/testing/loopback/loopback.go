@@ -7,6 +7,7 @@ package loopback
 import (
 	"fmt"
 	"math/rand/v2"
+	"net"
 )
 
 // IP returns one of 16 million loopback addresses at random, but never one in 127.0.0.0/16.
@@ -18,3 +19,7 @@ func IP() string {
 // Address returns a host and port on which nothing listens. The port is below Linux's ephemeral
 // range, so that neither a client nor a listener on all addresses is given it by chance.
 func Address() string { return IP() + ":20000" }
+
+// Listen listens on an address of its own. A client that keeps dialing it after it has closed
+// therefore reaches no other test, and no such client reaches it.
+func Listen() (net.Listener, error) { return net.Listen("tcp", IP()+":0") }

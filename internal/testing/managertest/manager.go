@@ -9,7 +9,6 @@ import (
 	"encoding/pem"
 	"errors"
 	"fmt"
-	"net"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
@@ -20,6 +19,7 @@ import (
 	"google.golang.org/grpc/credentials"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/testing/loopback"
 )
 
 // Hooks change what a Manager does. All are optional.
@@ -52,12 +52,14 @@ type Manager struct {
 	orders    []*agentv1alpha1.ProxyOrder
 }
 
-// Start starts a fake manager and writes the files endpoint, ca.crt and token to dir.
+// ServerName is a name in the certificate of httptest, which the Manager uses.
+const ServerName = "example.com"
+
+// Start starts a fake manager and writes the files endpoint, serverName, ca.crt and token to dir.
 func Start(dir string, hooks Hooks) (*Manager, error) {
-	// Reuse the certificate of httptest, which is valid for 127.0.0.1.
 	certSource := httptest.NewTLSServer(nil)
 	defer certSource.Close()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	listener, err := loopback.Listen()
 	if err != nil {
 		return nil, fmt.Errorf("listening for sessions: %w", err)
 	}
@@ -66,7 +68,7 @@ func Start(dir string, hooks Hooks) (*Manager, error) {
 		hooks: hooks, changed: make(chan struct{}),
 		agents: agentSessions{orders: make(chan *agentv1alpha1.ServerOrder), disconnects: make(chan struct{})},
 	}
-	for name, content := range map[string]string{"endpoint": m.Address, "ca.crt": m.CA, "token": "a token"} {
+	for name, content := range map[string]string{"endpoint": m.Address, "serverName": ServerName, "ca.crt": m.CA, "token": "a token"} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600); err != nil {
 			return nil, errors.Join(fmt.Errorf("writing the connection files: %w", err), listener.Close())
 		}

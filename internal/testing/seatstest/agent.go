@@ -12,10 +12,12 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"k8s.io/utils/clock"
 
 	"github.com/spawnery/spawnery-operator/internal/channel/seatrequest"
+	"github.com/spawnery/spawnery-operator/internal/testing/loopback"
 )
 
 // Agent is the fake agent of one server.
@@ -56,7 +58,12 @@ func Start(c Config) (*Agent, error) {
 	mux.HandleFunc("POST "+seatrequest.Path, a.reserve)
 	mux.HandleFunc("PUT "+seatrequest.Path+"/{id}", a.renew)
 	mux.HandleFunc("DELETE "+seatrequest.Path+"/{id}", a.release)
-	a.http = httptest.NewServer(verifier.Protect(mux))
+	listener, err := loopback.Listen()
+	if err != nil {
+		return nil, fmt.Errorf("starting an agent: %w", err)
+	}
+	a.http = &httptest.Server{Listener: listener, Config: &http.Server{Handler: verifier.Protect(mux), ReadHeaderTimeout: time.Minute}}
+	a.http.Start()
 	return a, nil
 }
 
