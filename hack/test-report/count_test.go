@@ -49,11 +49,11 @@ p/a.go:1:1: expected 'package'
 	}
 	for name, row := range rows {
 		t.Run(name, func(t *testing.T) {
-			got, err := count(strings.NewReader(row.report))
+			report, err := readReport(strings.NewReader(row.report))
 			if err != nil {
 				t.Fatal(err)
 			}
-			if diff := cmp.Diff(row.want, got, cmp.AllowUnexported(counts{})); diff != "" {
+			if diff := cmp.Diff(row.want, report.outcomes.count(), cmp.AllowUnexported(counts{})); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)
 			}
 		})
