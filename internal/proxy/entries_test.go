@@ -20,6 +20,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/ping"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/testing/loopback"
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
 
@@ -63,7 +64,12 @@ func newEntryNetwork(n *network) *entryNetwork {
 }
 
 // addEntry adds an entry to the settings, the Service and Velocity.
-func (f *entryNetwork) addEntry(name, group string) { f.addEntryAt(listen(f.t), name, group) }
+func (f *entryNetwork) addEntry(name, group string) { f.addEntryAt(f.listenAsService(), name, group) }
+
+// listenAsService opens another port on the Service's address, so that its number differs from the others.
+func (f *entryNetwork) listenAsService() net.Listener {
+	return listenOn(f.t, f.service.Addr().(*net.TCPAddr).IP.String())
+}
 
 func (f *entryNetwork) addEntryAt(listener net.Listener, name, group string) {
 	port := &entryPort{Listener: listener}
@@ -88,11 +94,11 @@ func addressAt(p *Proxy, port int) string {
 }
 
 // listenAsPod opens the Service's main port on the next proxy's address. A random port could be that of an
-// entry. The address contains the port, so that no other test uses it.
+// entry.
 func (f *entryNetwork) listenAsPod() net.Listener {
 	f.t.Helper()
 	port := f.service.Addr().(*net.TCPAddr).Port
-	listener, err := net.Listen("tcp", fmt.Sprintf("127.%d.%d.%d:%d", port/256, port%256, len(f.proxies)+1, port))
+	listener, err := net.Listen("tcp", net.JoinHostPort(loopback.IP(), strconv.Itoa(port)))
 	if err != nil {
 		f.t.Fatal(err)
 	}
@@ -624,7 +630,7 @@ func TestEntryPortsFollowTheSettings(t *testing.T) {
 	expectPing("hub", 1, 500)
 	expectPing("survival", 0, 7)
 
-	port := listen(t)
+	port := f.listenAsService()
 	taken, err := net.Listen("tcp", addressAt(p, port.Addr().(*net.TCPAddr).Port))
 	if err != nil {
 		t.Fatal(err)

@@ -12,7 +12,7 @@ import (
 
 // A proxy keeps dialing a manager or an agent that has stopped. On a shared IP address, the port may
 // by then belong to another test.
-func TestEveryListenerOfTheFixtureHasItsOwnIPAddress(t *testing.T) {
+func TestNoListenerOfTheFixtureUsesLocalhost(t *testing.T) {
 	f := newEntryNetwork(newNetwork(t))
 	addresses := map[string]string{
 		"the manager":    f.manager.endpoint,
