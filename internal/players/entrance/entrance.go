@@ -55,6 +55,7 @@ func (a Access) Denied() bool { return !a.Granted() && !a.Unknown() }
 
 // Grants looks up the permissions to join a group, and to bypass its maintenance.
 type Grants interface {
+	permissions.Decider
 	JoinDecision(player permissions.Player, group string) permissions.Decision
 }
 
@@ -83,12 +84,12 @@ func (r Rules) decide(player permissions.Player, group, server string) Access {
 	if !r.View.Admits(r.View.Resolve(server), player.UUID, player.Name) {
 		return Access{NotMember, messages.Text(messages.JoinPrivate, protocol.Plain(server))}
 	}
+	if text, closed := r.View.MaintenanceText(group, r.Clock.Now()); closed && !permissions.BypassesMaintenance(r.Grants, player, group) {
+		return Access{Maintenance, text}
+	}
 	name := protocol.Plain(r.View.DisplayName(group))
 	switch decision := r.Grants.JoinDecision(player, group); {
 	case decision == permissions.Denied:
-		if text, closed := r.View.MaintenanceText(group, r.Clock.Now()); closed {
-			return Access{Maintenance, text}
-		}
 		return Access{NoPermission, messages.Text(messages.JoinDenied, name)}
 	case server == "" && r.View.IsPrivate(group):
 		return Access{NoWorldNamed, messages.Text(messages.JoinDenied, name)}

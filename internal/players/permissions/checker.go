@@ -150,15 +150,15 @@ func (c *Checker) IsStaff(player Player) bool { return c.Has(player, CloudSend) 
 // needs the bypass. If the group's own permission is neither granted nor denied, the player is refused
 // only if the group requires it.
 func (c *Checker) MayJoin(player Player, group string) bool {
+	if c.Network.UnderMaintenance(group, c.Clock.Now()) && !BypassesMaintenance(c, player, group) {
+		return false
+	}
 	return c.JoinDecision(player, group) == Granted
 }
 
-// JoinDecision is like MayJoin, but returns Unanswered if the group has a join permission and a source
-// could not answer. It never returns Unknown.
+// JoinDecision checks only the group's join permission, and not its maintenance. It returns Unanswered if
+// the group has a join permission and a source could not answer. It never returns Unknown.
 func (c *Checker) JoinDecision(player Player, group string) Decision {
-	if c.Network.UnderMaintenance(group, c.Clock.Now()) && !BypassesMaintenance(c, player, group) {
-		return Denied
-	}
 	permission := c.joinPermission(group)
 	query := Query{Player: player, Node: permission.GetNode(), Group: group}
 	switch permission.GetMode() {
