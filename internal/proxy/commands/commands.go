@@ -23,8 +23,6 @@ import (
 // Grants checks the permissions of players.
 type Grants interface {
 	entrance.Grants
-	// Check returns the decision about a permission of the player.
-	Check(player permissions.Player, node string) permissions.Decision
 	// MayJoin reports whether the player may be sent to a group.
 	MayJoin(player permissions.Player, group string) bool
 }
