@@ -10,9 +10,6 @@ import (
 	"strings"
 )
 
-// release is the release of the image that this package was compared with.
-const release = "docker.io/itzg/minecraft-server:2026.8.1"
-
 var (
 	imageName = regexp.MustCompile(`(^|/)itzg/minecraft-server($|[:@])`)
 	javaTag   = regexp.MustCompile(`(?:^|-)java(\d+)`)
@@ -24,7 +21,7 @@ func IsImage(image string) bool { return imageName.MatchString(image) }
 
 // Image returns the image with the Java that the type needs for a version of Minecraft.
 func (t Type) Image(version string) string {
-	return release + "-java" + strconv.Itoa(t.javaFor(version))
+	return "docker.io/itzg/minecraft-server:" + ImageRelease + "-java" + strconv.Itoa(t.javaFor(version))
 }
 
 // javaFor follows PaperMC/docs 9bca0c0 from 1.17 on. Older Forge needs Java 8 (docs/versions/java.md).

@@ -37,7 +37,7 @@ const (
 
 // DefaultResticImage is Alpine with /usr/bin/restic and CA certificates. It sets no user
 // (restic/restic, docker/Dockerfile.release).
-const DefaultResticImage = "docker.io/restic/restic:0.18.1"
+const DefaultResticImage = "docker.io/restic/restic:0.20.0"
 
 // RunDeadline is the longest time that the pod of a run may exist.
 const RunDeadline = 12 * time.Hour

@@ -47,7 +47,7 @@ spec:
     envFrom:
     - secretRef:
         name: restic
-    image: docker.io/restic/restic:0.18.1
+    image: docker.io/restic/restic:0.20.0
     name: restic
     readinessProbe:
       exec:
@@ -184,7 +184,7 @@ spec:
     envFrom:
     - secretRef:
         name: restic
-    image: docker.io/restic/restic:0.18.1
+    image: docker.io/restic/restic:0.20.0
     name: restic
     resources:
       requests:
