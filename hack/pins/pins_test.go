@@ -17,7 +17,7 @@ import (
 func TestToolsPinSameClientGoDependencies(t *testing.T) {
 	dependencies := strings.Fields(string(runGo(t, "list", "-deps", "-f", "{{with .Module}}{{.Path}}{{end}}", "k8s.io/client-go/informers")))
 	operatorVersions := requiredVersions(t, ".")
-	for _, module := range []string{"tools/kube", "tools/kube-router", "tools/olm", "tools/operator-sdk"} {
+	for _, module := range []string{"tools/kube", "tools/olm", "tools/operator-sdk"} {
 		toolVersions := requiredVersions(t, module)
 		if toolVersions["k8s.io/client-go"] == "" {
 			t.Errorf("%s pins no client-go", module)

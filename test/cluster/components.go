@@ -180,7 +180,7 @@ func (n node) kubeProxy() component {
 	return component{"kube-proxy", []string{"kube-proxy", "--config=" + filepath.Join(configFolder, "kube-proxy.yaml")}}
 }
 
-// kubeRouter runs only the NetworkPolicy controller (cloudnativelabs/kube-router v2.1.0, pkg/options).
+// kubeRouter runs only the NetworkPolicy controller (cloudnativelabs/kube-router v2.12.1, pkg/options).
 func (n node) kubeRouter() component {
 	return component{"kube-router", []string{
 		"kube-router", "--kubeconfig=" + pki("admin.kubeconfig"), "--hostname-override=" + n.Name,
