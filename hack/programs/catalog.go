@@ -107,9 +107,10 @@ var catalog = []program{
 		versionArgs: versionFlag, oldest: version{25, 0}, install: []string{"openjdk-25-jdk-headless"}, conda: condaJDK, url: temurin,
 	},
 	// The Java versions of itzg's image. Only -from conda-forge gives exactly these.
+	// test/jvms needs Java 8 at the image's update 312.
 	{name: "java-8", files: []string{"java"}, link: "java-8", conda: "openjdk=8.0.312"},
-	{name: "java-17", files: []string{"java"}, link: "java-17", conda: "openjdk=17.0.15"},
-	{name: "java-21", files: []string{"java"}, link: "java-21", conda: "openjdk=21.0.9"},
+	{name: "java-17", files: []string{"java"}, link: "java-17", conda: "openjdk=17.0.18"},
+	{name: "java-21", files: []string{"java"}, link: "java-21", conda: "openjdk=21.0.10"},
 	{name: "java-25", files: []string{"java"}, link: "java-25", conda: condaJDK},
 }
 
