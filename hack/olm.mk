@@ -95,9 +95,10 @@ named_version = [[ '$(origin VERSION)' = 'command line' ]] || { echo 'make $@ VE
 RELEASE_TESTS = nightly
 
 .PHONY: release
-release: tools protoc olm-tools test-crd-upgrade ## Prepare the release VERSION=x.y.z in the working tree, after make nightly PART=changed (PASSED='a b' leaves out parts). It commits nothing.
+release: tools protoc olm-tools test-crd-upgrade ## Prepare the release VERSION=x.y.z in the working tree, after make upstream (unless SKIP_UPSTREAM=1) and make nightly PART=changed (PASSED='a b' leaves out parts). It commits nothing.
 	@$(named_version)
 	@go run ./hack/release check $(VERSION)
+	@$(if $(filter 1,$(SKIP_UPSTREAM)),echo 'Skipping the comparison with the publishers.',$(MAKE) --no-print-directory upstream)
 	@for test in $(RELEASE_TESTS); do $(MAKE) --no-print-directory $$test RUN= PART=changed VERSION=$$(cat VERSION); done
 	@env $(BUNDLE_SETTINGS) hack/release.sh $(VERSION)
 

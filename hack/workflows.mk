@@ -17,6 +17,10 @@ PLUGIN_PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/am
 # The GitHub repository that gets the release. The krew manifest points to its files.
 REPOSITORY_URL ?= https://$(shell go list -m)
 
+.PHONY: upstream
+upstream: ## Compare our versions of Minecraft, Paper, itzg's image and restic with their publishers' (STRICT=1: also fail without a network).
+	@go run ./hack/upstream -contact '$(REPOSITORY_URL)' $(if $(filter 1,$(STRICT)),-strict)
+
 .PHONY: plugin-platforms
 plugin-platforms: ## Build the kubectl plugin for each platform of a release, in bin/plugin.
 	@rm -rf $(BIN)/plugin

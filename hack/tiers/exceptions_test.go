@@ -41,7 +41,7 @@ var conditional = map[string]string{
 // CI or a benchmark uses them.
 var withoutPart = []string{
 	"api/agent/v1alpha1/released", "hack/dashboards", "hack/flags", "hack/imports", "hack/lines", "hack/links", "hack/pins",
-	"hack/reference-docs", "hack/split-roles", "hack/suites", "hack/tiers", "hack/trim-crds", "tools/crdify", "tools/lint",
+	"hack/reference-docs", "hack/split-roles", "hack/suites", "hack/tiers", "hack/trim-crds", "hack/upstream", "tools/crdify", "tools/lint",
 	"test/agentbench", "test/backupbench", "test/compat", "test/javareaders", "test/proxybench", "test/scale", "test/stored",
 	"test/integration/cli", "test/integration/decoding", "test/integration/doctor", "test/integration/operator", "test/integration/rbac",
 }
