@@ -13,13 +13,15 @@ import (
 // Each constant is the first protocol version with a change to the packets that put a player into a
 // world. The layouts are taken from BungeeCord df0f3db (Login) and Minestom 2026.08.28-26.2
 // (JoinGamePacket). The layouts of 26.3 are taken from ViaVersion d2ab957
-// (EntityPacketRewriter26_3).
+// (EntityPacketRewriter26_3). That of 26.4 is taken from the game (extremeheat/extracted_minecraft_data
+// 85bfa7d, CommonPlayerSpawnInfo).
 const (
 	seaLevelSince         = 768
 	teleportIDFirstSince  = 768
 	onlineModeSince       = 776
 	varIntGameModesSince  = 777
 	teleportPositionSince = 777
+	noSeedAndDebugSince   = 778
 )
 
 // positionBytes is the size of the fields x, y and z. rotationBytes is the size of yaw and pitch.
@@ -28,8 +30,11 @@ const (
 	rotationBytes = 2 * 4
 )
 
-// skipToGameModes reads the fields of a Login packet that come before its game modes.
-func skipToGameModes(r *protocol.Reader) {
+// seedBytes is the size of the hashed seed in a Login packet.
+const seedBytes = 8
+
+// skipToSeed reads the fields of a Login packet up to and including the player's dimension.
+func skipToSeed(r *protocol.Reader) {
 	r.Int32() // entity
 	r.Bool()  // hardcore
 	for range r.Count(1) {
@@ -41,7 +46,6 @@ func skipToGameModes(r *protocol.Reader) {
 	r.Bytes(3)                        // reduced debug info, respawn screen, limited crafting
 	r.VarInt()                        // dimension type
 	r.String(protocol.MaxStringChars) // dimension
-	r.Int64()                         // hashed seed
 }
 
 // loginPacket encodes the play-phase Login packet for this player. Like a real server, Server
@@ -49,11 +53,17 @@ func skipToGameModes(r *protocol.Reader) {
 func (p *session) loginPacket() []byte {
 	login := slices.Clone([]byte(p.game.Login))
 	binary.BigEndian.PutUint32(login, uint32(p.server.nextEntityID()))
+	r := protocol.NewReader(login)
+	skipToSeed(r)
+	seed := len(login) - r.Len()
+	previousGameMode, debug := seed+seedBytes+1, seed+seedBytes+2
 	if p.version.Number >= varIntGameModesSince {
-		r := protocol.NewReader(login)
-		skipToGameModes(r)
 		// These versions encode the previous game mode plus 1, so "none" is 0 instead of -1.
-		login[len(login)-r.Len()+1]++
+		login[previousGameMode]++
+	}
+	if p.version.Number >= noSeedAndDebugSince {
+		login = slices.Delete(login, debug, debug+1)
+		login = slices.Delete(login, seed, seed+seedBytes)
 	}
 	if p.version.Number >= onlineModeSince {
 		online := protocol.NewWriter().Bool(p.server.settings.Authentication == Online).Bytes()
@@ -66,14 +76,20 @@ func (p *session) loginPacket() []byte {
 // online mode flag.
 func parseLoginPacket(version int32, payload []byte) (bool, error) {
 	r := protocol.NewReader(payload)
-	skipToGameModes(r)
+	skipToSeed(r)
+	if version < noSeedAndDebugSince {
+		r.Bytes(seedBytes)
+	}
 	if version >= varIntGameModesSince {
 		r.VarInt()
 		r.VarInt()
 	} else {
 		r.Bytes(2)
 	}
-	r.Bytes(2) // debug, flat
+	if version < noSeedAndDebugSince {
+		r.Bool() // debug
+	}
+	r.Bool() // flat
 	if r.Bool() {
 		r.String(protocol.MaxStringChars) // dimension of the last death
 		r.Int64()                         // its position
