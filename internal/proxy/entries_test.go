@@ -400,11 +400,11 @@ var entryScenarios = map[string]func(*entryNetwork){
 		ada := f.dialForcedHost("Ada")
 		f.expectOn(ada, "survival-0")
 		f.eventually("the server list shows the lobby", func() bool {
-			address := f.servers["hub"]
+			address, version := f.servers["hub"], int32(768)
 			if f.velocity != nil {
-				address = f.velocity.address
+				address, version = f.velocity.address, f.velocity.protocol
 			}
-			got, err := ping.Ping(f.ctx, address, velocityProtocol)
+			got, err := ping.Ping(f.ctx, address, version)
 			return err == nil && got.Online == 0 && got.Max == int(f.lobby.entry.GetPlayableSlots())
 		})
 		f.replaceProxy()

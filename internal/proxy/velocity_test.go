@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -22,11 +23,12 @@ import (
 )
 
 // These tests put a real Velocity in front of the proxy. They run only if SPAWNERY_VELOCITY holds the
-// command that starts it, such as "java -jar /path/to/velocity.jar".
+// command that starts it, such as "java -jar /path/to/velocity.jar". The bots use the newest built-in
+// protocol, or the number in SPAWNERY_VELOCITY_PROTOCOL.
 const (
 	velocityVariable = "SPAWNERY_VELOCITY"
-	velocityRelease  = "1.21.3"
-	velocityProtocol = 768
+	protocolVariable = "SPAWNERY_VELOCITY_PROTOCOL"
+	npmClientRelease = "1.21.3"
 	velocityConfig   = `config-version = "2.7"
 bind = "%[1]s"
 online-mode = true
@@ -53,6 +55,7 @@ enabled = false
 type realVelocity struct {
 	*upstreamNetwork
 	address  string
+	protocol int32 // of the bots
 	sessions *mctest.SessionServer
 }
 
@@ -71,11 +74,25 @@ func velocityCommand(t *testing.T) []string {
 	return command
 }
 
+func velocityProtocol(t *testing.T) int32 {
+	t.Helper()
+	text := os.Getenv(protocolVariable)
+	if text == "" {
+		newest, _ := protocol.NewestBuiltIn()
+		return newest
+	}
+	number, err := strconv.ParseInt(text, 10, 32)
+	if err != nil {
+		t.Fatalf("%s must be a protocol number: %v", protocolVariable, err)
+	}
+	return int32(number)
+}
+
 // runVelocity starts Velocity. servers is optional. It holds further addresses by name, and its "hub"
 // starts the try list. Its "survival" starts the list of the forced host smp.example.org.
 func runVelocity(t *testing.T, command []string, u *upstreamNetwork, secret string, servers map[string]string) *realVelocity {
 	t.Helper()
-	v := &realVelocity{upstreamNetwork: u}
+	v := &realVelocity{upstreamNetwork: u, protocol: velocityProtocol(t)}
 	var lines strings.Builder
 	first, forced := "", ""
 	for name, address := range servers {
@@ -109,7 +126,7 @@ func runVelocity(t *testing.T, command []string, u *upstreamNetwork, secret stri
 func (v *realVelocity) connectPlayer(name string, changes ...func(*mctest.BotSettings)) *mctest.Bot {
 	profile := protocol.Profile{Name: name, ID: protocol.OfflineUUID("online " + name), Properties: ada.Properties}
 	return v.connect(v.current(), name, append(changes, withAccount(v.sessions, profile), func(s *mctest.BotSettings) {
-		if s.Address, s.Protocol = v.address, velocityProtocol; s.Moves == 0 {
+		if s.Address, s.Protocol = v.address, v.protocol; s.Moves == 0 {
 			s.Moves = 50
 		}
 	})...)
@@ -133,7 +150,7 @@ func TestRealVelocityWithNpmClient(t *testing.T) {
 	v.addServer("survival-0", serverOptions{playable: 1, realAgent: true})
 	v.startNextProxy()
 	host, port, _ := net.SplitHostPort(v.address)
-	client, err := peers.StartClient(v.ctx, peers.ClientSettings{Host: host, Port: port, Version: velocityRelease, Name: ada.Name, Env: []string{
+	client, err := peers.StartClient(v.ctx, peers.ClientSettings{Host: host, Port: port, Version: npmClientRelease, Name: ada.Name, Env: []string{
 		"SESSION_SERVER=" + v.sessions.URL(), "ACCESS_TOKEN=" + v.sessions.Register(ada), "PROFILE_ID=" + strings.ReplaceAll(ada.ID.String(), "-", ""),
 	}})
 	if err != nil {
