@@ -45,21 +45,21 @@ type crowd struct {
 
 // join connects the bots and waits until they are in the world. The caller must call leave, even
 // after an error.
-func (c *crowd) join(ctx context.Context, address string, sessions *mctest.SessionServer, players int) error {
+func (c *crowd) join(ctx context.Context, address string, bed *testbed) error {
 	var err error
-	if c.packetID, err = loadPacketID(); err != nil {
+	if c.packetID, err = loadPacketID(bed.protocol); err != nil {
 		return err
 	}
 	var joins errgroup.Group
 	joins.SetLimit(concurrentJoins)
-	for i := range players {
+	for i := range bed.players {
 		b := &bot{name: fmt.Sprint("player", i)}
 		c.bots = append(c.bots, b)
 		profile := protocol.Profile{Name: b.name, ID: uuid.New()}
 		conn := &stampedConn{}
 		settings := mctest.BotSettings{
-			Address: address, Protocol: protocolVersion,
-			Account:   &mctest.Account{Profile: profile, Token: sessions.Register(profile), SessionServer: sessions.URL()},
+			Address: address, Protocol: bed.protocol,
+			Account:   &mctest.Account{Profile: profile, Token: bed.sessions.Register(profile), SessionServer: bed.sessions.URL()},
 			WrapConn:  conn.wrap,
 			OnIgnored: func(f *protocol.Frame) { c.record(f, conn.arrival) },
 		}

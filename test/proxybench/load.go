@@ -41,10 +41,9 @@ var loads = []load{
 const (
 	fullSize = 10
 
-	tick            = 50 * time.Millisecond
-	protocolVersion = 769
-	smallSize       = 20
-	distinctChunks  = 32
+	tick           = 50 * time.Millisecond
+	smallSize      = 20
+	distinctChunks = 32
 )
 
 // generator sends a load. A step is one tick of one player. The steps are spread evenly over time.
@@ -59,15 +58,20 @@ type generator struct {
 	frames []byte
 }
 
+func newestProtocol() int32 {
+	number, _ := protocol.NewestBuiltIn()
+	return number
+}
+
 // loadPacketID returns the ID of the packets that the server sends.
-func loadPacketID() (int32, error) {
+func loadPacketID(number int32) (int32, error) {
 	versions, err := protocol.DefaultTable()
 	if err != nil {
 		return 0, err
 	}
-	version, ok := versions.Lookup(protocolVersion)
+	version, ok := versions.Lookup(number)
 	if !ok {
-		return 0, fmt.Errorf("protocol %d is unknown", protocolVersion)
+		return 0, fmt.Errorf("protocol %d is unknown", number)
 	}
 	return mctest.FillerID(version), nil
 }

@@ -2,7 +2,7 @@
 
 //go:build linux
 
-// Command proxybench compares the proxy with haproxy in TCP mode, or with a given proxy. Each runs as its
+// Command proxybench compares the proxy with haproxy in TCP mode, and with other given proxies. Each runs as its
 // own process between the bots and the server double of this process. All traffic stays on the loopback interface.
 package main
 
@@ -27,15 +27,16 @@ import (
 type options struct {
 	loads        []load
 	sizes        []int
+	protocol     int32
 	timing       timing
 	repeats      int
 	proxy, out   string
 	withProfiles bool
-	other        otherProxy
+	others       otherProxies
 }
 
 func main() {
-	opts := options{loads: loads, sizes: []int{1, 3, fullSize}, timing: timing{grace: time.Second}}
+	opts := options{loads: loads, sizes: []int{1, 3, fullSize}, protocol: newestProtocol(), timing: timing{grace: time.Second}}
 	flag.Func("load", "comma-separated loads (default all): offline has small packets, online adds chunks and encryption, "+
 		"burst is online with a server that sends to all players at once, and passed has chunks and a server that logs its players in", opts.setLoads)
 	flag.Func("sizes", "comma-separated sizes, where 10 is the full load (default 1,3,10)", opts.setSizes)
@@ -45,11 +46,8 @@ func main() {
 	flag.StringVar(&opts.proxy, "proxy", "bin/proxybench/proxy", "path of the proxy's binary")
 	flag.StringVar(&opts.out, "out", "bin/proxybench", "directory for the table, the plot, the logs and the profiles")
 	flag.BoolVar(&opts.withProfiles, "profile", false, "also record CPU profiles with perf, in extra runs at the largest size; read them with perf report -i OUT/LOAD-proxy.perf")
-	flag.StringVar(&opts.other.command, "other", "", "instead of haproxy, measure this command alone and in front of the proxy; "+
-		"it is split at spaces and runs in a new directory, and a script must end with exec; {listen} and {backend} become addresses, "+
-		"{secret} the forwarding secret, {online} true or false, and {session-server} the URL of the mock session server")
-	flag.StringVar(&opts.other.files, "other-files", "", "directory whose files are copied to the working directory of -other, with the same placeholders")
-	flag.BoolVar(&opts.other.forwards, "other-forwards", false, "-other logs the players in and uses modern forwarding, as Velocity does; otherwise it copies bytes")
+	flag.Func("protocol", "protocol number of the bots (default the newest built-in one)", opts.setProtocol)
+	opts.others.addFlags(flag.CommandLine)
 	flag.Parse()
 	// The bots and the server use at most one core, so that they do not delay the relay.
 	runtime.GOMAXPROCS(1)
@@ -88,6 +86,21 @@ func (o *options) setSizes(list string) error {
 	return nil
 }
 
+func (o *options) setProtocol(text string) error {
+	number, err := strconv.ParseInt(text, 10, 32)
+	if err != nil {
+		return errors.New("use a protocol number, for example 769")
+	}
+	o.protocol = int32(number)
+	_, err = loadPacketID(o.protocol)
+	return err
+}
+
+// trial returns the trial of a load at a size.
+func (o *options) trial(load load, size int) trial {
+	return trial{load: load, players: load.players * size / fullSize, protocol: o.protocol, timing: o.timing, out: o.out}
+}
+
 // compare runs all measurements and writes the table and the plot.
 func compare(ctx context.Context, opts options) error {
 	if opts.repeats < 1 || opts.timing.window < tick || opts.timing.warmUp < 0 {
@@ -96,8 +109,8 @@ func compare(ctx context.Context, opts options) error {
 	if err := os.MkdirAll(opts.out, 0o755); err != nil {
 		return err
 	}
-	if opts.other != (otherProxy{}) {
-		return compareOther(ctx, opts)
+	if len(opts.others) > 0 {
+		return compareOthers(ctx, opts)
 	}
 	var reports []loadReport
 	for _, load := range opts.loads {
@@ -121,9 +134,9 @@ func compare(ctx context.Context, opts options) error {
 func measureLoad(ctx context.Context, opts options, load load) (loadReport, error) {
 	report := loadReport{load: load}
 	ours := spawnery(opts.proxy)
-	base := trial{load: load, timing: opts.timing, out: opts.out}
+	var base trial
 	for _, size := range opts.sizes {
-		base.players = load.players * size / fullSize
+		base = opts.trial(load, size)
 		row := comparison{size: size, players: base.players}
 		for range opts.repeats {
 			pair, err := base.runEach(ctx, ours, haproxy)

@@ -5,13 +5,16 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"flag"
 	"fmt"
 	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -28,6 +31,61 @@ type otherProxy struct {
 	// forwards is true if the program logs the players in and uses modern forwarding. Otherwise it
 	// copies bytes.
 	forwards bool
+}
+
+// otherProxies holds the programs in the order of the command line.
+type otherProxies []otherProxy
+
+func (all *otherProxies) addFlags(flags *flag.FlagSet) {
+	flags.Func("other", "also measure this command, alone and in front of the proxy; repeat the flag for more programs; "+
+		"it is split at spaces and runs in a new directory, and a script must end with exec; {listen} and {backend} become addresses, "+
+		"{secret} the forwarding secret, {online} true or false, and {session-server} the URL of the mock session server",
+		func(command string) error {
+			*all = append(*all, otherProxy{command: command})
+			return nil
+		})
+	flags.Func("other-files", "directory whose files are copied to the working directory of the preceding -other, with the same placeholders; "+
+		"its name replaces the program's name in the table",
+		all.changeLast(func(o *otherProxy, dir string) error {
+			o.files = dir
+			return nil
+		}))
+	flags.BoolFunc("other-forwards", "the preceding -other logs the players in and uses modern forwarding, as Velocity does; otherwise it copies bytes",
+		all.changeLast(func(o *otherProxy, value string) error {
+			forwards, err := strconv.ParseBool(value)
+			o.forwards = forwards
+			return err
+		}))
+}
+
+// changeLast returns the handler of a flag that describes the preceding -other.
+func (all *otherProxies) changeLast(change func(*otherProxy, string) error) func(string) error {
+	return func(value string) error {
+		if len(*all) == 0 {
+			return errors.New("put it after the -other that it describes")
+		}
+		return change(&(*all)[len(*all)-1], value)
+	}
+}
+
+// relays returns our proxy and haproxy, and then each program alone and in front of our proxy.
+func (all *otherProxies) relays(binary string) ([]relay, error) {
+	relays := []relay{spawnery(binary), haproxy}
+	for _, o := range *all {
+		if err := o.validate(); err != nil {
+			return nil, err
+		}
+		if slices.ContainsFunc(relays, func(r relay) bool { return r.name == o.name() }) {
+			return nil, fmt.Errorf("two relays have the name %s; give -other-files a directory with another name", o.name())
+		}
+		relays = append(relays, o.alone(), o.inFrontOf(binary))
+	}
+	return relays, nil
+}
+
+// name identifies the program in the table and in the names of the logs. The command must not be empty.
+func (o otherProxy) name() string {
+	return filepath.Base(cmp.Or(o.files, strings.Fields(o.command)[0]))
 }
 
 func (o otherProxy) validate() error {
@@ -49,7 +107,7 @@ func (o otherProxy) validate() error {
 
 // alone puts the program between the bots and the server.
 func (o otherProxy) alone() relay {
-	r := relay{name: "other", start: func(ctx context.Context, t *testbed) (string, error) {
+	r := relay{name: o.name(), start: func(ctx context.Context, t *testbed) (string, error) {
 		return o.start(ctx, t, t.server.Address(), secret)
 	}}
 	if o.forwards {
@@ -60,7 +118,7 @@ func (o otherProxy) alone() relay {
 
 // inFrontOf puts the program between the bots and our proxy.
 func (o otherProxy) inFrontOf(binary string) relay {
-	return relay{name: "both", forwardingSecret: secret, start: func(ctx context.Context, t *testbed) (string, error) {
+	return relay{name: o.name() + "+proxy", forwardingSecret: secret, start: func(ctx context.Context, t *testbed) (string, error) {
 		t.behindUpstream = o.forwards
 		ours, err := spawnery(binary).start(ctx, t)
 		if err != nil {
@@ -119,19 +177,19 @@ func (o otherProxy) writeFiles(dir string, placeholders *strings.Replacer) error
 	})
 }
 
-// compareOther measures the other proxy, ours, and both in a row, and writes the table.
-func compareOther(ctx context.Context, opts options) error {
+// compareOthers measures all relays and writes the table.
+func compareOthers(ctx context.Context, opts options) error {
 	if opts.withProfiles {
 		return errors.New("-profile cannot be combined with -other")
 	}
-	if err := opts.other.validate(); err != nil {
+	relays, err := opts.others.relays(opts.proxy)
+	if err != nil {
 		return err
 	}
-	relays := []relay{opts.other.alone(), spawnery(opts.proxy), opts.other.inFrontOf(opts.proxy)}
 	var rows []otherRow
 	for _, load := range opts.loads {
 		for _, size := range opts.sizes {
-			measured, err := measureEach(ctx, trial{load: load, players: load.players * size / fullSize, timing: opts.timing, out: opts.out}, relays, opts.repeats)
+			measured, err := measureEach(ctx, opts.trial(load, size), relays, opts.repeats)
 			if err != nil {
 				return err
 			}
@@ -176,6 +234,6 @@ func otherTable(rows []otherRow) string {
 			rs.sample(cores).withRange(), rs.sample(func(r result) float64 { return r.delay(0.5) }).median(),
 			rs.sample(p99).withRange(), rs.sample(peakMiB).median(), rs.percentDelivered())
 	}
-	b.WriteString("\nValues are medians, with their range in brackets. For both, the other proxy is in front, and cores and RSS are sums.\n")
+	b.WriteString("\nValues are medians, with their range in brackets. With +proxy, the other program is in front, and cores and RSS are sums.\n")
 	return b.String()
 }

@@ -5,6 +5,7 @@
 package main
 
 import (
+	"flag"
 	"io"
 	"net"
 	"os"
@@ -13,7 +14,10 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"testing/fstest"
 	"time"
+
+	"github.com/google/go-cmp/cmp"
 
 	"github.com/spawnery/spawnery-operator/internal/testing/mctest"
 )
@@ -31,7 +35,7 @@ func TestProxyDeliversEveryPacketOfEachLoad(t *testing.T) {
 	want := map[string]int{"online": players * (2*ticks + 2), "burst": players * (2*ticks + 2), "offline": players * 2 * ticks, "passed": players * (2*ticks + 2)}
 	for _, load := range loads {
 		t.Run(load.name, func(t *testing.T) {
-			short := trial{load: load, players: players, timing: timing{window: ticks * tick, grace: time.Minute}, out: t.TempDir()}
+			short := trial{load: load, players: players, protocol: newestProtocol(), timing: timing{window: ticks * tick, grace: time.Minute}, out: t.TempDir()}
 			got, err := short.run(t.Context(), spawnery(binary))
 			if err != nil {
 				t.Fatal(err)
@@ -45,17 +49,17 @@ func TestProxyDeliversEveryPacketOfEachLoad(t *testing.T) {
 		})
 	}
 	t.Run("with another proxy", func(t *testing.T) {
-		files := t.TempDir()
-		if err := os.WriteFile(filepath.Join(files, "backend"), []byte("{backend}"), 0o600); err != nil {
+		files := filepath.Join(t.TempDir(), "copier")
+		if err := os.CopyFS(files, fstest.MapFS{"backend": {Data: []byte("{backend}")}}); err != nil {
 			t.Fatal(err)
 		}
 		other := otherProxy{command: os.Args[0] + " " + copyBytesArgument + " {listen}", files: files}
-		short := trial{load: loads[0], players: players, timing: timing{window: ticks * tick, grace: time.Minute}, out: t.TempDir()}
+		short := trial{load: loads[0], players: players, protocol: newestProtocol(), timing: timing{window: ticks * tick, grace: time.Minute}, out: t.TempDir()}
 		rows, err := measureEach(t.Context(), short, []relay{other.alone(), other.inFrontOf(binary)}, 1)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := otherTable(rows); !regexp.MustCompile(`online \| 5 \| other .* 100 \|\n.* both .* 100 \|\n`).MatchString(got) {
+		if got := otherTable(rows); !regexp.MustCompile(`online \| 5 \| copier .* 100 \|\n.* copier\+proxy .* 100 \|\n`).MatchString(got) {
 			t.Errorf("table:\n%s\nwant a row for each relay, with all packets delivered", got)
 		}
 	})
@@ -100,12 +104,55 @@ func TestOtherProxyThatCannotRunIsAnError(t *testing.T) {
 		"-other needs the command":         {forwards: true},
 		"executable file not found":        {command: "no-such-proxy"},
 		"-other-files must be a directory": {command: "true", files: filepath.Join(t.TempDir(), "missing")},
-		"must stay in the foreground":      {command: "true"},
 	} {
-		err := compareOther(t.Context(), options{loads: loads, sizes: []int{1}, repeats: 1, out: t.TempDir(), other: other})
+		err := compareOthers(t.Context(), options{others: otherProxies{other}})
 		if err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("compareOther(%+v) = %v, want %q", other, err, want)
+			t.Errorf("compareOthers(%+v) = %v, want %q", other, err, want)
 		}
+	}
+}
+
+func TestOtherProxyThatExitsIsAnError(t *testing.T) {
+	_, err := trial{load: loads[0], players: 1, out: t.TempDir()}.run(t.Context(), otherProxy{command: "true"}.alone())
+	if want := "must stay in the foreground"; err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("run() = %v, want %q", err, want)
+	}
+}
+
+func parseOthers(line string) (otherProxies, error) {
+	var others otherProxies
+	flags := flag.NewFlagSet("", flag.ContinueOnError)
+	flags.SetOutput(io.Discard)
+	others.addFlags(flags)
+	err := flags.Parse(strings.Fields(line))
+	return others, err
+}
+
+func TestFlagsDescribeThePrecedingOtherProxy(t *testing.T) {
+	got, err := parseOthers("-other java -other-files velocity -other-forwards -other socat")
+	want := otherProxies{{command: "java", files: "velocity", forwards: true}, {command: "socat"}}
+	if diff := cmp.Diff(want, got, cmp.AllowUnexported(otherProxy{})); err != nil || diff != "" {
+		t.Errorf("error = %v, difference:\n%s", err, diff)
+	}
+	if _, err := parseOthers("-other-forwards -other java"); err == nil {
+		t.Error("-other-forwards before -other was accepted, want an error")
+	}
+}
+
+func TestOneRunHasAllRelaysWithDistinctNames(t *testing.T) {
+	others := otherProxies{{command: "true", files: "velocity/"}, {command: "false"}}
+	relays, err := others.relays("proxy")
+	var got []string
+	for _, r := range relays {
+		got = append(got, r.name)
+	}
+	want := []string{"proxy", "haproxy", "velocity", "velocity+proxy", "false", "false+proxy"}
+	if diff := cmp.Diff(want, got); err != nil || diff != "" {
+		t.Errorf("error = %v, difference:\n%s", err, diff)
+	}
+	others = append(others, others[0])
+	if _, err := others.relays("proxy"); err == nil {
+		t.Error("two relays with the same name were accepted, want an error")
 	}
 }
 

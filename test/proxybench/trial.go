@@ -22,8 +22,8 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/testing/procstat"
 )
 
-// setupTimeout limits the start of a relay and the logins.
-const setupTimeout = time.Minute
+// setupTimeout limits the start of a relay and the logins. On a busy machine, a JVM needs more than a minute.
+const setupTimeout = 3 * time.Minute
 
 type timing struct {
 	warmUp, window time.Duration
@@ -35,6 +35,7 @@ type timing struct {
 type trial struct {
 	load        load
 	players     int
+	protocol    int32 // of the bots
 	timing      timing
 	out         string
 	withProfile bool
@@ -91,7 +92,7 @@ func (t trial) run(ctx context.Context, relay relay) (result, error) {
 	}
 	var bots crowd
 	defer bots.leave()
-	if err := bots.join(setup, address, bed.sessions, t.players); err != nil {
+	if err := bots.join(setup, address, bed); err != nil {
 		return result{}, fmt.Errorf("joining: %w", err)
 	}
 	if t.withProfile {
@@ -116,7 +117,8 @@ func (t *testbed) open(ctx context.Context, relay relay) error {
 	if t.sessions, err = mctest.StartSessionServer(ctx); err != nil {
 		return err
 	}
-	settings := mctest.Settings{MaxPlayers: t.players}
+	// Gate 0.91.0 does not answer a server's cookie request during the login.
+	settings := mctest.Settings{MaxPlayers: t.players, Off: mctest.RequestLoginCookie}
 	if !t.load.passed {
 		settings.ForwardingSecret = relay.forwardingSecret
 	}
