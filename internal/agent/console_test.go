@@ -17,8 +17,12 @@ func TestRCONPasswordOfAServerPackIsFound(t *testing.T) {
 		if err := os.CopyFS(dir, fstest.MapFS{"server.properties": {}, name: {Data: []byte(content)}}); err != nil {
 			t.Fatal(err)
 		}
-		settings, err := readGameProperties(dir)
-		if err != nil || !settings.GetBool("enable-rcon", false) || settings.GetString("rcon.password", "") != "a${b" {
+		file, err := readProperties(dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		settings, err := parseProperties(file)
+		if err != nil || (console{dataDir: dir}).password(settings) != "a${b" {
 			t.Errorf("%s: got %v, %v, want RCON with its password", name, settings, err)
 		}
 	}

@@ -6,9 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
-	"os"
-	"path"
 	"slices"
 	"time"
 
@@ -18,7 +15,6 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/worldrules"
-	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 const (
@@ -52,20 +48,17 @@ func (a *Agent) watchSettings(ctx context.Context) {
 		}
 		checked = started.game.Run
 		runCtx, cancel := a.cancelWhen(ctx, func(s state) bool { return s.game.Run != started.game.Run || s.stopping })
-		a.settleReview(runCtx, choices.Review(a.describeGame(started.game)))
+		a.settleReview(runCtx, choices.Review(a.describeGame(runCtx, started.game)))
 		cancel()
 	}
 }
 
-func (a *Agent) describeGame(game players.Observation) gameconfig.RunningGame {
-	running := gameconfig.RunningGame{Flavor: a.cfg.Spec.Flavor, Version: protocol.FindVersion(game.Version + " " + a.cfg.Spec.Software.Version)}
-	if root, err := os.OpenRoot(a.cfg.Spec.DataDir); err == nil {
-		defer func() { _ = root.Close() }()
-		// Without the file, the values of the spec count.
-		content, _ := readGameFile(root, path.Join(datadir.GameDir(root.FS()), datadir.PropertiesFile))
-		running.Properties = gameconfig.ReadProperties(content)
+func (a *Agent) describeGame(ctx context.Context, game players.Observation) gameconfig.RunningGame {
+	// Without the file, the values of the spec count.
+	content, _ := readSettledProperties(ctx, a.cfg.Spec.DataDir)
+	return gameconfig.RunningGame{
+		Flavor: a.cfg.Spec.Flavor, Version: protocol.FindVersion(game.Version + " " + a.cfg.Spec.Software.Version), Properties: gameconfig.ReadProperties(content),
 	}
-	return running
 }
 
 // settleReview reports the ignored keys. It tries each replacement until the game has confirmed or refused it.
@@ -77,7 +70,7 @@ func (a *Agent) settleReview(ctx context.Context, review gameconfig.Review) {
 			problem, isFinal := describeFailure(pending[i], err)
 			if isFinal {
 				settled, pending = append(settled, problem...), slices.Delete(pending, i, i+1)
-			} else if pause >= settingsPatience {
+			} else if pause >= settingsPatience || isRCONOff(err) {
 				failing = append(failing, problem...)
 			}
 		}
@@ -117,15 +110,15 @@ func (a *Agent) applyReplacements(ctx context.Context, replacements []gameconfig
 	return results
 }
 
-// describeFailure returns at most one problem, and whether another attempt would have the same result. The game's
-// answer stays in the log, because a plugin can put anything into it.
+// describeFailure returns at most one problem, and whether it is final. Only an answer of the game is, because a
+// file can change. That answer stays in the log, because a plugin can put anything into it.
 func describeFailure(r gameconfig.Replacement, err error) ([]string, bool) {
 	obstacle, isFinal := "RCON does not answer or refuses the agent. The agent keeps trying, and its log has the details", false
 	switch {
 	case err == nil:
 		return nil, true
-	case errors.Is(err, errNoRCON), errors.Is(err, fs.ErrNotExist):
-		obstacle, isFinal = errNoRCON.Error(), true
+	case isRCONOff(err):
+		obstacle = errNoRCON.Error()
 	case errors.Is(err, worldrules.ErrKept):
 		obstacle, isFinal = "the game has kept another value, as a plugin or a hardcore world does. Change the plugin's settings, or unset the key", true
 	case errors.Is(err, worldrules.ErrNoNether):

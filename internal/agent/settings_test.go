@@ -4,6 +4,7 @@ package agent_test
 
 import (
 	"net"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -108,4 +109,28 @@ func TestSettingIsRetriedUntilRCONWorks(t *testing.T) {
 	p.eventually("an attempt has failed", logged("could not apply settings"), new(""))
 	filetree.Tree{"server.properties": rconIsOn}.Write(t, p.spec.DataDir)
 	p.eventually("pvp is confirmed", logged("has confirmed a setting"), new(""))
+}
+
+// A writer may pause for any time between emptying the file and filling it.
+func TestSettingIsAppliedAfterAnInterruptedRewrite(t *testing.T) {
+	for name, interrupt := range map[string]func(file string) error{
+		"the file is empty":       func(file string) error { return os.Truncate(file, 0) },
+		"the file is missing":     os.Remove,
+		"the password is cut off": func(file string) error { return os.WriteFile(file, []byte("enable-rcon=true\nrcon.pass"), 0o600) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newPod(t)
+			p.startGame(p.choose("pvp=false", rconIsOn))
+			if err := interrupt(filepath.Join(p.spec.DataDir, "server.properties")); err != nil {
+				t.Fatal(err)
+			}
+			manager := p.startManager()
+			p.startAgent()
+			manager.waitForReport("RCON seems to be off", ignores("ENABLE_RCON"))
+			filetree.Tree{"server.properties": rconIsOn}.Write(t, p.spec.DataDir)
+			manager.waitForReport("pvp is applied", func(report *agentv1alpha1.ServerReport) bool {
+				return isReady(report) && len(report.GetIgnoredSettings()) == 0 && strings.Contains(p.log.String(), "has confirmed a setting")
+			})
+		})
+	}
 }

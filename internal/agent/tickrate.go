@@ -5,7 +5,6 @@ package agent
 import (
 	"context"
 	"errors"
-	"io/fs"
 	"time"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
@@ -132,7 +131,7 @@ func (m *tickMeter) fail(err error, lastPause time.Duration) {
 	switch {
 	case errors.Is(err, ticks.ErrUnsupported):
 		m.forget(agentv1alpha1.TickState_TICK_STATE_UNSUPPORTED)
-	case errors.Is(err, errNoRCON), errors.Is(err, fs.ErrNotExist):
+	case isRCONOff(err):
 		m.forget(agentv1alpha1.TickState_TICK_STATE_RCON_OFF)
 	default:
 		m.disconnect()
