@@ -23,7 +23,7 @@ func TestPlayersReadTheVersionsThatTheServersAccept(t *testing.T) {
 		wantListed  int32
 		wantRefusal string
 	}{
-		"one version":                       {[]int32{775}, []string{"survival", "missing"}, 775, "Please join with Minecraft 26.1."},
+		"one version":                       {[]int32{775}, []string{"survival", "missing"}, 775, "Please join with Minecraft 26.1 - 26.1.2."},
 		"ViaVersion":                        {[]int32{763, 769, 775, 776, 777}, []string{"survival"}, 777, "Please join with Minecraft 1.21.4, 26.1 - 26.3."},
 		"a later group that may accept all": {[]int32{775}, []string{"survival", "lobby"}, 777, "This network supports Minecraft 1.20.5 to " + newestRelease + "."},
 		"an unsupported game":               {[]int32{unknownProtocol}, []string{"survival"}, 0, "The servers run Minecraft 99.1, which this network does not support. Please tell the network's owner."},
@@ -83,4 +83,21 @@ func TestWorldOfAnotherVersionIsSkipped(t *testing.T) {
 			f.expectNamed("survival-1")
 		})
 	}
+}
+
+// The README's servers run an older Paper with ViaVersion, whose login differs from the game's.
+func TestNewestClientJoinsAndSwitchesBetweenServersWithViaVersion(t *testing.T) {
+	n := newNetwork(t)
+	sessions, online := n.startSessionServer()
+	for _, name := range []string{"lobby-a", "survival-0"} {
+		n.addServer(name, serverOptions{settings: mctest.Settings{ViaVersion: true, World: mctest.World{Bytes: 64 << 10}}})
+	}
+	n.addExternal(2, func(s *mctest.Settings) { s.ViaVersion = true })
+	b := n.connect(n.startProxy(online), "", withAccount(sessions, ada), withProtocol(newestProtocol))
+	n.waitForServer(b, "lobby-a")
+	for _, next := range [][2]string{{"survival-0", "survival-0"}, {"modded", moddedServer}} {
+		n.runCommand(b, "server "+next[0])
+		n.waitForServer(b, next[1])
+	}
+	n.expectNoViolations()
 }

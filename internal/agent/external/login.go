@@ -98,6 +98,8 @@ func (l *login) handle(id int32, payload []byte) error {
 		return l.handleCookieRequest(payload)
 	case protocol.LoginCompression:
 		return l.passOn(id, payload)
+	case protocol.LoginApplyOptions:
+		return l.ask(id, payload, protocol.LoginOptionsApplied, nil)
 	case protocol.LoginSuccess:
 		if l.required && !l.forwarded {
 			return errNotForwarding
@@ -148,16 +150,19 @@ func (l *login) handleCookieRequest(payload []byte) error {
 	if err != nil {
 		return err
 	}
-	response := protocol.Cookie{Key: key}.ResponsePayload()
-	if l.proxy != nil {
-		if err := l.passOn(protocol.LoginCookieRequest, payload); err != nil {
-			return err
-		}
-		if response, err = expectPacket(l.proxy, protocol.LoginCookieResponse); err != nil {
-			return err
-		}
+	return l.ask(protocol.LoginCookieRequest, payload, protocol.LoginCookieResponse, protocol.Cookie{Key: key}.ResponsePayload())
+}
+
+// ask sends the server the proxy's answer to a packet. Without a proxy, it sends the given answer.
+func (l *login) ask(id int32, payload []byte, answerID int32, answer []byte) error {
+	err := l.passOn(id, payload)
+	if err == nil && l.proxy != nil {
+		answer, err = expectPacket(l.proxy, answerID)
 	}
-	return l.server.WritePacket(protocol.LoginCookieResponse, response)
+	if err != nil {
+		return err
+	}
+	return l.server.WritePacket(answerID, answer)
 }
 
 func readPacket(conn *protocol.Conn) (int32, []byte, error) {

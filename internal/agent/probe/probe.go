@@ -107,6 +107,8 @@ func handlePacket(conn *protocol.Conn, id int32, payload []byte) (agentv1alpha1.
 		return handlePluginRequest(conn, payload)
 	case protocol.LoginCookieRequest:
 		return unknown, sendEmptyCookie(conn, payload)
+	case protocol.LoginApplyOptions:
+		return unknown, conn.WritePacket(protocol.LoginOptionsApplied, nil)
 	case protocol.LoginDisconnect:
 		reason, err := protocol.ParseDisconnect(protocol.StateLogin, payload)
 		if err != nil {

@@ -124,6 +124,16 @@ func TestLoginDetectsForwardingState(t *testing.T) {
 			},
 			agentv1alpha1.ForwardingState_FORWARDING_STATE_ACTIVE,
 		},
+		"turns compression on with Apply Options": {
+			func(t *testing.T, conn *protocol.Conn) {
+				write(t, conn, protocol.LoginCompression, []byte{64})
+				write(t, conn, protocol.LoginApplyOptions, []byte{byte(protocol.OptionCompression)})
+				read(t, conn, protocol.LoginOptionsApplied)
+				conn.SetCompression(64, protocol.AcceptBelowThreshold)
+				sendSuccess(t, conn)
+			},
+			agentv1alpha1.ForwardingState_FORWARDING_STATE_NOT_ACTIVE,
+		},
 		"requests encryption": {
 			func(t *testing.T, conn *protocol.Conn) {
 				write(t, conn, protocol.LoginEncryptionRequest, protocol.EncryptionRequest{PublicKey: []byte{1}, VerifyToken: []byte{2}, Authenticate: true}.Payload())

@@ -55,6 +55,52 @@ func TestClientCompressesWhenItsVersionSays(t *testing.T) {
 	}
 }
 
+// viaVersionLogin is Set Compression, Apply Options and a Login Success without options. Paper does not wait for the answer.
+const viaVersionLogin = "\x02\x03\x40" + "\x02\x06\x02" + "\x03\x00\x02\x00"
+
+func TestClientCompressesAfterItsAnswerToApplyOptions(t *testing.T) {
+	wire := &recordingConn{in: strings.NewReader(viaVersionLogin)}
+	conn := NewConn(wire)
+	var compressor LoginCompressor
+	for _, want := range []int32{LoginCompression, LoginApplyOptions, LoginSuccess} {
+		var frame Frame
+		if err := conn.ReadFrame(&frame); err != nil || frame.ID != want {
+			t.Fatalf("read packet %d (%v), want %d", frame.ID, err, want)
+		}
+		payload, err := frame.Payload()
+		if err = errors.Join(err, compressor.Follow(conn, version264, frame.ID, payload)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	const want = "\x01\x05" + "\x02\x00\x03"
+	if err := errors.Join(conn.AcknowledgeLogin(), conn.Flush()); err != nil || wire.out.String() != want {
+		t.Errorf("sent %q (%v), want %q", wire.out.String(), err, want)
+	}
+}
+
+func TestApplyOptionsThatTheClientCannotFollowIsMalformed(t *testing.T) {
+	for _, tc := range []struct {
+		version *Version
+		payload []byte
+	}{{version264, nil}, {version264, []byte{byte(OptionEncryption)}}, {version264, []byte{2, 0}}, {builtInRow(777), []byte{2}}} {
+		if err := new(LoginCompressor).Follow(connReading(nil), tc.version, LoginApplyOptions, tc.payload); !errors.Is(err, ErrMalformed) {
+			t.Errorf("protocol %d: Follow(%x) = %v, want ErrMalformed", tc.version.Number, tc.payload, err)
+		}
+	}
+}
+
+func TestReaderWithoutRowFollowsApplyOptions(t *testing.T) {
+	reader := AnyLoginReader{Conn: connReading([]byte(viaVersionLogin))}
+	var got []loginPacket
+	for id, _, err := reader.Read(); err == nil; id, _, err = reader.Read() {
+		got = append(got, loginPacket{ID: id, Threshold: reader.Threshold()})
+	}
+	want := []loginPacket{{LoginCompression, nil, NoCompression}, {LoginApplyOptions, nil, NoCompression}, {LoginSuccess, nil, 64}}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
 func TestLoginSuccessWithOtherOptionsIsMalformed(t *testing.T) {
 	for _, payload := range [][]byte{nil, {byte(OptionEncryption)}, {0x82}} {
 		if err := new(LoginCompressor).Follow(connReading(nil), version264, LoginSuccess, payload); !errors.Is(err, ErrMalformed) {
@@ -121,6 +167,7 @@ func TestReaderWithoutRowFollowsASecondThreshold(t *testing.T) {
 
 func FuzzAnyLoginReader(f *testing.F) {
 	f.Add([]byte("\x02\x03\x40" + "\x02\x00\x02"))
+	f.Add([]byte(viaVersionLogin))
 	f.Add([]byte("\x02\x03\x00" + "\x04\x00\x02\"\"" + "\x02\x02\x02"))
 	f.Fuzz(func(t *testing.T, wire []byte) {
 		reader := AnyLoginReader{Conn: connReading(wire)}

@@ -73,11 +73,11 @@ func (b *Bot) handleEncryptionRequest(ctx context.Context, payload []byte) error
 	return answer.EncryptClient(b.conn)
 }
 
-// handleApplyOptions answers without encryption, and then encrypts the connection.
+// handleApplyOptions answers first, and then encrypts or compresses the connection.
 func (b *Bot) handleApplyOptions(payload []byte) error {
 	keys := b.pendingKeys
 	if keys == nil || !bytes.Equal(payload, []byte{byte(protocol.OptionEncryption)}) {
-		return protocolError("Apply Options has the options %x, or follows no key exchange", payload)
+		return b.compressor.Follow(b.conn, b.version, protocol.LoginApplyOptions, payload)
 	}
 	b.pendingKeys = nil
 	if err := b.send(protocol.StateLogin, protocol.LoginOptionsApplied, nil); err != nil {

@@ -60,7 +60,14 @@ func (p *session) finishLogin() error {
 		}
 		options = protocol.OptionCompression
 	}
-	if !p.version.CompressesLate() {
+	early := !p.version.CompressesLate()
+	if !early && options != 0 && p.server.settings.ViaVersion {
+		if err := p.applyOptions(options); err != nil {
+			return err
+		}
+		early, options = true, 0
+	}
+	if early {
 		p.enableCompression()
 	}
 	if err := p.send(protocol.StateLogin, protocol.LoginSuccess, protocol.LoginSuccessPayload(p.version, p.profile, uuid.New(), options)); err != nil {
@@ -139,13 +146,18 @@ func (p *session) authenticate(ctx context.Context) error {
 	if p.version.Login == protocol.LoginRSA {
 		return nil
 	}
-	if err := p.send(protocol.StateLogin, protocol.LoginApplyOptions, []byte{byte(protocol.OptionEncryption)}); err != nil {
-		return err
-	}
-	if _, err := p.expect(protocol.LoginOptionsApplied); err != nil {
+	if err := p.applyOptions(protocol.OptionEncryption); err != nil {
 		return err
 	}
 	return keys.EncryptServer(p.conn)
+}
+
+func (p *session) applyOptions(options protocol.Options) error {
+	if err := p.send(protocol.StateLogin, protocol.LoginApplyOptions, []byte{byte(options)}); err != nil {
+		return err
+	}
+	_, err := p.expect(protocol.LoginOptionsApplied)
+	return err
 }
 
 func (p *session) exchangeKeys() (protocol.Session, error) {

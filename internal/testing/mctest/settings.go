@@ -62,6 +62,8 @@ type Settings struct {
 	// Threshold is the packet size from which packets are compressed. 0 selects 256, and a negative
 	// value disables compression.
 	Threshold int
+	// ViaVersion turns compression on as ViaVersion 5.13.2 does for a client of 26.4 on an older server: before Login Success.
+	ViaVersion bool
 
 	Admission Admission
 

@@ -142,7 +142,7 @@ func (a *attempt) handlePacket(ctx context.Context, id int32, payload []byte) (b
 			return false, &ForwardingError{State: agentv1alpha1.ForwardingState_FORWARDING_STATE_NOT_ACTIVE}
 		}
 		return true, a.compressor.Follow(a.conn, a.player.Protocol, id, payload)
-	case protocol.LoginCompression:
+	case protocol.LoginCompression, protocol.LoginApplyOptions:
 		return false, a.compressor.Follow(a.conn, a.player.Protocol, id, payload)
 	case protocol.LoginPluginRequest:
 		return false, a.handlePluginRequest(payload)
