@@ -5,10 +5,12 @@ package proxy
 import (
 	"bytes"
 	"encoding/base64"
+	"encoding/json"
 	"image"
 	"image/png"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -76,7 +78,7 @@ const unknownProtocol = 9001
 var newestProtocol, newestRelease = protocol.NewestBuiltIn()
 
 // protocolRow returns the JSON for a custom row of the protocol table. It copies the built-in row
-// of Minecraft 1.21.4, and turns it into a patch of the newest release, with unknownProtocol.
+// of Minecraft 1.21.4, and turns it into a patch of the last release with the same formats, with unknownProtocol.
 func protocolRow(t *testing.T) []byte {
 	t.Helper()
 	table, err := os.ReadFile("../minecraft/protocol/protocols.json")
@@ -87,7 +89,7 @@ func protocolRow(t *testing.T) []byte {
 	end := begin + bytes.Index(table[begin:], []byte(`"protocol": 770`))
 	row := table[begin:end]
 	row = row[:bytes.LastIndexByte(row, '}')+1]
-	row = bytes.Replace(row, []byte(`"1.21.4"`), []byte(`"`+newestRelease+`.1"`), 1)
+	row = bytes.Replace(row, []byte(`"1.21.4"`), []byte(`"26.3.1"`), 1)
 	return append([]byte("{"), bytes.Replace(row, []byte("769"), []byte(strconv.Itoa(unknownProtocol)), 1)...)
 }
 
@@ -122,5 +124,33 @@ func TestCustomProtocolRowAdmitsNewClientVersion(t *testing.T) {
 		t.Errorf("Switch() = %v, want nil", got)
 	}
 	n.waitForServer(b, "survival-0")
+	n.expectNoViolations()
+}
+
+// Owners of 0.8.0 have added 26.4 by hand, and their ConfigMap stays when the row is built in.
+func TestConfigMapWithABuiltInReleaseKeepsWorking(t *testing.T) {
+	content, err := os.ReadFile("../minecraft/protocol/protocols.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var rows []map[string]any
+	if err := json.Unmarshal(content, &rows); err != nil {
+		t.Fatal(err)
+	}
+	own := rows[slices.IndexFunc(rows, func(row map[string]any) bool { return row["protocol"] == 778.0 })]
+	own["source"] = "the reports of the Minecraft server 26.4"
+	if content, err = json.Marshal(own); err != nil {
+		t.Fatal(err)
+	}
+	n, dir := newNetwork(t), t.TempDir()
+	writeConfigKey(t, dir, "protocols", "26.4.json", content)
+	n.addServer("lobby-a", serverOptions{})
+	p := n.startProxy(withConfigDir(dir))
+	loaded := p.configMaps.Content()
+	if row, _ := loaded.Protocols.Lookup(778); len(loaded.Problems) > 0 || row.Source != own["source"] {
+		t.Errorf("problems = %v and source = %q, want the ConfigMap's row without a problem", loaded.Problems, row.Source)
+	}
+	n.waitForServer(n.connect(p, "Ada", withProtocol(778)), "lobby-a")
+	n.waitForServer(n.connect(p, "Bob", withProtocol(779)), "lobby-a")
 	n.expectNoViolations()
 }

@@ -319,7 +319,9 @@ func TestUnfinishedConfigurationIsReportedOnlyIfTheGameIsAtFault(t *testing.T) {
 			clk := clocktesting.NewFakeClock(time.Now())
 			n.settings.HoldSeconds, n.clock, n.drainTimeout = 0, clk, 0
 			p := n.startProxy()
-			version, drop := p.configMaps.Content().Protocols.Newest(), make(chan struct{})
+			// The raw client has the login of 26.3, which is new enough for dialogs and a code of conduct.
+			version, _ := p.configMaps.Content().Protocols.Lookup(777)
+			drop := make(chan struct{})
 			n.addFaultyServer("lobby-a", func(c *protocol.Conn, _ *protocol.Version) {
 				acceptLogin(c, version)
 				_ = c.WritePacket(tt.last(version), []byte{0})

@@ -45,8 +45,8 @@ The packet IDs come from the reports of Mojang's server. This command writes the
 
 From Minecraft 26.4 on, registries.json must be in the same folder as packets.json. The reports do not show the
 fields of a packet, so try the version with a real client before you announce it.`,
-		Example: `  kubectl spawnery add-version 26.4 --protocol 778 -f generated/reports/packets.json |
-    kubectl apply -n minecraft --server-side --field-manager minecraft-26.4 -f -`,
+		Example: `  kubectl spawnery add-version 26.4.1 --protocol 779 -f generated/reports/packets.json |
+    kubectl apply -n minecraft --server-side --field-manager minecraft-26.4.1 -f -`,
 		Args: cluster.Arguments("VERSION"),
 		RunE: func(cmd *cobra.Command, args []string) error { return o.run(cmd, args[0]) },
 	}
@@ -97,7 +97,7 @@ func (o *options) run(cmd *cobra.Command, release string) error {
 	if err != nil {
 		return fmt.Errorf("encoding the ConfigMap: %w", err)
 	}
-	cmd.PrintErr(notes(version))
+	cmd.PrintErr(notes(release, version))
 	_, err = cmd.OutOrStdout().Write(manifest)
 	return err
 }
@@ -111,9 +111,8 @@ func readReport(path string) ([]byte, error) {
 }
 
 // notes says what the reports cannot show.
-func notes(version *protocol.Version) string {
-	release := version.Releases[0]
-	if newest, _ := protocol.NewestBuiltIn(); version.Number <= newest {
+func notes(release string, version *protocol.Version) string {
+	if protocol.BuiltInReleases([]int32{version.Number}).Has(release) {
 		return fmt.Sprintf("note: this release of Spawnery already supports Minecraft %s, and the row replaces the built-in one\n", release)
 	}
 	return strings.Join([]string{

@@ -64,32 +64,36 @@ func Summarize(servers []Server) v1alpha1.GameVersion {
 // Proxies are the proxies that may send players to one group.
 type Proxies []sessions.ProxyAccess
 
-// builtIn is what a proxy of the manager's version admits.
-var builtIn = sync.OnceValue(func() sessions.ProxyAccess {
+// builtInProtocols are those that a proxy of the manager's version admits.
+var builtInProtocols = sync.OnceValue(func() []int32 {
 	table, err := protocol.DefaultTable()
 	if err != nil {
 		// This cannot happen, because the table is part of the program.
 		panic("joinable: " + err.Error())
 	}
-	return sessions.ProxyAccess{Protocols: table.Numbers(), Releases: table.Releases()}
+	return table.Numbers()
 })
 
-// unreported reports whether builtIn must stand in for a proxy: one that has not reported its versions, or
+// unreported reports whether builtInProtocols must stand in for a proxy: one that has not reported its versions, or
 // one that has not connected yet.
 func (p Proxies) unreported() bool {
 	return len(p) == 0 || slices.ContainsFunc(p, func(proxy sessions.ProxyAccess) bool { return len(proxy.Protocols) == 0 })
 }
 
-// releases returns the releases that at least one proxy admits.
+// releases returns the releases that at least one proxy admits. A proxy admits by protocol number, and its row
+// may not name every release with that number.
 func (p Proxies) releases() protocol.Releases {
-	var all protocol.Releases
+	var named protocol.Releases
+	var numbers []int32
 	if p.unreported() {
-		all = slices.Clone(builtIn().Releases)
+		numbers = slices.Clone(builtInProtocols())
 	}
 	for _, proxy := range p {
-		all = append(all, slices.DeleteFunc(slices.Clone(proxy.Releases), all.Has)...)
+		named, numbers = append(named, proxy.Releases...), append(numbers, proxy.Protocols...)
 	}
-	return all
+	slices.Sort(named)
+	slices.Sort(numbers)
+	return protocol.BuiltInReleases(slices.Compact(numbers)).With(slices.Compact(named))
 }
 
 // admits is false only if no client can pass both a proxy and the game.
@@ -97,11 +101,7 @@ func (p Proxies) admits(game v1alpha1.GameVersion) bool {
 	passes := func(proxy sessions.ProxyAccess) bool {
 		return slices.ContainsFunc(game.Protocols, func(number int32) bool { return slices.Contains(proxy.Protocols, number) })
 	}
-	if len(game.Protocols) == 0 || slices.ContainsFunc(p, passes) {
-		return true
-	}
-	// A ConfigMap may have given such a proxy the protocol of a patch release.
-	return p.unreported() && (passes(builtIn()) || p.releases().Has(game.Version))
+	return len(game.Protocols) == 0 || slices.ContainsFunc(p, passes) || p.unreported() && passes(sessions.ProxyAccess{Protocols: builtInProtocols()})
 }
 
 // Report sets the condition Joinable if players cannot join one of the servers.

@@ -12,8 +12,10 @@ import (
 // older admits less than a proxy of the manager's version, and patched has a row from a ConfigMap.
 var (
 	older   = Proxies{{Protocols: []int32{769, 775}, Releases: []string{"1.21.4", "26.1"}}}
-	patched = Proxies{older[0], {Protocols: []int32{778}, Releases: []string{"26.3.1"}}}
-	silent  = Proxies{{Name: "from-0.3.0"}}
+	patched = Proxies{older[0], {Protocols: []int32{9000}, Releases: []string{"99.1"}}}
+	// december has the row of 26.4, but not that of 26.4.1.
+	december = Proxies{{Protocols: []int32{777, 778}, Releases: []string{"26.3", "26.4"}}}
+	silent   = Proxies{{Name: "from-0.3.0"}}
 )
 
 func TestWhichGamesTheProxiesAdmit(t *testing.T) {
@@ -28,8 +30,8 @@ func TestWhichGamesTheProxiesAdmit(t *testing.T) {
 		"an old game with ViaVersion":               {older, "1.20.1", []int32{763, 775}, true},
 		"a game that only the manager knows":        {older, "26.3", []int32{777}, false},
 		"a game of an agent that reports nothing":   {older, "", nil, true},
-		"a game that one of the proxies admits":     {patched, "26.3.1", []int32{778}, true},
-		"a patch release behind a silent proxy":     {silent, "26.3.1", []int32{778}, true},
+		"a game that one of the proxies admits":     {patched, "99.1", []int32{9000}, true},
+		"a patch release with its own protocol":     {december, "26.4.1", []int32{779}, false},
 		"a game without a name and without proxies": {nil, "", []int32{775}, true},
 		"a future game behind a silent proxy":       {silent, "99.1", []int32{9000}, false},
 	} {
@@ -45,22 +47,26 @@ func TestWhichChangesOfVersionAreHeld(t *testing.T) {
 		proxies                            Proxies
 		wantHeld                           bool
 	}{
-		"to a patch release":                   {from: "1.21.4", to: "26.1.2", proxies: older},
-		"to a newer release":                   {from: "26.1.2", to: "26.2", proxies: older, wantHeld: true},
-		"to an older release":                  {from: "26.1.2", to: "1.20.1", proxies: older, wantHeld: true},
-		"to a snapshot of a supported release": {from: "1.21.4", to: "26.1-pre-1", proxies: older, wantHeld: true},
-		"to a weekly snapshot":                 {from: "1.21.4", to: "25w35a", proxies: older, wantHeld: true},
-		"from the image's default":             {to: "26.2", proxies: older, wantHeld: true},
-		"to LATEST":                            {from: "26.1.2", to: "LATEST", proxies: older},
-		"to a value that is no game version":   {from: "2.0.0", to: "2.1.0", proxies: older},
-		"an unsupported version that stays":    {from: "1.20.1", to: "1.20.1", proxies: older},
-		"to the version that already runs":     {from: "LATEST", to: "26.2", running: "26.2", proxies: older},
-		"with a confirmation":                  {from: "26.1.2", to: "26.2", confirmed: "26.2", proxies: older},
-		"with an earlier confirmation":         {from: "26.2", to: "26.3", confirmed: "26.2", proxies: older, wantHeld: true},
-		"behind a silent proxy":                {from: "26.1.2", to: "99.1", proxies: silent, wantHeld: true},
-		"without proxies":                      {from: "26.1.2", to: "26.2"},
-		"while the proxies reconnect":          {from: "26.1.2", to: "26.2", held: "26.2", wantHeld: true},
-		"after a proxy has got the version":    {from: "26.1.2", to: "26.3.1", held: "26.3.1", proxies: patched},
+		"to a patch that only the manager names": {from: "1.21.4", to: "26.1.2", proxies: older},
+		"to a patch with its own protocol":       {from: "26.3", to: "26.4.1", proxies: december, wantHeld: true},
+		"to a patch that nobody lists":           {from: "26.1.2", to: "26.1.3", proxies: older, wantHeld: true},
+		"to an unknown patch without proxies":    {from: "26.4.1", to: "26.4.9", wantHeld: true},
+		"to a patch that is built in":            {from: "26.3", to: "26.4.1"},
+		"to a newer release":                     {from: "26.1.2", to: "26.2", proxies: older, wantHeld: true},
+		"to an older release":                    {from: "26.1.2", to: "1.20.1", proxies: older, wantHeld: true},
+		"to a snapshot of a supported release":   {from: "1.21.4", to: "26.1-pre-1", proxies: older, wantHeld: true},
+		"to a weekly snapshot":                   {from: "1.21.4", to: "25w35a", proxies: older, wantHeld: true},
+		"from the image's default":               {to: "26.2", proxies: older, wantHeld: true},
+		"to LATEST":                              {from: "26.1.2", to: "LATEST", proxies: older},
+		"to a value that is no game version":     {from: "2.0.0", to: "2.1.0", proxies: older},
+		"an unsupported version that stays":      {from: "1.20.1", to: "1.20.1", proxies: older},
+		"to the version that already runs":       {from: "LATEST", to: "26.2", running: "26.2", proxies: older},
+		"with a confirmation":                    {from: "26.1.2", to: "26.2", confirmed: "26.2", proxies: older},
+		"with an earlier confirmation":           {from: "26.2", to: "26.3", confirmed: "26.2", proxies: older, wantHeld: true},
+		"behind a silent proxy":                  {from: "26.1.2", to: "99.1", proxies: silent, wantHeld: true},
+		"without proxies":                        {from: "26.1.2", to: "26.2"},
+		"while the proxies reconnect":            {from: "26.1.2", to: "26.2", held: "26.2", wantHeld: true},
+		"after a proxy has got the version":      {from: "26.1.2", to: "99.1", held: "99.1", proxies: patched},
 	} {
 		group := &v1alpha1.ServerGroup{Spec: v1alpha1.ServerGroupSpec{Type: v1alpha1.GroupPersistent}}
 		if tc.from != "" {
@@ -86,5 +92,21 @@ func TestUndoingAChangeOfVersionIsNotHeld(t *testing.T) {
 		if group.Status.AllowedVersion = Allow(authentication.InEffect(group), older); group.Status.AllowedVersion.Value != version {
 			t.Fatalf("Allow() = %+v, want %s", group.Status.AllowedVersion, version)
 		}
+	}
+}
+
+// The row of a 0.8.0 proxy names only 26.1, and that proxy keeps running after an upgrade.
+func TestGuardLetsAPatchStartThatTheProxiesAdmitByNumber(t *testing.T) {
+	for version, want := range map[string]bool{"26.1.2": false, "26.1.3": true} {
+		group := &v1alpha1.ServerGroup{Spec: v1alpha1.ServerGroupSpec{Type: v1alpha1.GroupPersistent, Env: []v1alpha1.EnvVar{{Name: "VERSION", Value: &version}}}}
+		if got := GuardOf(authentication.InEffect(group), older).Unadmitted; got != want {
+			t.Errorf("%s: Unadmitted = %t, want %t", version, got, want)
+		}
+	}
+}
+
+func TestReleasesOfSeveralProxiesAreInOrder(t *testing.T) {
+	if got, want := (Proxies{patched[1], december[0], older[0]}).releases().String(), "1.21.4 - 99.1"; got != want {
+		t.Errorf("got %s, want %s", got, want)
 	}
 }

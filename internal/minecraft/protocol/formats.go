@@ -68,9 +68,6 @@ const (
 	lastDefaultRelease  = "26.3"
 )
 
-// formatsSince264 is from Mojang's snapshots of 26.4 (extremeheat/extracted_minecraft_data 9dcde5f).
-var formatsSince264 = Formats{Login: LoginX25519, SuccessTail: TailOptions, Transfer: TransferProperties, CommandTree: TreeRegistries}
-
 func (f Formats) withDefaults() Formats {
 	f.Login, f.Transfer, f.CommandTree = cmp.Or(f.Login, LoginRSA), cmp.Or(f.Transfer, TransferPlain), cmp.Or(f.CommandTree, TreeBrigadier)
 	return f

@@ -3,6 +3,7 @@
 package protocol
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -67,20 +68,29 @@ func VersionID(name string) string {
 type Releases []string
 
 // Releases returns the releases of all rows.
-func (t *Table) Releases() Releases {
+func (t *Table) Releases() Releases { return t.releasesOf(t.Numbers()) }
+
+// BuiltInReleases returns the releases that protocols.json lists for these protocol numbers.
+func BuiltInReleases(numbers []int32) Releases { return builtIn().releasesOf(numbers) }
+
+func (t *Table) releasesOf(numbers []int32) Releases {
 	var all Releases
-	for _, number := range t.Numbers() {
-		all = append(all, t.rows[number].Releases...)
+	for _, number := range numbers {
+		if row := t.rows[number]; row != nil {
+			all = append(all, row.Releases...)
+		}
 	}
 	return all
 }
 
-// patchRelease matches a version such as 26.1.2. The protocol table lists it as 26.1.
-var patchRelease = regexp.MustCompile(`^(\d\d\.\d+)\.\d+$`)
+// Has reports whether a version is one of the releases. A patch release may have its own protocol, as 26.4.1 does.
+func (r Releases) Has(version string) bool { return slices.Contains(r, version) }
 
-// Has reports whether a version is one of the releases.
-func (r Releases) Has(version string) bool {
-	return slices.Contains(r, version) || slices.Contains(r, patchRelease.ReplaceAllString(version, "$1"))
+// With returns the releases of both lists, oldest first.
+func (r Releases) With(other Releases) Releases {
+	all := slices.Concat(r, other)
+	slices.SortFunc(all, func(a, b string) int { return cmp.Or(compareVersions(a, b), strings.Compare(a, b)) })
+	return slices.Compact(all)
 }
 
 // String returns the range of the releases, such as "1.21.7 - 26.1".
@@ -109,11 +119,15 @@ func (t *Table) Describe(numbers []int32) string {
 // IsNewer reports whether a Minecraft version is known to be newer than another. A pre-release counts as
 // its release, and a weekly snapshot is unknown.
 func IsNewer(version, than string) bool {
+	return releaseName.MatchString(than) && compareVersions(version, than) > 0
+}
+
+func compareVersions(a, b string) int {
 	numbers := func(name string) []int {
 		major, minor, suffix := parseRelease(name)
 		// A release without a patch has the number 0.
 		patch, _ := strconv.Atoi(strings.TrimPrefix(suffix, "."))
 		return []int{major, minor, patch}
 	}
-	return releaseName.MatchString(than) && slices.Compare(numbers(version), numbers(than)) > 0
+	return slices.Compare(numbers(a), numbers(b))
 }

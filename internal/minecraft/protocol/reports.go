@@ -68,7 +68,10 @@ func (r Reports) Row() ([]byte, *Version, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	row := tableRow{Protocol: r.Number, Versions: []string{r.Release}, Source: "the reports of the Minecraft server " + r.Release, Formats: model.Formats}
+	row := tableRow{
+		Protocol: r.Number, Versions: Releases(model.Releases).With(Releases{r.Release}),
+		Source: "the reports of the Minecraft server " + r.Release, Formats: model.Formats,
+	}
 	var packets packetReport
 	if err := cmp.Or(row.checkReleases(), decodeReport("packets.json", r.Packets, &packets)); err != nil {
 		return nil, nil, err
@@ -89,21 +92,31 @@ func (r Reports) Row() ([]byte, *Version, error) {
 	return encoded, version, err
 }
 
-// model returns the built-in row that shows which packets the release must have, with the release's formats.
+// model returns the built-in row that shows which packets and formats the release must have. It has no releases,
+// unless it has the same protocol.
 func (r Reports) model() (Version, error) {
 	table := builtIn()
 	if known, ok := table.Lookup(r.Number); ok {
-		if !Releases(known.Releases).Has(r.Release) {
+		if !slices.ContainsFunc(known.Releases, func(release string) bool { return withoutPatch(release) == withoutPatch(r.Release) }) {
 			return Version{}, fmt.Errorf("protocol %d belongs to Minecraft %s, not to %s; use protocol_version from the version.json in the server's jar",
 				r.Number, Releases(known.Releases), r.Release)
 		}
-		return *known, nil
+		return *known, r.checkNotListedElsewhere(known)
 	}
 	model := *table.Newest()
-	if isLaterThanDefault(r.Release) {
-		model.Formats = formatsSince264
+	if !isLaterThanDefault(r.Release) {
+		model = *table.rows[lastDefaultProtocol]
 	}
-	return model, nil
+	model.Releases = nil
+	return model, r.checkNotListedElsewhere(&model)
+}
+
+// checkNotListedElsewhere keeps a mistyped number from ending the hold of a release, such as 778 for 26.4.1.
+func (r Reports) checkNotListedElsewhere(row *Version) error {
+	if builtIn().Releases().Has(r.Release) && !Releases(row.Releases).Has(r.Release) {
+		return fmt.Errorf("the protocol of Minecraft %s is not %d; use protocol_version from the version.json in the server's jar", r.Release, r.Number)
+	}
+	return nil
 }
 
 func decodeReport(name string, content []byte, into any) error {

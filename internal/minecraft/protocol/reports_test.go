@@ -46,6 +46,19 @@ func TestRowOfAnOlderReleaseKeepsItsFormatsAndNeedsNoRegistries(t *testing.T) {
 	}
 }
 
+// The row replaces the built-in one, so it must still name that row's releases.
+func TestRowOfAPatchWithAKnownProtocolKeepsTheKnownReleases(t *testing.T) {
+	reports := nextrelease.Reports()
+	reports.Release, reports.Number = "26.4.9", 779
+	_, got, err := reports.Row()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff([]string{"26.4.1", "26.4.9"}, got.Releases); diff != "" {
+		t.Errorf("releases (-want +got):\n%s", diff)
+	}
+}
+
 func TestUnusableReportsAreRefused(t *testing.T) {
 	type change = func(*protocol.Reports)
 	edit := func(from, to string) change {
@@ -68,6 +81,7 @@ func TestUnusableReportsAreRefused(t *testing.T) {
 		"the login of an old release":  {func(r *protocol.Reports) { r.Packets = []byte(withOldLogin.Replace(string(r.Packets))) }, "packet apply_options"},
 		"the login of a later release": {func(r *protocol.Reports) { r.Release = "26.3.1" }, "has 7 clientbound packets, and Spawnery knows 6"},
 		"another release's number":     {func(r *protocol.Reports) { r.Number = 777 }, "protocol 777 belongs to Minecraft 26.3, not to 99.1"},
+		"the number before a patch":    {func(r *protocol.Reports) { r.Release, r.Number = "26.4.1", 778 }, "the protocol of Minecraft 26.4.1 is not 778"},
 		"a snapshot's number":          {func(r *protocol.Reports) { r.Number = 1<<30 + 348 }, "a released protocol number"},
 		"another report":               {func(r *protocol.Reports) { r.Packets = []byte(`{}`) }, "lists no login and play packets"},
 		"no JSON":                      {func(r *protocol.Reports) { r.Packets = []byte("PK") }, "use generated/reports/packets.json"},

@@ -45,6 +45,8 @@ func TestEmbeddedTableHasTheKnownIDs(t *testing.T) {
 		775: {0x76, 0x20, 0x10, 0x79, 0x0f, 0x18, 0x2c, 0x81, 0x31, 0x10, 0x07, 0x16, 0x1c, 0x0e},
 		776: {0x76, 0x20, 0x10, 0x79, 0x0f, 0x18, 0x2c, 0x81, 0x31, 0x10, 0x07, 0x16, 0x1c, 0x0e},
 		777: {0x78, 0x20, 0x10, 0x7c, 0x0f, 0x18, 0x2d, 0x84, 0x32, 0x10, 0x07, 0x16, 0x1c, 0x0e},
+		778: {0x79, 0x21, 0x11, 0x7d, 0x10, 0x19, 0x2e, 0x85, 0x33, 0x10, 0x07, 0x16, 0x1c, 0x0e},
+		779: {0x79, 0x21, 0x11, 0x7d, 0x10, 0x19, 0x2e, 0x85, 0x33, 0x10, 0x07, 0x16, 0x1c, 0x0e},
 	} {
 		p, _ := table.Lookup(number)
 		got := [14]int32{
@@ -64,6 +66,29 @@ func TestEmbeddedTableHasTheKnownIDs(t *testing.T) {
 	oldest, _ := table.Lookup(766)
 	if oldest.ConfigClient.ShowDialog != Absent || oldest.PlayServer.CustomClick != Absent {
 		t.Errorf("protocol 766 has packets of later versions: %+v", oldest)
+	}
+}
+
+// The numbers are those of PaperMC/Velocity e1dd10a39 and ViaVersion/ViaVersion 65b509a1c.
+func TestEachPatchReleaseIsInTheRowOfItsProtocol(t *testing.T) {
+	for number, want := range map[int32]Releases{775: {"26.1", "26.1.1", "26.1.2"}, 778: {"26.4"}, 779: {"26.4.1"}} {
+		if got := BuiltInReleases([]int32{number}); !slices.Equal(got, want) {
+			t.Errorf("protocol %d has the releases %q, want %q", number, got, want)
+		}
+	}
+	if releases := builtIn().Releases(); releases.Has("26.3.1") {
+		t.Error("the table admits 26.3.1, whose protocol nobody knows")
+	}
+}
+
+// formatsSince264 is from Minecraft 26.4 and 26.4.1 (extremeheat/extracted_minecraft_data 8f30a0d6b and 85bfa7d33).
+var formatsSince264 = Formats{Login: LoginX25519, SuccessTail: TailOptions, Transfer: TransferProperties, CommandTree: TreeRegistries}
+
+func TestRowsFrom264OnHaveItsFormats(t *testing.T) {
+	for _, number := range []int32{778, 779} {
+		if row, _ := builtIn().Lookup(number); row.Formats != formatsSince264 || row.Arguments.GreedyString != 0x14 || row.Suggestions.AskServer != 0 {
+			t.Errorf("protocol %d: the row is %+v", number, row)
+		}
 	}
 }
 
@@ -106,9 +131,8 @@ func TestWithMergesTablesIntoCopy(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, release := NewestBuiltIn()
 	rows := strings.Replace(string(embeddedTable), `"protocol": 777`, `"protocol": 9001`, 1)
-	rows = strings.Replace(rows, `"26.3"`, `"`+release+`.1"`, 1)
+	rows = strings.Replace(rows, `"26.3"`, `"26.3.1"`, 1)
 	rows = strings.Replace(rows, `"keep_alive": "0x2d"`, `"keep_alive": "0x2f"`, 1)
 	extra, err := ParseTable([]byte(rows))
 	if err != nil {

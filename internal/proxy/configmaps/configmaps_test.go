@@ -167,16 +167,15 @@ func TestUnmountedConfigMapsAreNoProblem(t *testing.T) {
 	}
 }
 
-var (
-	newestProtocol, newestRelease = protocol.NewestBuiltIn()
-	newestNumber                  = strconv.Itoa(int(newestProtocol))
-)
+var newestProtocol, newestRelease = protocol.NewestBuiltIn()
 
-// row returns the JSON of the newest version in protocols.json, changed to the given protocol
-// number and a patch release.
+const patchRelease = "26.3.1"
+
+// row returns the JSON of Minecraft 26.3 in protocols.json, changed to the given protocol number and a
+// patch release. It is the last row that needs to name no formats.
 func row(t *testing.T, number string) string {
 	t.Helper()
-	return rowOfVersion(t, number, newestRelease+".1")
+	return rowOfVersion(t, number, patchRelease)
 }
 
 func rowOfVersion(t *testing.T, number, version string) string {
@@ -185,10 +184,9 @@ func rowOfVersion(t *testing.T, number, version string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	last := string(content[bytes.LastIndex(content, []byte(`"protocol":`)):])
-	last = "{" + strings.TrimSuffix(strings.TrimSpace(last), "]")
-	last = strings.Replace(last, strconv.Quote(newestRelease), `"`+version+`"`, 1)
-	return strings.Replace(last, `"protocol": `+newestNumber, `"protocol": `+number, 1)
+	_, fields, _ := strings.Cut(string(content), `"protocol": 777`)
+	fields, _, _ = strings.Cut(fields, "\n  },")
+	return `{"protocol": ` + number + strings.Replace(fields, `"26.3"`, strconv.Quote(version), 1) + "}"
 }
 
 func TestProtocolsSkipOnlyInvalidRows(t *testing.T) {
@@ -201,7 +199,7 @@ func TestProtocolsSkipOnlyInvalidRows(t *testing.T) {
 		"a list of rows":      {files: map[string]string{"27.json": "[" + row(t, "9001") + ", " + row(t, "9002") + "]"}, known: []int32{9001, 9002}},
 		"a byte-order mark":   {files: map[string]string{"27.json": "\uFEFF" + row(t, "9001")}, known: []int32{9001}},
 		"several keys":        {files: map[string]string{"a": row(t, "9001"), "b": row(t, "9002")}, known: []int32{9001, 9002}},
-		"a built-in protocol": {files: map[string]string{"a": row(t, newestNumber)}},
+		"a built-in protocol": {files: map[string]string{"a": row(t, "777")}},
 		"no keys": {
 			files: map[string]string{},
 			want:  []string{"protocols : the ConfigMap does not exist or has no keys; create it in the group's namespace"},
@@ -247,19 +245,15 @@ func TestProtocolsSkipOnlyInvalidRows(t *testing.T) {
 }
 
 func TestRowWithUnsupportedLoginIsSkipped(t *testing.T) {
-	var major, minor int
-	if _, err := fmt.Sscanf(newestRelease, "%d.%d", &major, &minor); err != nil {
-		t.Fatal(err)
-	}
-	next, tenth := fmt.Sprintf("%d.%d", major, minor+1), fmt.Sprintf("%d.10", major)
+	const next, tenth = "26.4", "26.10"
 	formats := " must set login, transfer and commandTree, because these formats change after 26.3; make the row with kubectl spawnery add-version"
 	number := " has a protocol above 777; use protocol_version from the version.json in the server's jar"
 	noPatch := " is not a release after 26.3, such as 26.3.1, but the protocol is above 777"
 	for name, tc := range map[string]struct{ number, version, want string }{
 		"the next release":             {"9001", next, "the row of Minecraft " + next + formats},
 		"a later year":                 {"9003", "99.1.2", "the row of Minecraft 99.1.2" + formats},
-		"a new name for an old number": {newestNumber, tenth, "versions: Minecraft " + tenth + number},
-		"an old name for a new number": {"9001", newestRelease, "versions: " + strconv.Quote(newestRelease) + noPatch},
+		"a new name for an old number": {"777", tenth, "versions: Minecraft " + tenth + number},
+		"an old name for a new number": {"9001", "26.3", `versions: "26.3"` + noPatch},
 		"a name that is not a release": {"9001", "latest", `versions: "latest"` + noPatch},
 		"a release before 1.20.5":      {"765", "1.20.4", "the login sequence of protocols before 766 (Minecraft 1.20.5) is not supported; remove the row"},
 	} {
@@ -276,7 +270,7 @@ func TestRowWithUnsupportedLoginIsSkipped(t *testing.T) {
 					versions = append(versions, version.Releases...)
 				}
 			}
-			if diff := cmp.Diff([]string{newestRelease, newestRelease + ".1"}, versions); diff != "" {
+			if diff := cmp.Diff([]string{newestRelease, patchRelease}, versions); diff != "" {
 				t.Error(diff)
 			}
 		})
