@@ -35,7 +35,7 @@ updates:
   # share the operator's libraries (hack/pins). The limit of 0 allows only security updates.
   - package-ecosystem: gomod
     directories: [/tools/crdify, /tools/kube, /tools/kube-router, /tools/node, /tools/olm, /tools/olm-v1,
-      /tools/operator-sdk, /tools/operator-sdk/ansible-stub]
+      /tools/operator-sdk, /tools/operator-sdk/ansible-stub, /tools/restic]
     schedule: {interval: monthly}
     commit-message: {prefix: deps}
     open-pull-requests-limit: 0

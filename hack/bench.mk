@@ -4,7 +4,7 @@
 
 .PHONY: bench-restic
 bench-restic: ## Compare a backup and a drill with plain restic (FILES='50000 500000'). It needs an idle machine and 6 GB of disk.
-	@hack/programs.sh -into $(abspath $(BIN))/newest -from conda-forge restic
+	@BIN=$(BIN)/newest hack/binaries.sh restic
 	@go build -tags grpcnotrace -ldflags '-s -w' -o $(BIN)/backupbench/ ./cmd/agent ./test/backupbench
 	@PATH="$(abspath $(BIN))/newest:$$PATH" $(BIN)/backupbench/backupbench -agent $(abspath $(BIN))/backupbench/agent $(or $(FILES),50000 500000)
 

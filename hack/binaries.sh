@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # Builds the named binaries from the Go modules that pin them (tools,
-# tools/operator-sdk, tools/olm, tools/olm-v1, tools/kube and tools/node) and links
+# tools/operator-sdk, tools/olm, tools/olm-v1, tools/restic, tools/kube and tools/node) and links
 # them into bin/.
 #
 #   hack/binaries.sh lint etcd kube-apiserver ...
@@ -79,6 +79,7 @@ recipe() {
 		module=olm package=./$1
 		flags=(-tags 'json1,containers_image_openpgp,exclude_graphdriver_btrfs') ;;
 	mkimage | pause) module=node package=./$1 ;;
+	restic) module=restic package=github.com/restic/restic/cmd/restic ;;
 	*)
 		echo "binaries: no recipe for $1" >&2
 		return 1 ;;
@@ -94,7 +95,7 @@ version() { go list -m -f '{{.Version}}' "$1"; }
 ldflags() {
 	local version major minor x='-s -w'
 	case $module in
-	.)
+	. | restic)
 		echo "$x"
 		return ;;
 	node)

@@ -48,7 +48,7 @@ select_packages() {
 
 # use_newest_restic puts the restic version of the default image into the PATH.
 use_newest_restic() {
-	hack/programs.sh -into "$bin/newest" -from conda-forge restic
+	BIN=$bin/newest hack/binaries.sh restic
 	export PATH=$bin/newest:$PATH
 }
 

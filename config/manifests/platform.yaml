@@ -24,6 +24,6 @@ spec:
         env:
         - name: RELATED_IMAGE_OPERATOR
           value: spawnery-operator
-        # This is podspec.DefaultResticImage, whose tag is 0.18.1.
+        # This is podspec.DefaultResticImage, whose tag is 0.20.0.
         - name: RELATED_IMAGE_RESTIC
-          value: docker.io/restic/restic@sha256:39d9072fb5651c80d75c7a811612eb60b4c06b32ffe87c2e9f3c7222e1797e76
+          value: docker.io/restic/restic@sha256:93999df80d4ac6cb148e82d2ef1fe6a81996f17ff535e772723538211b31555a

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
 // If a tool pins another version of any dependency of client-go, all of client-go is compiled a
@@ -39,6 +41,14 @@ func TestCrdifyPinsSameLibraries(t *testing.T) {
 		if toolVersions[path] != operatorVersions[path] {
 			t.Fatalf("tools/crdify has %s %s; run: go get -C tools/crdify %[1]s@%[3]s", path, toolVersions[path], operatorVersions[path])
 		}
+	}
+}
+
+// make test-restic must run the version that backups use by default.
+func TestResticIsThatOfTheDefaultImage(t *testing.T) {
+	_, tag, _ := strings.Cut(podspec.DefaultResticImage, ":")
+	if got := requiredVersions(t, "tools/restic")["github.com/restic/restic"]; got != "v"+tag {
+		t.Errorf("tools/restic has restic %s; run: go get -C tools/restic github.com/restic/restic@v%s", got, tag)
 	}
 }
 

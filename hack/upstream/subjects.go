@@ -35,7 +35,7 @@ var (
 		"Compare internal/backup/restic with the changes from v{ours} to v{theirs} in the repository restic/restic.",
 		"Set the tag of DefaultResticImage to {theirs} in {file}.",
 		"Put the digest of that tag's index into config/manifests/platform.yaml.",
-		"Set the version that the tests use in hack/programs/catalog.go.",
+		"Set the version that the tests use: go get -C tools/restic github.com/restic/restic@v{theirs}",
 		"Update the golden files and the manual. To find the places, run: git grep -nF {ours} internal/manager/podspec docs",
 		"Run: make bundle docs test test-restic",
 	}}

@@ -28,6 +28,8 @@ type Error struct {
 	NoLock bool
 	// ForeignKey is the ID of a key that accepts the password, but does not open the repository.
 	ForeignKey string
+	// UnreadableSnapshot is the beginning of the ID of a snapshot that is damaged or has just been removed.
+	UnreadableSnapshot string
 	// FromStorage means that restic has quoted an error of the repository's storage.
 	FromStorage bool
 	// Untrusted means that restic does not accept the certificate of the storage.
@@ -63,9 +65,11 @@ var causes = []struct {
 
 var (
 	foreignKey = regexp.MustCompile(`config or key ([0-9a-f]{8,64}) is damaged`)
-	noLock     = regexp.MustCompile(`unable to create lock|repository is already locked|^Save\(<lock/`)
-	retryNote  = regexp.MustCompile(` returned error, retrying after \S+:`)
-	untrusted  = regexp.MustCompile(`x509: `)
+	// unreadableSnapshot matches the error of LoadSnapshot (internal/data/snapshot.go in 0.20).
+	unreadableSnapshot = regexp.MustCompile(`failed to load snapshot ([0-9a-f]{8,64})`)
+	noLock             = regexp.MustCompile(`unable to create lock|repository is already locked|^Save\(<lock/`)
+	retryNote          = regexp.MustCompile(` returned error, retrying after \S+:`)
+	untrusted          = regexp.MustCompile(`x509: `)
 	// corrupt matches the texts in internal/repository/repository.go and raw.go.
 	corrupt = regexp.MustCompile(`ciphertext verification failed|(invalid|wrong) data returned|returned invalid hash|` +
 		`decompressing blob|wrong length returned|file is too short|ReadFull\(.*EOF`)
@@ -132,6 +136,9 @@ func explain(lines []string, exit string, redact func(string) string) *Error {
 		err.ForeignKey = match[1]
 	}
 	err.FromStorage = slices.ContainsFunc(lines, storageError.MatchString)
+	if match := unreadableSnapshot.FindStringSubmatch(strings.Join(lines, "\n")); match != nil && !err.FromStorage {
+		err.UnreadableSnapshot = match[1]
+	}
 	err.Corrupt = slices.ContainsFunc(lines, corrupt.MatchString)
 	for i, line := range lines {
 		lines[i] = retryNote.ReplaceAllString(strings.TrimPrefix(line, "Fatal: "), ":")

@@ -56,6 +56,19 @@ func TestErrorsAreClassified(t *testing.T) {
 	}
 }
 
+// A snapshot behind a failing storage may be intact, and leaving it out would restore an older one.
+func TestOnlyADamagedOrRemovedSnapshotIsUnreadable(t *testing.T) {
+	const failed = "failed to load snapshot a127526a: "
+	for output, want := range map[string]string{
+		failed + "LoadRaw(<snapshot/a127526a43>): invalid data returned": "a127526a",
+		retrying + refused + "\n" + failed + refused:                     "",
+	} {
+		if got := explain(strings.Split(output, "\n"), "exit status 1", strings.Clone).UnreadableSnapshot; got != want {
+			t.Errorf("%s\nnames the snapshot %q, want %q", output, got, want)
+		}
+	}
+}
+
 func TestRetriesEndWhenTheyAreHopeless(t *testing.T) {
 	now := clocktesting.NewFakePassiveClock(time.Now())
 	output := newErrorOutput(now)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package restic runs the program restic, and explains its errors. It follows restic/restic v0.14.0
-// and v0.18.1.
+// Package restic runs the program restic, and explains its errors. It follows restic/restic v0.14.0,
+// v0.18.1 and v0.20.0.
 package restic
 
 import (

@@ -4,8 +4,6 @@ package runner
 
 import (
 	"cmp"
-	"context"
-	"encoding/json"
 	"fmt"
 	"net/url"
 	"slices"
@@ -104,19 +102,6 @@ func (s snapshot) String() string {
 
 // catalog lists snapshots, the newest first.
 type catalog []snapshot
-
-// list returns the snapshots that restic's flags select.
-func (r *run) list(ctx context.Context, flags ...string) (catalog, error) {
-	output, err := r.command(ctx, append([]string{"snapshots", "--json"}, flags...)...)
-	if err != nil {
-		return nil, err
-	}
-	var all catalog
-	if err := json.Unmarshal(output, &all); err != nil {
-		return nil, fmt.Errorf("reading the list of snapshots: %w", err)
-	}
-	return all.linked(), nil
-}
 
 // linked sorts the snapshots, links each good copy to its receipt, and marks the incomplete ones. An
 // original comes before its rewritten form, so that a restore prefers it.

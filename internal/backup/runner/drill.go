@@ -124,10 +124,9 @@ func (r *run) readBack(ctx context.Context, all catalog) (job.Result, error) {
 	return listed, nil
 }
 
-// listAll fails if restic cannot read one of the snapshots. Its list only warns about those and leaves
-// them out (cmd/restic/find.go), so the drill would test an older snapshot.
+// listAll fails if restic cannot read one of the snapshots. A drill would otherwise test an older one.
 func (r *run) listAll(ctx context.Context, ids []string) (catalog, error) {
-	all, err := r.list(ctx, "--no-lock")
+	all, err := r.listReadable(ctx)
 	if err != nil {
 		return nil, err
 	}

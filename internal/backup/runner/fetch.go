@@ -53,7 +53,7 @@ func (r *run) sendFiles(ctx context.Context) (job.Result, error) {
 	if err := r.open(ctx); err != nil {
 		return job.Result{}, err
 	}
-	all, err := r.list(ctx, "--no-lock")
+	all, err := r.listReadable(ctx)
 	if err != nil {
 		return job.Result{}, err
 	}

@@ -35,7 +35,7 @@ func (r *run) restore(ctx context.Context) (job.Result, error) {
 	if err := r.open(ctx); err != nil {
 		return job.Result{}, err
 	}
-	all, err := r.list(ctx, "--no-lock")
+	all, err := r.listReadable(ctx)
 	if err != nil {
 		return job.Result{}, err
 	}

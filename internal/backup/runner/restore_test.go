@@ -43,6 +43,19 @@ func TestRestoreRefusesBeforeWriting(t *testing.T) {
 	}
 }
 
+// The unreadable files belong to other worlds of the repository, or to old backups.
+func TestRestoreLeavesOutSnapshotsThatCannotBeRead(t *testing.T) {
+	f := newFixture(t)
+	made, want := f.backUp(), readTree(t, f.WorldDir)
+	file := func(digit string) string { return "snapshots/" + strings.Repeat(digit, 64) }
+	tree{file("a"): strings.Repeat("x", 100), file("b"): ""}.write(t, f.RepositoryDir)
+	// restic lists this one but cannot open it, like a snapshot that is removed during the listing.
+	must(t, os.Symlink("missing", f.RepositoryDir+"/"+file("c")))
+	if got, files := f.restore(); got.SnapshotID != made.SnapshotID || !maps.Equal(files, want) {
+		t.Errorf("restored %+v with %v, want snapshot %s with %v", got, files, made.SnapshotID, want)
+	}
+}
+
 func TestRestoreSelectsByOrdinalAndTimeDespiteLock(t *testing.T) {
 	f := newFixture(t)
 	made := f.backUp()

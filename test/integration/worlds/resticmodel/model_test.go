@@ -70,7 +70,7 @@ func (s session) observe() map[string]any {
 	seen["dump of a file"] = s.find("dump "+s.snapshots("--host c")[0].ID+" /receipt", "^input$")
 	s.must(s.command("restore --verify " + id + " --target " + target).Run())
 	seen["restored"], _ = os.ReadFile(filepath.Join(target, "level.dat"))
-	s.must(s.command("forget --prune deadbeef " + id).Run())
+	s.must(s.command("forget --prune " + id).Run())
 	seen["kept"], seen["listed"] = s.snapshots(""), len(s.find("list snapshots", "[0-9a-f]{64}"))
 	seen["excludes"] = s.observeExcludes()
 
