@@ -121,13 +121,12 @@ var forms = []form{
 	// itzg/docker-minecraft-server f61f7219 with its issues 1625, 2331, 2463, 3132 and 3699, and Paperclip.
 	{DownloadFailed, "*ReactiveException: java.net.UnknownHostException*"},
 	{DownloadFailed, "*ReactiveException: io.netty.channel.ConnectTimeoutException*"},
-	{DownloadFailed, "[mc-image-helper]*Invalid parameter provided for 'install-*"},
-	{DownloadFailed, "[mc-image-helper]*Invalid parameter provided for 'curseforge-files'*"},
+	// Every command of the installer ends with one of these (itzg/mc-image-helper 1.84.0, ExceptionHandler).
+	{DownloadFailed, "[mc-image-helper]*Invalid parameter provided for '*' command*"},
+	{DownloadFailed, "[mc-image-helper]*'*' command failed*"},
 	{DownloadFailed, "[init]*ERROR*Failed to download*"},
 	{DownloadFailed, "[init]*ERROR*Failed to retrieve*"},
 	{DownloadFailed, "[init]*ERROR*Failed to *install*"},
-	{DownloadFailed, "[mc-image-helper]*'get' command failed*"},
-	{DownloadFailed, "[mc-image-helper]*'install-*' command failed*"},
 	{DownloadFailed, "Caused by: java.net.UnknownHostException: Failed to resolve '*"},
 	{DownloadFailed, "Failed to download *"},
 	{DownloadFailed, "*Hash check failed for downloaded file *"},

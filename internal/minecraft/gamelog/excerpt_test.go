@@ -90,6 +90,21 @@ Suspected Mods: NONE
 	"the installer's reason": {DownloadFailed, `
 «[mc-image-helper] 20:00:00.000 ERROR : Invalid parameter provided for 'install-curseforge' command: CF_API_KEY is refused»
 [init] [ERROR] Failed to auto-install CurseForge modpack`},
+	"a download service that is down": {DownloadFailed, `
+«[mc-image-helper] 20:00:00.000 ERROR : 'install-paper' command failed. Version is 1.84.0: HTTP request of https://paper.example/latest failed with 503»
+[init] [ERROR] Failed to download paper`},
+	"a plugin's URL that is down": {DownloadFailed, `
+[mc-image-helper] 20:00:00.000 ERROR : Failed to process source: HTTP request of https://plugins.example/Shop.jar failed with 503
+«[mc-image-helper] 20:00:00.000 ERROR : 'mcopy' command failed. Version is 1.84.0: HTTP request of https://plugins.example/Shop.jar failed with 503»`},
+	"a plugin without a release": {DownloadFailed, `
+«[mc-image-helper] 20:00:00.000 ERROR : Invalid parameter provided for 'modrinth' command: No files are available for the project 'chunky'»`},
+	"a later command of the installer, with a stack trace": {DownloadFailed, `
+«[mc-image-helper] 20:00:00.000 ERROR : 'hangar' command failed. Version is 1.84.0»
+«me.itzg.helpers.errors.GenericException: Downloading Shop»
+	at me.itzg.helpers.McImageHelper.main(McImageHelper.java:1)
+«Caused by: java.net.ConnectException: Connection refused»`},
+	"a full disk behind a failed download": {DiskFull, `
+«[mc-image-helper] 20:00:00.000 ERROR : 'mcopy' command failed. Version is 1.84.0: No space left on device»`},
 	"mods that exclude each other": {BrokenMod, `
 [20:00:00] [main/ERROR]: Incompatible mods found!
 	«- Mod 'Arena' (arena) 1 is incompatible with any version of mod 'Walls' (walls)!»
