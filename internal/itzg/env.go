@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package itzg knows the image itzg/minecraft-server: its types, its Java versions, its heap, and the
-// variables that choose the software. The facts are from itzg/docker-minecraft-server 2026.8.1, and the
+// variables that choose the software. The facts are from itzg/docker-minecraft-server 2026.12.2, and the
 // paths in comments are in that repository. The agent links it, so it imports only the standard library.
 package itzg
 

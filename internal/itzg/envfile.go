@@ -6,6 +6,7 @@ import (
 	_ "embed"
 	"fmt"
 	"maps"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -44,10 +45,10 @@ type Setup struct {
 	SizedHeap   string `json:"sizedHeap,omitempty"`
 }
 
-// Setup asks for the file only if there may be a pack, or a flag that competes with a heap in megabytes.
+// Setup asks for the file only if there may be a pack, a removal of prepared files, or a flag that competes with a heap in megabytes.
 func (c Container) Setup() Setup {
 	setup := Setup{Release: c.Env.Release()}.With(c.Env)
-	setup.EnvFile = setup.Pack || c.HasEnvFrom || c.hidesFlags() && c.hasOldJava()
+	setup.EnvFile = setup.Pack || c.HasEnvFrom || c.Env.hasValue("REMOVE_OLD_CONFIGS") || c.hidesFlags() && c.hasOldJava()
 	for _, variable := range c.HeapVariables() {
 		if setup.EnvFile && variable.Name == "MAX_MEMORY" {
 			setup.DerivedHeap, setup.SizedHeap = variable.Value, c.megabytes(maxHeapPercent)
@@ -79,6 +80,8 @@ type EnvFile struct {
 
 	// Properties are set again after a pack.
 	Properties map[string]string
+	// Prepared has the paths of the files that prepare writes.
+	Prepared []string
 	// Persistent is true if the world and its whitelist must survive an update of the pack.
 	Persistent bool
 	// World is the folder of a persistent world. Version is the version that has saved it, or empty if
@@ -94,6 +97,9 @@ var plainKey = regexp.MustCompile(`^[A-Za-z][\w.-]*$`)
 // Render returns the file's content.
 func (f EnvFile) Render() string {
 	lines := []string{envFileFunctions, "spawnery_load_own_file", call("spawnery_heap", f.DerivedHeap, f.SizedHeap, smallHeap)}
+	if names := f.preparedConfigs(); names != "" {
+		lines = append(lines, call("spawnery_keep_configs", names))
+	}
 	if f.Pack {
 		lines = append(lines, f.propertyCalls()...)
 	}
@@ -101,6 +107,20 @@ func (f EnvFile) Render() string {
 		lines = append(lines, call("spawnery_keep_release", f.Unpinned, f.World, f.Version, f.Move))
 	}
 	return strings.Join(append(lines, ""), "\n")
+}
+
+// globSyntax matches what separates the image's patterns, or has a meaning in them (itzg/mc-image-helper 1.84.0, FindCommand).
+var globSyntax = regexp.MustCompile(`[,*?\[\]{}\\]`)
+
+// preparedConfigs returns patterns for the prepared files in the folder that REMOVE_OLD_CONFIGS empties (scripts/start-setupModpack).
+func (f EnvFile) preparedConfigs() string {
+	var patterns []string
+	for _, file := range f.Prepared {
+		if strings.HasPrefix(file, "config/") {
+			patterns = append(patterns, globSyntax.ReplaceAllString(path.Base(file), "?"))
+		}
+	}
+	return strings.Join(patterns, ",")
 }
 
 func (f EnvFile) propertyCalls() []string {

@@ -53,6 +53,11 @@ spawnery_property() {
 	CUSTOM_SERVER_PROPERTIES="$1=$2${CUSTOM_SERVER_PROPERTIES:+$'\n'$CUSTOM_SERVER_PROPERTIES}"
 }
 
+# spawnery_keep_configs PATTERNS keeps REMOVE_OLD_CONFIGS from deleting the prepared files.
+spawnery_keep_configs() {
+	REMOVE_OLD_CONFIGS_EXCLUDE=$1${REMOVE_OLD_CONFIGS_EXCLUDE:+,$REMOVE_OLD_CONFIGS_EXCLUDE}
+}
+
 # Prints the directory in which the game has run, or nothing.
 spawnery_game_dir() {
 	local file=./server.properties

@@ -52,10 +52,35 @@ func (c Container) tag() string {
 // hasOldJava reports whether the container may have Java 8 or 11. If the tag does not tell, as with an
 // image that is built on itzg's, the version of Minecraft decides.
 func (c Container) hasOldJava() bool {
-	if match := javaTag.FindStringSubmatch(c.tag()); match != nil {
-		return match[1] == "8" || match[1] == "11"
+	if java := c.java(); java != 0 {
+		return java <= 11
 	}
 	return (!IsImage(c.Image) || c.tag() == "") && IsBefore(c.Env.Version(), "1.17")
+}
+
+// javaFixSince is the first release whose Java has the fix of CVE-2026-114938, which affects Java 17 and later
+// (docs/configuration/jvm-options.md).
+const javaFixSince = "2026.11.1"
+
+// FixedImage returns the current release of the container's image, if the tag names a release from before the fix
+// of CVE-2026-114938. Otherwise it returns "".
+func (c Container) FixedImage() string {
+	tag := c.tag()
+	if !IsImage(c.Image) || !IsBefore(tag, javaFixSince) || c.java() != 0 && c.java() < 17 {
+		return ""
+	}
+	name, _, _ := strings.Cut(c.Image, "@")
+	return strings.TrimSuffix(name, tag) + numbers.ReplaceAllString(tag, ImageRelease)
+}
+
+// java returns the Java version in the image's tag, or 0.
+func (c Container) java() int {
+	if match := javaTag.FindStringSubmatch(c.tag()); match != nil {
+		// The pattern allows only digits.
+		version, _ := strconv.Atoi(match[1])
+		return version
+	}
+	return 0
 }
 
 // IsBefore compares two versions of Minecraft or of the image. It is false for a name without numbers, such as LATEST.

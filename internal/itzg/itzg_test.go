@@ -113,3 +113,27 @@ func TestPackHasNoSecret(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestImageFromBeforeTheFixForJavaIsReplaced(t *testing.T) {
+	const image, digest = "docker.io/itzg/minecraft-server:", "@sha256:0123"
+	for old, want := range map[string]string{
+		image + "2026.8.1-java25":                         image + ImageRelease + "-java25",
+		image + "2026.11.0-java17-graalvm" + digest:       image + ImageRelease + "-java17-graalvm",
+		"mirror.test:5000/itzg/minecraft-server:2025.3.0": "mirror.test:5000/itzg/minecraft-server:" + ImageRelease,
+
+		image + "2026.11.1-java25": "", image + "2027.1.0": "", image + "2026.8.1-java8": "", image + "2026.8.1-java16": "",
+		image + "java21": "", "itzg/minecraft-server" + digest: "", "example.com/lobby:2026.8.1": "",
+	} {
+		if got := (Container{Image: old}).FixedImage(); got != want {
+			t.Errorf("%s is replaced by %q, want %q", old, got, want)
+		}
+	}
+}
+
+func TestDefaultImageHasTheFixForJava(t *testing.T) {
+	for _, version := range []string{"1.20.1", "1.21.11", NewestStablePaper} {
+		if c := (Container{Image: TypeOf("PAPER").Image(version)}); IsBefore(c.tag(), "2026.11.1") {
+			t.Errorf("init runs Minecraft %s in %s", version, c.Image)
+		}
+	}
+}

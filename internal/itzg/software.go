@@ -14,7 +14,7 @@ const VersionVariable = "VERSION"
 
 var softwareVariable = regexp.MustCompile(`VERSION|MODPACK|_DOWNLOAD_URL$|^LOAD_ENV_FROM_|^(TYPE|MOD_PLATFORM|ARCLIGHT_TYPE|PAPER_PROJECT|` +
 	`CUSTOM_(SERVER|JAR_EXEC)|GENERIC_PACK(S|S_PREFIX|S_SUFFIX)?|PACKWIZ_URL|MODRINTH_(PROJECT|LOADER)|GTNH_USE_DAILY_BUILD|FTB_SERVER_MOD|` +
-	`CF_(SLUG|PAGE_URL|FILE_ID|FILENAME_MATCHER|SERVER_MOD))$`)
+	`APPLY_CLEANROOM|CLEANROOM_FROM_(FILE|URL)|CF_(SLUG|PAGE_URL|FILE_ID|FILENAME_MATCHER|SERVER_MOD))$`)
 
 // ChoosesSoftware reports whether a variable selects the game's version, its server software or its
 // modpack. Another build of the same version does not count. After a name is added, the stopped worlds

@@ -16,13 +16,16 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
-// withEnvFile adds the file with which itzg's image keeps a world at its release, and sets the user's
-// properties again after a modpack.
+// withEnvFile adds the file with which itzg's image keeps a world at its release, spares the prepared files,
+// and sets the user's properties again after a modpack.
 func (d dataDir) withEnvFile(files []gameconfig.File, overlays gameconfig.Overlays, s start) []gameconfig.File {
 	if !d.spec.Itzg.EnvFile {
 		return d.withoutEnvFile(files)
 	}
 	file := itzg.EnvFile{Setup: d.spec.Itzg, Properties: gameconfig.ChosenProperties(d.spec, overlays), Persistent: d.spec.Ordinal != nil}
+	for _, prepared := range files {
+		file.Prepared = append(file.Prepared, prepared.Path)
+	}
 	file.World, file.Version = s.world, protocol.VersionID(s.past.Version)
 	if d.spec.Moves(s.past) {
 		file.Version, file.Move = "", rand.Text()

@@ -29,7 +29,7 @@ func newPack(t *testing.T, serverType string, files map[string]string) prepare.C
 }
 
 // expectAfterPack runs prepare, and sources its file as the image does. It checks the properties that the
-// image would set after the pack, and the key heap.
+// image would set after the pack, and the keys kept and heap.
 func expectAfterPack(t *testing.T, cfg prepare.Config, want map[string]string, env ...string) {
 	t.Helper()
 	if err := prepare.Run(t.Context(), cfg); err != nil {
@@ -39,6 +39,7 @@ func expectAfterPack(t *testing.T, cfg prepare.Config, want map[string]string, e
 		loadEnvFromFile() { set -a; . "$1"; set +a; }
 		loadEnvFromFile "./$0" || exit
 		printenv CUSTOM_SERVER_PROPERTIES || true
+		echo "kept=$(printenv REMOVE_OLD_CONFIGS_EXCLUDE)"
 		echo "heap=$INIT_MEMORY $MAX_MEMORY"`, serverspec.ImageEnvFile)
 	cmd.Dir = cfg.Spec.DataDir
 	cmd.Env = append([]string{
@@ -96,6 +97,19 @@ func TestAnUpdateOfAPackKeepsTheWorldAndTheWhitelist(t *testing.T) {
 		}
 		expectAfterPack(t, cfg, map[string]string{"level-name": "sky", "white-list": "true"})
 	}
+}
+
+func TestRemovalOfOldConfigsSparesThePreparedFiles(t *testing.T) {
+	cfg := newPack(t, "FORGE", map[string]string{"files/mod": "a = 1"})
+	expectAfterPack(t, cfg, map[string]string{"kept": "own.*"}, "REMOVE_OLD_CONFIGS_EXCLUDE=own.*")
+
+	cfg.Spec.Flavor, cfg.OverlayDir = serverspec.FlavorFabric, cfg.Spec.DataDir
+	cfg.Spec.Overlay = []serverspec.OverlayFile{{Directory: "files", Key: "mod", Path: "config/mod/a,b.toml"}}
+	expectAfterPack(t, cfg, map[string]string{"kept": "FabricProxy-Lite.toml,a?b.toml,own.*"}, "REMOVE_OLD_CONFIGS_EXCLUDE=own.*")
+
+	cfg.Spec.Flavor, cfg.Spec.Overlay = serverspec.FlavorPaper, nil
+	cfg.Spec.Itzg = itzg.Container{Env: itzg.Env{"REMOVE_OLD_CONFIGS": {FromSource: true}}}.Setup()
+	expectAfterPack(t, cfg, map[string]string{"kept": "paper-global.yml"})
 }
 
 func TestAHiddenHeapFlagWinsOverMegabytes(t *testing.T) {

@@ -70,6 +70,10 @@ func checkSoftware(group *v1alpha1.ServerGroup, game itzg.Container, found *find
 	if problem := game.HeapProblem(); problem != "" {
 		found.fail(object, problem, "You can also remove the heap size from spec.env. The heap then gets 75% of the memory limit.")
 	}
+	if fixed := game.FixedImage(); fixed != "" {
+		found.warn(object, "The Java in image "+game.Image+" has a critical security flaw, CVE-2026-114938.",
+			"Set spec.image to "+fixed+". That restarts the group's servers.")
+	}
 	if game.LosesProperties() {
 		found.warn(object, "With this old image, a modpack overwrites spec.server.properties, including the whitelist.",
 			"Set spec.image to release "+itzg.EnvFileSince+" or a later one. "+seeModpacks)
