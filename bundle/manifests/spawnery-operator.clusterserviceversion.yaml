@@ -244,9 +244,17 @@ metadata:
               {
                 "name": "VERSION",
                 "value": "26.3"
+              },
+              {
+                "name": "MODRINTH_PROJECTS",
+                "value": "viaversion?"
+              },
+              {
+                "name": "IGNORE_FAILED_UPGRADES",
+                "value": "true"
               }
             ],
-            "image": "docker.io/itzg/minecraft-server:2026.8.1-java25",
+            "image": "docker.io/itzg/minecraft-server:2026.12.2-java25",
             "maxPlayers": 50,
             "networkRef": {
               "name": "production"
@@ -302,9 +310,17 @@ metadata:
               {
                 "name": "VERSION",
                 "value": "26.3"
+              },
+              {
+                "name": "MODRINTH_PROJECTS",
+                "value": "viaversion?"
+              },
+              {
+                "name": "IGNORE_FAILED_UPGRADES",
+                "value": "true"
               }
             ],
-            "image": "docker.io/itzg/minecraft-server:2026.8.1-java25",
+            "image": "docker.io/itzg/minecraft-server:2026.12.2-java25",
             "maxPlayers": 30,
             "networkRef": {
               "name": "production"
@@ -360,7 +376,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.9.0
-    createdAt: "2027-01-09T12:10:04Z"
+    createdAt: "2027-01-09T22:24:31Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -2124,7 +2140,7 @@ spec:
                 - name: RELATED_IMAGE_OPERATOR
                   value: ghcr.io/spawnery/spawnery-operator:v0.9.0
                 - name: RELATED_IMAGE_RESTIC
-                  value: docker.io/restic/restic@sha256:39d9072fb5651c80d75c7a811612eb60b4c06b32ffe87c2e9f3c7222e1797e76
+                  value: docker.io/restic/restic@sha256:93999df80d4ac6cb148e82d2ef1fe6a81996f17ff535e772723538211b31555a
                 - name: POD_NAMESPACE
                   valueFrom:
                     fieldRef:
@@ -2270,7 +2286,7 @@ spec:
   relatedImages:
   - image: ghcr.io/spawnery/spawnery-operator:v0.9.0
     name: operator
-  - image: docker.io/restic/restic@sha256:39d9072fb5651c80d75c7a811612eb60b4c06b32ffe87c2e9f3c7222e1797e76
+  - image: docker.io/restic/restic@sha256:93999df80d4ac6cb148e82d2ef1fe6a81996f17ff535e772723538211b31555a
     name: restic
   replaces: spawnery-operator.v0.8.0
   version: 0.9.0

@@ -10,10 +10,12 @@ spec:
     name: production
   type: Ephemeral
   # Each new server downloads Paper. For production, build an image like examples/paper.
-  image: docker.io/itzg/minecraft-server:2026.8.1-java25
+  image: docker.io/itzg/minecraft-server:2026.12.2-java25
   env:
   - {name: TYPE, value: PAPER}
   - {name: VERSION, value: "26.3"}
+  - {name: MODRINTH_PROJECTS, value: "viaversion?"} # Lets newer clients join.
+  - {name: IGNORE_FAILED_UPGRADES, value: "true"} # Keeps it while Modrinth is down.
   server:
     acceptEula: true # You accept the Minecraft EULA: https://aka.ms/MinecraftEULA
   resources:

@@ -4,7 +4,7 @@
 
 # This stage uses the image's downloader as its scripts do (itzg/docker-minecraft-server 9d6aefc,
 # scripts/start-deployPaper and start-setupModpack).
-FROM docker.io/itzg/minecraft-server:2026.8.1-java25 AS build
+FROM docker.io/itzg/minecraft-server:2026.12.2-java25 AS build
 ARG MINECRAFT=26.3
 ARG PAPER_BUILD=
 WORKDIR /download

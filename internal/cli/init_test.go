@@ -3,6 +3,7 @@
 package cli
 
 import (
+	"fmt"
 	"os"
 	"strings"
 	"testing"
@@ -13,8 +14,8 @@ func TestInitWritesWhatTheFlagsSelect(t *testing.T) {
 		flags string
 		want  []string
 	}{
-		"the defaults":                    {"", []string{"namespace: minecraft", "onlineMode: true", "port: 30565", "value: PAPER", `value: "26.3"`, "2026.8.1-java25"}},
-		"an older version needs Java 21":  {"--version 1.21", []string{`value: "1.21"`, "2026.8.1-java21"}},
+		"the defaults":                    {"", []string{"namespace: minecraft", "onlineMode: true", "port: 30565", "value: PAPER", `value: "26.3"`, "2026.12.2-java25"}},
+		"an older version needs Java 21":  {"--version 1.21", []string{`value: "1.21"`, "2026.12.2-java21"}},
 		"Fabric needs two mods":           {"--type Fabric", []string{"flavor: Fabric", `"fabric-api,fabricproxy-lite"`}},
 		"Folia has no management server":  {"--type folia", []string{"value: FOLIA", "managementServer: Disabled"}},
 		"vanilla has no forwarding":       {"--type vanilla --authentication proxy", []string{"kind: ProxyGroup", "forwarding: None", "warning: vanilla has no forwarding"}},
@@ -47,7 +48,7 @@ func TestInitWritesOneServer(t *testing.T) {
 		"--type gtnh":                         {"-java25", `"1.7.10"`, "memory: 8Gi", "size: 20Gi"},
 		"--type gtnh --memory 12Gi":           {"memory: 12Gi"},
 		"--version latest --load-balancer":    {"only for the Minecraft releases from 1.20.5", `value: "LATEST"`, "-java25", "type: LoadBalancer"},
-		"--version 26.4":                      {`value: "26.4"`},
+		"--version 26.4.9":                    {`value: "26.4.9"`},
 		"--type fabric --authentication Game": {"flavor: Fabric"},
 		"--authentication game --offline":     {"confirmBypass: true", "warning: everyone who reaches the server"},
 	} {
@@ -75,6 +76,30 @@ func TestInitSaysHowAPlayerIsAdmitted(t *testing.T) {
 		got := [2]bool{strings.Contains(printed, "spawnery allowlist add NAME -n minecraft"), strings.Contains(printed, "spawnery allowlist on -n minecraft")}
 		if err != nil || got != want {
 			t.Errorf("%s: prints allowlist add and allowlist on: %v, want %v; error = %v\n%s", flags, got, want, err, printed)
+		}
+	}
+}
+
+func TestInitSaysWhichClientCanJoin(t *testing.T) {
+	const selectOld = "note: players must select Minecraft %s in their launcher"
+	const both = "note: Paper has no stable build for Minecraft 26.4.1, so this runs 26.3 with ViaVersion; players must select 26.4.1 (Latest release) or 26.3\n"
+	for flags, want := range map[string]struct {
+		version, note string
+		plugins       int
+	}{
+		"":                                 {"26.3", both, 2},
+		"--authentication game":            {"26.3", both, 1},
+		"--version 26.4.1":                 {version: "26.4.1"},
+		"--type vanilla":                   {version: "26.4.1"},
+		"--version latest":                 {version: "LATEST"},
+		"--type modrinth --version 1.20.1": {version: "1.20.1"},
+		"--version 26.4":                   {version: "26.4", note: fmt.Sprintf(selectOld, "26.4")},
+		"--type fabric":                    {version: "26.3", note: fmt.Sprintf(selectOld, "26.3")},
+	} {
+		printed, err := runCommand(t, "init --accept-eula "+flags, "")
+		if err != nil || !strings.Contains(printed, `value: "`+want.version+`"`) || strings.Count(printed, `"viaversion?"`) != want.plugins ||
+			!strings.Contains(printed, want.note) || strings.Contains(printed, "players must select") != (want.note != "") {
+			t.Errorf("init %s: error = %v, want %+v:\n%s", flags, err, want, printed)
 		}
 	}
 }

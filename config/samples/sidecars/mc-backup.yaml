@@ -26,10 +26,12 @@ spec:
   networkRef:
     name: production
   type: Persistent
-  image: docker.io/itzg/minecraft-server:2026.8.1-java25
+  image: docker.io/itzg/minecraft-server:2026.12.2-java25
   env:
   - {name: TYPE, value: PAPER}
   - {name: VERSION, value: "26.3"}
+  - {name: MODRINTH_PROJECTS, value: "viaversion?"} # Lets newer clients join.
+  - {name: IGNORE_FAILED_UPGRADES, value: "true"} # Keeps it while Modrinth is down.
   # The image turns RCON on by default, on port 25575.
   - name: RCON_PASSWORD
     valueFrom:

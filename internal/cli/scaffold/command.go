@@ -20,10 +20,7 @@ import (
 )
 
 const (
-	// defaultVersion is the newest release that the proxy supports and that has a stable Paper build.
-	// Rustic-Launcher/server bb3a41c (bridge/java/deps.txt) has the checksum of 26.3.build.246-stable, and
-	// GAMINGGILDE/minecraft-farmwelt-plugin 885e534 (docs/testing/phase-2.2.md) that of build 256.
-	defaultVersion   = "26.3"
+	defaultVersion   = itzg.NewestStablePaper
 	defaultNamespace = "minecraft"
 )
 
@@ -60,7 +57,7 @@ The manifest has no Namespace, so that deleting the manifest's objects does not 
 	flags.BoolVar(&o.acceptEULA, "accept-eula", false, "accept the Minecraft EULA, https://aka.ms/MinecraftEULA")
 	flags.StringVarP(&o.file, "filename", "f", "", "new file to write; the default is stdout")
 	flags.StringVar(&o.serverType, "type", "paper", "server software: paper, purpur, folia, fabric, vanilla, or another TYPE of itzg/minecraft-server")
-	flags.StringVar(&o.Version, "version", defaultVersion, "Minecraft version of the servers and of the players' clients")
+	flags.StringVar(&o.Version, "version", defaultVersion, "Minecraft version of the servers; for vanilla, the default is the newest release")
 	flags.StringVar(&o.authentication, "authentication", "", "who authenticates players: proxy for a network, or game for one server; the default is proxy if the type and version support it")
 	flags.StringVar(&o.Image, "image", "", "image of the servers; the default is itzg/minecraft-server with the Java release that the version needs")
 	flags.StringVar(&o.Name, "name", "production", "name of the Network")
@@ -100,8 +97,10 @@ func (o *options) run(cmd *cobra.Command) error {
 	if !o.acceptEULA {
 		return errors.New("a server starts only if you accept the Minecraft EULA; read https://aka.ms/MinecraftEULA, then add --accept-eula")
 	}
-	if note != "" {
-		cmd.PrintErrln("note:", note)
+	for _, note := range []string{note, o.clientNote()} {
+		if note != "" {
+			cmd.PrintErrln("note:", note)
+		}
 	}
 	for _, warning := range o.warnings() {
 		cmd.PrintErrln("warning:", warning)
@@ -157,7 +156,7 @@ func (o *options) useDefaultsOfType(isSet func(flag string) bool) {
 			*option = cmp.Or(value, *option)
 		}
 	}
-	use("version", &o.Version, o.Software.image.Minecraft)
+	use("version", &o.Version, o.Software.defaultVersion())
 	use("memory", &o.Memory, o.Software.image.Memory)
 	use("world-size", &o.WorldSize, o.Software.image.Disk)
 }

@@ -12,14 +12,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/spawnery/spawnery-operator/internal/itzg"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 )
 
 const repository = "../../.."
-
-// skippedReleases says why the default is older than the newest release in the protocol table, as in
-// "27.1": "Paper has no stable build". The next release needs a reason of its own.
-var skippedReleases = map[string]string{}
 
 // pin is a Minecraft version that a file selects.
 type pin struct{ file, version string }
@@ -66,17 +63,40 @@ func samples(t *testing.T) map[string]string {
 	return texts
 }
 
-// A launcher starts the newest release, so every player of an older server must change a setting first.
-func TestDefaultVersionIsTheNewestThatTheProxySupports(t *testing.T) {
-	_, newest := protocol.NewestBuiltIn()
-	isNewest := protocol.Releases{newest}.Has(defaultVersion)
-	if !isNewest && skippedReleases[newest] == "" {
-		t.Errorf("defaultVersion is %s, but the proxy supports %s; change it, or give a reason in skippedReleases", defaultVersion, newest)
-	}
-	for release := range skippedReleases {
-		if isNewest || release != newest {
-			t.Errorf("remove %s from skippedReleases", release)
+// paperGroup matches the variables of a manifest that runs the default version of Paper.
+var paperGroup = regexp.MustCompile(`value: PAPER}\W+name: VERSION, value: "` + regexp.QuoteMeta(defaultVersion) + `"}((?:\s+- \{.*)*)`)
+
+// A launcher starts the newest release. One group that refuses it is enough to lock a newcomer's players out.
+func TestSamplesAdmitTheNewestClientLikeInit(t *testing.T) {
+	want, found := network{Software: software{Type: "PAPER"}, Version: defaultVersion}.ViaVersion(), 0
+	for file, text := range samples(t) {
+		for _, match := range paperGroup.FindAllStringSubmatch(text, -1) {
+			found++
+			for _, setting := range []string{"viaversion?", "IGNORE_FAILED_UPGRADES"} {
+				if got := strings.Contains(match[1], setting); got != want {
+					t.Errorf("%s has %s: %t, want %t, as in the manifest of init", file, setting, got, want)
+				}
+			}
 		}
+	}
+	if found == 0 {
+		t.Error("found no manifest with Paper")
+	}
+}
+
+var imageRelease = regexp.MustCompile(`itzg/minecraft-server:(\d[\d.]+)`)
+
+func TestSamplesUseTheImageOfInit(t *testing.T) {
+	found := 0
+	for file, text := range samples(t) {
+		for _, match := range imageRelease.FindAllStringSubmatch(text, -1) {
+			if found++; match[1] != itzg.ImageRelease {
+				t.Errorf("%s has release %s of itzg's image, want %s", file, match[1], itzg.ImageRelease)
+			}
+		}
+	}
+	if found == 0 {
+		t.Error("found no manifest with itzg's image")
 	}
 }
 

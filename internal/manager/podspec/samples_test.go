@@ -17,14 +17,15 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/itzg"
 )
 
 const (
 	repository = "../../.."
 	// The samples must use this image and Paper version. Paper 26.3 needs Java 25
 	// (PaperMC/Paper de813c9, build.gradle.kts), which this image has.
-	sampleImage   = "docker.io/itzg/minecraft-server:2026.8.1-java25"
-	sampleVersion = "26.3"
+	sampleImage   = "docker.io/itzg/minecraft-server:" + itzg.ImageRelease + "-java25"
+	sampleVersion = itzg.NewestStablePaper
 )
 
 var yamlBlock = regexp.MustCompile("(?s)```yaml\n(.*?)```")
