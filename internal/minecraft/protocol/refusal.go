@@ -4,10 +4,11 @@ package protocol
 
 import "regexp"
 
-// The keys are the game's own. Paper replaces three of them with texts from spigot.yml, which an owner
+// The keys are the game's own. Before 26.4, Paper replaces three of them with texts from spigot.yml, which an owner
 // can change (PaperMC/Paper 6c8d413, PlayerList, SpigotConfig and the packet listeners in server/network).
+// Since then it sends keys, and outdated_server to a newer client (83ba4d0e86, GlobalConfiguration).
 var (
-	routineKeys = regexp.MustCompile(`^multiplayer\.disconnect\.(banned|not_whitelisted|server_full|server_shutdown|outdated_client|incompatible)|` +
+	routineKeys = regexp.MustCompile(`^multiplayer\.disconnect\.(banned|not_whitelisted|server_full|server_shutdown|outdated_(client|server)|incompatible)|` +
 		`^disconnect\.timeout$|^multiplayer\.requiredTexturePrompt\.disconnect$`)
 	routineTexts = regexp.MustCompile(`You are not whitelisted on this server|The server is full|Outdated (client|server)!`)
 )

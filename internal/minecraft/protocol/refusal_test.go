@@ -8,6 +8,7 @@ func TestIsRoutineRefusal(t *testing.T) {
 	for reason, want := range map[*Text]bool{
 		{Translate: "multiplayer.disconnect.banned.reason"}:                    true,
 		{Translate: "multiplayer.disconnect.banned_ip.reason"}:                 true,
+		{Translate: "multiplayer.disconnect.outdated_server"}:                  true,
 		{Translate: "disconnect.timeout"}:                                      true,
 		{Translate: "multiplayer.disconnect.not_whitelisted"}:                  true,
 		{Extra: []Text{Plain("You are not whitelisted on this server!")}}:      true,
