@@ -123,6 +123,7 @@ func TestWhatSurroundsTheGameMovesWithIt(t *testing.T) {
 		"an announced stop":                    {input: service("environment: {STOP_SERVER_ANNOUNCE_DELAY: 60}"), want: []string{"terminationGracePeriodSeconds: 120"}},
 		"properties by hand":                   {input: service(`environment: {TYPE: paper, OVERRIDE_SERVER_PROPERTIES: "false", MAX_PLAYERS: 9}`), options: online, want: []string{"maxPlayers: 9", "Check the online mode"}},
 		"a mounted spigot.yml":                 {input: behindGate("mountPath: /data/spigot.yml, subPath: k"), options: online, want: []string{"path: spigot.yml", "upstream:", "spawnery velocity mc-edge", "!scale deployment/gate", "!remove settings."}},
+		"a mounted bukkit.yml":                 {input: behindGate("mountPath: /data/bukkit.yml, subPath: k"), options: online, want: []string{"path: bukkit.yml"}},
 		"a patch":                              {input: behindGate("mountPath: /patches"), options: online, want: []string{"online-mode from the ConfigMap c"}},
 		"BungeeCord": {
 			input: strings.Replace(behindGate("mountPath: /c"), "minekube/gate", "itzg/bungeecord", 1), options: online,

@@ -147,14 +147,14 @@ func (g *group) chooseSoftware() error {
 		g.notef("players come through Spawnery's proxy, with a new forwarding secret. An old proxy can no longer reach this server directly.")
 	default:
 		g.notef("Spawnery's proxy cannot authenticate players for this software or version, so the server authenticates them itself. Players cannot switch to this " +
-			"server with /server. Turn off forwarding in the server's mods or in spigot.yml.")
+			"server with /server. Turn off forwarding in the server's mods, in spigot.yml or in config/paper-global.yml.")
 	}
 	g.wasProxied = true
 	g.askToRemoveForwarding()
 	return nil
 }
 
-var forwardingKey = regexp.MustCompile(`bungeecord|proxies\.velocity|velocity:`)
+var forwardingKey = regexp.MustCompile(`bungeecord|bungee-cord|proxies\.velocity|velocity:`)
 
 // askToRemoveForwarding covers the files that the image applies after the operator has prepared its own.
 func (g *group) askToRemoveForwarding() {
@@ -171,7 +171,8 @@ func (g *group) askToRemoveForwarding() {
 		places = append(places, "the mount /config")
 	}
 	if len(places) > 0 {
-		g.Before.Addf("%s: remove settings.bungeecord, proxies.velocity and online-mode from %s. These keys would override Spawnery's forwarding settings, and the game would refuse every player.",
+		g.Before.Addf("%s: remove settings.bungeecord, proxies.bungee-cord, proxies.velocity and online-mode from %s. "+
+			"These keys would override Spawnery's forwarding settings, and the game would refuse every player.",
 			g.old.Name, strings.Join(places, " and "))
 	}
 }

@@ -137,13 +137,15 @@ func (g *group) addFolders() {
 // addOverlay replaces the mount of a ConfigMap's key over a file that the operator prepares.
 func (g *group) addOverlay(mount corev1.VolumeMount) bool {
 	file, source := strings.TrimPrefix(mount.MountPath, setup.DataDir+"/"), g.volume(mount.Name).ConfigMap
-	prepared := []string{"server.properties", "config/paper-global.yml", "config/FabricProxy-Lite.toml", "spigot.yml"}
+	// These two may also be mounted, until Paper 26.4 has to move them.
+	legacy := []string{"bukkit.yml", "spigot.yml"}
+	prepared := append([]string{"server.properties", "config/paper-global.yml", "config/FabricProxy-Lite.toml"}, legacy...)
 	if source == nil || mount.SubPath == "" || !slices.Contains(prepared, file) {
 		return false
 	}
 	content, known := g.Objects[setup.Ref{Kind: setup.ConfigMap, Name: source.Name}].Data[keyFor(source.Items, mount.SubPath)]
-	// An overlay refuses the image's placeholders, and this file may also be mounted.
-	if file == "spigot.yml" && strings.Contains(content, "${") {
+	// An overlay refuses the image's placeholders.
+	if slices.Contains(legacy, file) && strings.Contains(content, "${") {
 		return false
 	}
 	g.spec.ConfigOverlay = append(g.spec.ConfigOverlay, v1alpha1.ConfigOverlay{
