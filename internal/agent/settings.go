@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"time"
 
@@ -15,6 +16,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/worldrules"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 const (
@@ -27,14 +29,14 @@ const (
 	maxSettingsPause   = 10 * time.Minute
 )
 
-// watchSettings checks the owner's keys of server.properties after each start of the game, until ctx ends.
+// watchSettings checks the owner's settings after each start of the game, until ctx ends.
 // Readiness does not depend on it.
 func (a *Agent) watchSettings(ctx context.Context) {
 	choices, err := choicefile.Read(a.cfg.RunDir)
 	if err != nil {
 		a.log.Error(err, "could not read the owner's keys of server.properties")
 	}
-	if len(choices.Keys)+len(choices.Typos) == 0 {
+	if choices.IsEmpty() {
 		return
 	}
 	checked := -1
@@ -54,11 +56,15 @@ func (a *Agent) watchSettings(ctx context.Context) {
 }
 
 func (a *Agent) describeGame(ctx context.Context, game players.Observation) gameconfig.RunningGame {
+	running := gameconfig.RunningGame{Flavor: a.cfg.Spec.Flavor, Version: protocol.FindVersion(game.Version + " " + a.cfg.Spec.Software.Version)}
 	// Without the file, the values of the spec count.
 	content, _ := readSettledProperties(ctx, a.cfg.Spec.DataDir)
-	return gameconfig.RunningGame{
-		Flavor: a.cfg.Spec.Flavor, Version: protocol.FindVersion(game.Version + " " + a.cfg.Spec.Software.Version), Properties: gameconfig.ReadProperties(content),
+	running.Properties = gameconfig.ReadProperties(content)
+	if root, err := os.OpenRoot(a.cfg.Spec.DataDir); err == nil {
+		defer func() { _ = root.Close() }()
+		running.Paper = datadir.PaperSettings(root.FS())
 	}
+	return running
 }
 
 // settleReview reports the ignored keys. It tries each replacement until the game has confirmed or refused it.

@@ -15,14 +15,20 @@ const (
 	overlaySource = "spec.configOverlay"
 )
 
-// Choices are the keys of server.properties that the owner has set for one pod. They may hold secrets.
+// Choices are the settings that the owner has made for one pod. They may hold secrets.
 type Choices struct {
+	// Keys are those of server.properties.
 	Keys map[string]Choice `json:"keys,omitempty"`
 	// Typos maps unknown keys of the spec to the keys that they resemble.
 	Typos map[string]string `json:"typos,omitempty"`
 	// Creation is nil if the pod's game creates its world.
 	Creation Creation `json:"creation,omitempty"`
+	// Paper is nil if nothing in Paper's files needs a check.
+	Paper *PaperChoices `json:"paper,omitempty"`
 }
+
+// IsEmpty reports whether there is nothing to review.
+func (c Choices) IsEmpty() bool { return len(c.Keys)+len(c.Typos) == 0 && c.Paper == nil }
 
 // Choice says where the owner has set a key.
 type Choice struct {
@@ -60,6 +66,7 @@ func ChoicesOf(spec serverspec.Spec, overlays Overlays, envFrom itzg.Env, prepar
 	variables := PropertyVariables(itzg.Container{Env: envFrom})
 	maps.Copy(variables, spec.PropertyVariables)
 	choices, values, overlaid := Choices{Keys: map[string]Choice{}, Typos: typosIn(spec)}, ReadProperties(prepared), overlaidProperties(overlays)
+	choices.Paper = paperChoicesOf(spec, overlays)
 	for _, key := range ownersKeys() {
 		choice := Choice{Variable: variables[key]}
 		if _, found := overlaid[key]; found {

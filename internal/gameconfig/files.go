@@ -75,7 +75,7 @@ func Files(spec serverspec.Spec, secrets Secrets, overlays Overlays) ([]File, er
 		rules.warn = overlays.Warn
 		files = append(files, File{
 			Path: path, Overlaid: overlaysByPath[path] != nil,
-			Optional: overlaysByPath[path] == nil && (path == spigotPath || path == bukkitPath),
+			Optional: overlaysByPath[path] == nil && slices.Contains(legacyPaths, path),
 			Merge: func(existing []byte) ([]byte, error) {
 				rules := rules
 				rules.memory = estimateMemory(path, existing, overlaysByPath[path], spec.MemoryLimit())

@@ -21,6 +21,10 @@ var (
 // matches any suffix.
 type keyList []string
 
+// addedMark begins a key that earlier releases did not know. No key counts as a typing error for it,
+// because an overlay with such a key would stop working after an upgrade of the operator.
+const addedMark = "+"
+
 // parseKeyList parses a list with one key per line. A # starts a comment.
 func parseKeyList(list string) keyList {
 	var keys keyList
@@ -34,7 +38,7 @@ func parseKeyList(list string) keyList {
 }
 
 func (l keyList) has(key string) bool {
-	return slices.ContainsFunc(l, func(name string) bool { return ReservedKey{Name: name}.matches(key) })
+	return slices.ContainsFunc(l, func(name string) bool { return ReservedKey{Name: strings.TrimPrefix(name, addedMark)}.matches(key) })
 }
 
 // misspelled returns the known key that differs from key by at most one typing error, ignoring case
@@ -42,7 +46,7 @@ func (l keyList) has(key string) bool {
 func (l keyList) misspelled(key string) (string, bool) {
 	typed := normalizeKey(key)
 	for _, name := range l {
-		if !strings.HasSuffix(name, "*") && withinOneEdit(typed, normalizeKey(name)) {
+		if !strings.HasSuffix(name, "*") && !strings.HasPrefix(name, addedMark) && withinOneEdit(typed, normalizeKey(name)) {
 			return name, true
 		}
 	}

@@ -187,7 +187,8 @@ func TestOverlayKeepsPreparedSettings(t *testing.T) {
 	}{
 		"Paper": {
 			lobby(), "config/paper-global.yml", "proxies:\n  bungee-cord: {online-mode: false}\nwatchdog: {early-warning-every: 1}\n",
-			"proxies:\n  velocity:\n    enabled: true\n    online-mode: true\n    secret: \"for\\\"war:ding #secret\"\n  bungee-cord: {online-mode: false}\nwatchdog: {early-warning-every: 1}\n",
+			"proxies:\n  velocity:\n    enabled: true\n    online-mode: true\n    secret: \"for\\\"war:ding #secret\"\n" +
+				"  bungee-cord:\n    enabled: false\n    online-mode: false\nmisc:\n  connection-throttle: -1\nwatchdog: {early-warning-every: 1}\n",
 		},
 		"Fabric": {
 			fabric, "config/FabricProxy-Lite.toml", "hackEarlySend = true\n",

@@ -20,7 +20,9 @@ const (
 	spigotPath      = "spigot.yml"
 	bukkitPath      = "bukkit.yml"
 
-	paperSecret = "proxies.velocity.secret"
+	paperSecret     = "proxies.velocity.secret"
+	paperBungeeCord = "proxies.bungee-cord.enabled"
+	paperThrottle   = "misc.connection-throttle"
 )
 
 // paperFile holds the operator's values for one of Paper's YAML files.
@@ -38,7 +40,8 @@ var noThrottle = paperFile{always: []setting{{"settings.connection-throttle", "-
 // paperFiles returns the operator's settings for each of Paper's files, as of PaperMC/Paper 6c8d413
 // (26.2). It turns bungeecord and proxy-protocol off, because with either setting Paper refuses
 // every login from the proxies. Without forwarding it also turns the connection throttle off,
-// because Paper then limits logins per address, and all logins come from a few proxies.
+// because Paper then limits logins per address, and all logins come from a few proxies. The old files
+// are written for every version, because only the running game shows which files it reads.
 func paperFiles(spec serverspec.Spec, secrets Secrets) map[string]paperFile {
 	global := paperFile{ifPresent: []setting{{"proxies.proxy-protocol", "false"}}}
 	files := map[string]paperFile{spigotPath: {ifPresent: []setting{{"settings.bungeecord", "false"}}}}
@@ -52,6 +55,11 @@ func paperFiles(spec serverspec.Spec, secrets Secrets) map[string]paperFile {
 			{"proxies.velocity.online-mode", strconv.FormatBool(spec.OnlineMode)},
 			{paperSecret, secrets.Forwarding},
 		}
+	}
+	if addsMergedKeys(spec) {
+		global.always = append(global.always, mergedSettings...)
+	} else {
+		global.ifPresent = append(global.ifPresent, mergedSettings...)
 	}
 	files[paperGlobalPath] = global
 	return files

@@ -51,15 +51,18 @@ func ReservedVariables() []ReservedKey {
 
 // reservedPaperKeys returns the reserved keys of each of Paper's files.
 func reservedPaperKeys() map[string][]ReservedKey {
+	const forwarding, throttle = "use spec.server.forwarding", "all players come from the proxies' addresses, so a limit per address would block them"
 	return map[string][]ReservedKey{
 		paperGlobalPath: {
-			{"proxies.velocity.enabled", "use spec.server.forwarding"},
+			{"proxies.velocity.enabled", forwarding},
 			{"proxies.velocity.online-mode", "use the Network's onlineMode"},
 			{paperSecret, "use the Network's forwardingSecretRef"},
 			{"proxies.proxy-protocol", "the proxies do not send the PROXY protocol to servers"},
+			{paperBungeeCord, forwarding},
+			{paperThrottle, throttle},
 		},
-		spigotPath: {{"settings.bungeecord", "use spec.server.forwarding"}},
-		bukkitPath: {{"settings.connection-throttle", "all players come from the proxies' addresses, so a limit per address would block them"}},
+		spigotPath: {{"settings.bungeecord", forwarding}},
+		bukkitPath: {{"settings.connection-throttle", throttle}},
 	}
 }
 
@@ -94,5 +97,7 @@ var replaceable = map[string][]string{
 	paperSecret:                    {anyValue},
 	"settings.bungeecord":          {anyValue},
 	"settings.connection-throttle": {anyValue},
+	paperBungeeCord:                {anyValue},
+	paperThrottle:                  {anyValue},
 	fabricSecret:                   {anyValue},
 }

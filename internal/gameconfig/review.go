@@ -22,6 +22,7 @@ type RunningGame struct {
 	Version string
 	// Properties is server.properties as the image and the game have left it.
 	Properties map[string]string
+	Paper      PaperSettings
 }
 
 // Review says which of the owner's keys a game does not use.
@@ -56,6 +57,7 @@ func (c Choices) Review(game RunningGame) Review {
 			review.checkLimit(chosen, c.Creation, game)
 		}
 	}
+	review.checkPaper(c.Paper, game)
 	return review
 }
 

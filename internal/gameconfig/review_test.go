@@ -47,7 +47,7 @@ func (c reviewCase) run() string {
 	if !c.newWorld {
 		choices.Creation = Creation{}.Complete(nil)
 	}
-	review := choices.Review(RunningGame{spec.Flavor, cmp.Or(c.version, "26.3"), ReadProperties(lines(prepared + "," + c.changed))})
+	review := choices.Review(RunningGame{Flavor: spec.Flavor, Version: cmp.Or(c.version, "26.3"), Properties: ReadProperties(lines(prepared + "," + c.changed))})
 	found := review.Ignored
 	for _, r := range review.Replacements {
 		found = append(found, fmt.Sprint("/", r.Commands[0], " ", r.Value, map[bool]string{true: "?"}[r.Cause == ""]))

@@ -84,7 +84,11 @@ func TestThePropertiesOfAStandaloneServerWorkAsAnOverlay(t *testing.T) {
 }
 
 func TestOperatorOverridesValuesCopiedFromAnotherServer(t *testing.T) {
-	const operatorSettings = "proxies:\n  velocity:\n    enabled: true\n    online-mode: true\n    secret: \"for\\\"war:ding #secret\"\n"
+	const (
+		velocity             = "proxies:\n  velocity:\n    enabled: true\n    online-mode: true\n    secret: \"for\\\"war:ding #secret\"\n"
+		bungeeCord, throttle = "  bungee-cord:\n    enabled: false\n", "misc:\n  connection-throttle: -1\n"
+		operatorSettings     = velocity + bungeeCord + throttle
+	)
 	fabric := lobby()
 	fabric.Flavor = serverspec.FlavorFabric
 	tests := map[string]struct {
@@ -93,12 +97,12 @@ func TestOperatorOverridesValuesCopiedFromAnotherServer(t *testing.T) {
 	}{
 		"Paper's defaults": {
 			lobby(), paperGlobal, "proxies:\n  proxy-protocol: false\n  velocity:\n    enabled: false\n    online-mode: false\n    secret: ''\n",
-			operatorSettings + "  proxy-protocol: false\n",
+			velocity + bungeeCord + "  proxy-protocol: false\n" + throttle,
 		},
 		"Paper behind another Velocity": {lobby(), paperGlobal, "proxies: {velocity: {enabled: yes, secret: old}}", operatorSettings},
 		"a section without keys":        {lobby(), paperGlobal, "proxies:\n  velocity:\n", operatorSettings},
 		"a map for the secret":          {lobby(), paperGlobal, "proxies: {velocity: {secret: {}}}", operatorSettings},
-		"Paper without forwarding":      {unforwarded(), paperGlobal, "spark:\n  enabled: false\n", "spark:\n  enabled: false\n"},
+		"Paper without forwarding":      {unforwarded(), paperGlobal, "spark: {}\n", "proxies:\n" + bungeeCord + throttle + "spark: {}\n"},
 		"BungeeCord":                    {lobby(), "spigot.yml", "settings:\n  bungeecord: true\n", "settings:\n  bungeecord: false\n"},
 		"BungeeCord in a dotted key":    {lobby(), "spigot.yml", "settings.bungeecord: true\n", "settings.bungeecord: false\n"},
 		"the throttle":                  {unforwarded(), "bukkit.yml", "settings: {connection-throttle: 4000}", "settings:\n  connection-throttle: -1\n"},
@@ -116,20 +120,24 @@ func TestOperatorOverridesValuesCopiedFromAnotherServer(t *testing.T) {
 }
 
 func TestExistingSettingsThatKeepPlayersOutAreChanged(t *testing.T) {
+	old := unforwarded()
+	old.Software.Version = "26.3"
 	tests := map[string]struct {
 		spec                 serverspec.Spec
 		path, existing, want string
 	}{
-		"BungeeCord":                   {lobby(), "spigot.yml", "settings:\n  bungeecord: on # old\n", "settings:\n  bungeecord: false # old\n"},
-		"BungeeCord that is off":       {lobby(), "spigot.yml", "settings:\n    bungeecord:   false\n", "settings:\n    bungeecord:   false\n"},
-		"the PROXY protocol":           {unforwarded(), paperGlobal, "proxies:\n  proxy-protocol: true\n", "proxies:\n  proxy-protocol: false\n"},
-		"the throttle":                 {unforwarded(), "bukkit.yml", "settings:\n  connection-throttle: 4000\n", "settings:\n  connection-throttle: -1\n"},
-		"the throttle with forwarding": {lobby(), "bukkit.yml", "settings:\n  connection-throttle: 4000\n", "settings:\n  connection-throttle: 4000\n"},
+		"BungeeCord":                       {lobby(), "spigot.yml", "settings:\n  bungeecord: on # old\n", "settings:\n  bungeecord: false # old\n"},
+		"BungeeCord that is off":           {lobby(), "spigot.yml", "settings:\n    bungeecord:   false\n", "settings:\n    bungeecord:   false\n"},
+		"the PROXY protocol":               {old, paperGlobal, "proxies:\n  proxy-protocol: true\n", "proxies:\n  proxy-protocol: false\n"},
+		"the throttle":                     {unforwarded(), "bukkit.yml", "settings:\n  connection-throttle: 4000\n", "settings:\n  connection-throttle: -1\n"},
+		"the throttle with forwarding":     {lobby(), "bukkit.yml", "settings:\n  connection-throttle: 4000\n", "settings:\n  connection-throttle: 4000\n"},
+		"a new key despite an old VERSION": {old, paperGlobal, "misc:\n  connection-throttle: 4000\n", "misc:\n  connection-throttle: -1\n"},
+		"no file for an old VERSION":       {old, paperGlobal, "", ""},
 		"forwarding in a repeated section": {
-			unforwarded(), paperGlobal, "proxies: {}\nproxies: {velocity: {enabled: true}}\n", "proxies: {velocity: {enabled: false}}\n",
+			old, paperGlobal, "proxies: {}\nproxies: {velocity: {enabled: true}}\n", "proxies: {velocity: {enabled: false}}\n",
 		},
 		"forwarding with an anchor": {
-			unforwarded(), paperGlobal, "proxies: {velocity: {enabled: &t true}}\nspark: {enabled: *t}\n",
+			old, paperGlobal, "proxies: {velocity: {enabled: &t true}}\nspark: {enabled: *t}\n",
 			"proxies: {velocity: {enabled: false}}\nspark: {enabled: true}\n",
 		},
 	}
@@ -176,7 +184,7 @@ func TestUnknownKeyIsWrittenWithWarning(t *testing.T) {
 	tests := map[string]struct{ path, over, key string }{
 		"a property":               {"server.properties", "allow-time-travel=true\n", "allow-time-travel"},
 		"beside a similar key":     {"server.properties", "resource-pack-sha1=a\nresource-pack-sha2=b\n", "resource-pack-sha2"},
-		"a key of Paper's section": {paperGlobal, "misc:\n  allow-time-travel: true\n", "misc.allow-time-travel"},
+		"a key of Paper's section": {paperGlobal, "time:\n  allow-time-travel: true\n", "time.allow-time-travel"},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package choicefile passes the owner's keys of server.properties from the prepare container to the agent,
+// Package choicefile passes the owner's settings from the prepare container to the agent,
 // which cannot read the overlays or the game's envFrom. The file is in the pod's run directory.
 package choicefile
 

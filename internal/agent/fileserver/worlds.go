@@ -70,9 +70,10 @@ func foldersOf(dir *files.Dir, world string) []string {
 	return datadir.FoldersOf(dir.FS(), world)
 }
 
-// isBukkit asks the spec first, because an earlier game leaves its bukkit.yml behind.
+// isBukkit asks the spec first, because an earlier game leaves its files behind. Paper 26.4 has no bukkit.yml.
 func (s *server) isBukkit() bool {
-	return !s.LacksBukkit && s.dir.Exists(path.Join(datadir.GameDir(s.dir.FS()), "bukkit.yml"))
+	data := s.dir.FS()
+	return !s.LacksBukkit && (s.dir.Exists(path.Join(datadir.GameDir(data), "bukkit.yml")) || datadir.PaperSettings(data).Merged)
 }
 
 // nestsPluginWorlds reports whether plugins keep their worlds among a world's dimensions, as on Paper 26.

@@ -59,6 +59,7 @@ func Run(ctx context.Context, cfg Config) error {
 	}
 	envFrom, specMods := gameconfig.EnvFrom(cfg.Spec, cfg.Environment), cfg.Spec.Safeguard.Mods
 	cfg.Spec.Itzg, cfg.Spec.Level = cfg.Spec.Itzg.With(envFrom), cmp.Or(cfg.Spec.Level, envFrom[itzg.LevelVariable].Text)
+	cfg.Spec.PaperFileFromImage = cfg.Spec.PaperFileFromImage || gameconfig.PaperFileFromImage(envFrom)
 	if cfg.Spec.Ordinal != nil {
 		cfg.Spec.Itzg = cfg.Spec.Itzg.WithWorld()
 		cfg.Spec = withSources(cfg.Spec, envFrom, cfg.Environment)

@@ -327,6 +327,7 @@ func TestAWorldWithoutARecordKeepsItsSettings(t *testing.T) {
 			w.cfg.Spec.AcceptEULA = false
 			w.start(nil)
 			want["world/level.dat"] = ""
+			want[paperGlobal] += "  bungee-cord:\n    enabled: false\nmisc:\n  connection-throttle: -1\n"
 			want.Expect(t, w.cfg.Spec.DataDir)
 		})
 	}

@@ -153,11 +153,15 @@ func TestUndoRefusesAWorldThatIsNewerThanTheServer(t *testing.T) {
 
 func TestImportAndUndoKeepThePluginWorldsOfPaper26(t *testing.T) {
 	const plots, arena, moon = "dimensions/minecraft/plots/" + region, "dimensions/minecraft/arena/" + region, "dimensions/pack/moon/" + region
-	for _, terrain := range []string{overworld + region, region} {
-		old := tree{"bukkit.yml": "", "world/level.dat": "old", "world/" + overworld + region: "old", "world/" + plots: "builds", "world/" + arena: "old"}
+	const version = "_version: 32"
+	for _, test := range []struct{ file, terrain string }{{"bukkit.yml", overworld + region}, {"bukkit.yml", region}, {"config/paper-global.yml", region}} {
+		file, terrain := test.file, test.terrain
+		old := tree{file: version, "world/level.dat": "old", "world/" + overworld + region: "old", "world/" + plots: "builds", "world/" + arena: "old"}
 		h := newHarness(t, old, tree{"map/level.dat": "new", "map/" + terrain: "new", "map/" + arena: "new", "map/" + moon: "new"})
 		undo := h.replaces("import survival map")
-		h.expectInUse(tree{"bukkit.yml": "", "world/level.dat": "new", "world/" + terrain: "new", "world/" + plots: "builds", "world/" + arena: "new", "world/" + moon: "new"})
+		h.expectInUse(tree{
+			file: version, "world/level.dat": "new", "world/" + terrain: "new", "world/" + plots: "builds", "world/" + arena: "new", "world/" + moon: "new",
+		})
 		h.replaces(undo)
 		h.expectInUse(old)
 	}

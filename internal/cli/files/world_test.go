@@ -92,6 +92,7 @@ func TestImportFindsWorldsAsPeopleHaveThem(t *testing.T) {
 		"Paper 26's for Paper": {
 			tree{"bukkit.yml": ""}, tree{"in/level.dat": "l", "in/" + paperSettings: "seed"}, "in", tree{"world/level.dat": "l", "world/" + paperSettings: "seed"},
 		},
+		"for Paper 26.4":     {tree{"config/paper-global.yml": "_version: 32"}, bukkit, "in", apart},
 		"a panel's backup":   {tree{"bukkit.yml": ""}, tree{"in": gzipOf(t, tarOf(t, bukkit))}, "in", apart},
 		"a padded .tar.gz":   {nil, tree{"in": gzipOf(t, tarOf(t, single)) + strings.Repeat("\x00", 99)}, "in", single},
 		"a plain tar":        {nil, tree{"in": tarOf(t, single)}, "in", single},

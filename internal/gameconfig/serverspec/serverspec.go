@@ -233,6 +233,8 @@ type Spec struct {
 	Layers []Layer `json:"layers,omitempty"`
 	// Itzg says what the game needs if it runs itzg's image.
 	Itzg itzg.Setup `json:"itzg,omitzero"`
+	// PaperFileFromImage is true if the game's image may create or patch config/paper-global.yml for the user.
+	PaperFileFromImage bool `json:"paperFileFromImage,omitempty"`
 	// Software is recorded in the data directory. It is zero in an Ephemeral group.
 	Software Software `json:"software,omitzero"`
 	// VersionGuard says which worlds Software must not open.

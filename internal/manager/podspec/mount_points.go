@@ -9,6 +9,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
@@ -25,6 +26,16 @@ func (p serverPod) mountPoints() ([]string, []string) {
 	slices.Sort(points)
 	points = slices.Compact(points)
 	return points, slices.DeleteFunc(slices.Clone(points), func(point string) bool { return slices.Contains(ofGame, point) })
+}
+
+// paperFileFromImage also counts a mount in /config, from which itzg's image copies files unless the game has newer ones.
+func (p serverPod) paperFileFromImage() bool {
+	_, configs := userVolumes(p.mounts)
+	isCopied := func(mount corev1.VolumeMount) bool {
+		return covers(path.Clean(mount.MountPath), "/config/paper-global.yml")
+	}
+	return p.spec.Flavor == serverspec.FlavorPaper &&
+		(gameconfig.PaperFileFromImage(p.gameConfigInput().Env) || slices.ContainsFunc(slices.Concat(configs, p.extension.VolumeMounts), isCopied))
 }
 
 // mountPointsOf returns the paths on the data volume that root creates for one container if they are

@@ -59,3 +59,24 @@ func TestParentsOfMountsAreCreatedBeforeAContainerNeedsThem(t *testing.T) {
 		})
 	}
 }
+
+func TestPrepareLearnsThatTheImageSuppliesPapersFile(t *testing.T) {
+	for fields, want := range map[string]bool{
+		`env: [{name: PATCH_DEFINITIONS, value: /patches}]`:         true,
+		`env: [{name: PAPER_CONFIG_REPO, value: "https://a.test"}]`: true,
+		`env: [{name: PATCH_DEFINITIONS, value: ""}]`:               false,
+		`mounts: [{mountPath: /config, configMap: {name: a}}]`:      true,
+		`mounts: [{mountPath: /config/a, configMap: {name: a}}]`:    false,
+	} {
+		group := load[v1alpha1.ServerGroup](t, "lobby")
+		group.Spec.Mounts, group.Spec.Env = nil, nil
+		if err := yaml.UnmarshalStrict([]byte(fields), &group.Spec); err != nil {
+			t.Fatal(err)
+		}
+		containers := serverPod(t, load[v1alpha1.Network](t, "network"), group).Spec.InitContainers
+		at := slices.IndexFunc(containers, func(c corev1.Container) bool { return c.Name == naming.ContainerPrepare })
+		if spec, err := serverspec.Decode([]byte(containers[at].Env[0].Value)); err != nil || spec.PaperFileFromImage != want {
+			t.Errorf("%s: got %t, %v, want %t", fields, spec.PaperFileFromImage, err, want)
+		}
+	}
+}

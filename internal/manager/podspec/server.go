@@ -79,6 +79,7 @@ func newServerPod(in Inputs, runtime Runtime) serverPod {
 	pod.spec.Itzg = in.gameConfigInput().Setup()
 	pod.spec.PropertyVariables = gameconfig.PropertyVariables(in.gameConfigInput())
 	pod.spec.MountPoints, pod.spec.SidecarPoints = pod.mountPoints()
+	pod.spec.PaperFileFromImage = pod.paperFileFromImage()
 	if runtime.Server.Spec.Ordinal != nil {
 		pod.describeWorld()
 	} else {

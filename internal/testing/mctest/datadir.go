@@ -78,7 +78,7 @@ func ReadSettings(directory string, getenv func(string) string) (Settings, error
 	if settings.Management, err = props.management(); err != nil {
 		return Settings{}, err
 	}
-	paper, err := readPaper(directory)
+	paper, err := readPaper(directory, getenv("VERSION"))
 	if err != nil {
 		return Settings{}, err
 	}
@@ -209,7 +209,14 @@ func (p *serverProperties) store() error {
 // bukkit.yml.
 type paperSettings struct {
 	global struct {
+		Version int `json:"_version"`
+		Misc    struct {
+			ThrottleMillis int `json:"connection-throttle"`
+		} `json:"misc"`
 		Proxies struct {
+			BungeeCord struct {
+				Enabled bool `json:"enabled"`
+			} `json:"bungee-cord"`
 			ProxyProtocol bool `json:"proxy-protocol"`
 			Velocity      struct {
 				Enabled bool   `json:"enabled"`
@@ -229,19 +236,40 @@ type paperSettings struct {
 	}
 }
 
-func readPaper(directory string) (paperSettings, error) {
+// readPaper leaves the values that count in global. Since 26.4, those of paper-global.yml win, and the other
+// files only fill the gaps of one before version 32 (PaperConfigurationsInitializer in PaperMC/Paper 83ba4d0e86).
+// Unlike Paper, it does not move those files away.
+func readPaper(directory, version string) (paperSettings, error) {
+	const defaultThrottle, mergedVersion = 4000, 32
 	var paper paperSettings
-	paper.bukkit.Settings.ThrottleMillis = 4000
+	paper.bukkit.Settings.ThrottleMillis = defaultThrottle
 	for name, into := range map[string]any{paperFile: &paper.global, spigotFile: &paper.spigot, bukkitFile: &paper.bukkit} {
-		data, err := os.ReadFile(filepath.Join(directory, name))
-		if err == nil {
-			err = yaml.Unmarshal(data, into)
-		}
-		if err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return paperSettings{}, fmt.Errorf("reading %s: %w", name, err)
+		if err := readYAML(directory, name, into); err != nil {
+			return paperSettings{}, err
 		}
 	}
-	return paper, nil
+	global, isOld := &paper.global, itzg.IsBefore(version, "26.4")
+	global.Misc.ThrottleMillis, global.Proxies.BungeeCord.Enabled = defaultThrottle, false
+	if isOld || global.Version < mergedVersion {
+		global.Misc.ThrottleMillis, global.Proxies.BungeeCord.Enabled = paper.bukkit.Settings.ThrottleMillis, paper.spigot.Settings.BungeeCord
+	}
+	if isOld {
+		return paper, nil
+	}
+	err := readYAML(directory, paperFile, global)
+	return paper, err
+}
+
+// readYAML keeps the values that the file lacks. The file may be missing.
+func readYAML(directory, name string, into any) error {
+	data, err := os.ReadFile(filepath.Join(directory, name))
+	if err == nil {
+		err = yaml.Unmarshal(data, into)
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("reading %s: %w", name, err)
+	}
+	return nil
 }
 
 // forwardingSecret returns "" if forwarding is off. As in Paper, an empty secret turns forwarding
@@ -258,9 +286,9 @@ func (p paperSettings) forwardingSecret(getenv func(string) string) string {
 // Velocity forwarding are both off, as in CraftServer.getConnectionThrottle of PaperMC/Paper
 // 6c8d413.
 func (p paperSettings) admission(forwardingSecret string) Admission {
-	rules := Admission{BungeeCord: p.spigot.Settings.BungeeCord, ProxyProtocol: p.global.Proxies.ProxyProtocol}
+	rules := Admission{BungeeCord: p.global.Proxies.BungeeCord.Enabled, ProxyProtocol: p.global.Proxies.ProxyProtocol}
 	if !rules.BungeeCord && forwardingSecret == "" {
-		rules.Throttle = time.Duration(max(0, p.bukkit.Settings.ThrottleMillis)) * time.Millisecond
+		rules.Throttle = time.Duration(max(0, p.global.Misc.ThrottleMillis)) * time.Millisecond
 	}
 	return rules
 }

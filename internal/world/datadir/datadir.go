@@ -9,8 +9,6 @@ import (
 	"slices"
 	"time"
 
-	"go.yaml.in/yaml/v3"
-
 	"github.com/spawnery/spawnery-operator/internal/base/limited"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
@@ -91,16 +89,22 @@ func worldOf(data fs.FS, dir string) string {
 	return folderOf(data, dir, gameconfig.LevelName(readSettings(data, path.Join(dir, PropertiesFile))))
 }
 
-// worldContainer returns a setting of bukkit.yml (docs.papermc.io, "bukkit.yml", as of 1.21.11), or "".
-func worldContainer(data fs.FS, dir string) string {
-	var bukkit struct {
-		Settings struct {
-			WorldContainer string `yaml:"world-container"`
+// PaperSettings returns the settings in Paper's and Bukkit's files of the game.
+func PaperSettings(data fs.FS) gameconfig.PaperSettings { return paperSettingsIn(data, GameDir(data)) }
+
+func paperSettingsIn(data fs.FS, dir string) gameconfig.PaperSettings {
+	return gameconfig.ReadPaperSettings(func(name string) []byte { return readSettings(data, path.Join(dir, name)) })
+}
+
+// worldContainer returns the configured parent of a world, or "". The world must be there, because an
+// earlier game may have left the setting behind.
+func worldContainer(data fs.FS, dir, level string) string {
+	for _, container := range paperSettingsIn(data, dir).WorldContainers {
+		if _, err := fs.Stat(data, path.Join(dir, container, level)); err == nil {
+			return container
 		}
 	}
-	// A broken file counts as one without the setting.
-	_ = yaml.Unmarshal(readSettings(data, path.Join(dir, "bukkit.yml")), &bukkit)
-	return bukkit.Settings.WorldContainer
+	return ""
 }
 
 // folderOf returns the folder that a level-name stands for, if the game runs in dir.
@@ -109,11 +113,8 @@ func folderOf(data fs.FS, dir, level string) string {
 		return path.Clean(level)
 	}
 	parent := string(readSettings(data, serverspec.WorldDirFile))
-	if container := worldContainer(data, dir); parent == "" && container != "" {
-		// An earlier game may have left that file behind.
-		if _, err := fs.Stat(data, path.Join(dir, container, level)); err == nil {
-			parent = container
-		}
+	if parent == "" {
+		parent = worldContainer(data, dir, level)
 	}
 	if path.IsAbs(parent) {
 		return path.Join(parent, level)

@@ -35,3 +35,25 @@ func TestMainWorld(t *testing.T) {
 		}
 	}
 }
+
+func TestMainWorldIsInTheContainerThatTheGameReads(t *testing.T) {
+	const legacy, merged = "settings: {world-container: old}", "_version: 32\nmisc: {world-container: new}"
+	for name, tt := range map[string]struct{ bukkit, global, want string }{
+		"Paper 26.3":                      {legacy, "_version: 31", "old/world"},
+		"Paper 26.4":                      {"", merged, "new/world"},
+		"a bukkit.yml that Paper ignores": {legacy, merged, "new/world"},
+		"the default of Paper 26.4":       {legacy, "_version: 32\nmisc: {world-container: .}", "world"},
+		"an overlay before the import":    {"", "misc: {world-container: new}", "new/world"},
+		"Spigot after Paper 26.4":         {legacy, "_version: 32\nmisc: {world-container: gone}", "old/world"},
+		"a file from Windows":             {"", "\uFEFF_version: 32\r\nmisc:\r\n  world-container: 'new'\r\n", "new/world"},
+		"a broken file":                   {legacy, "misc: [", "old/world"},
+	} {
+		data := fstest.MapFS{
+			"bukkit.yml": {Data: []byte(tt.bukkit)}, "config/paper-global.yml": {Data: []byte(tt.global)},
+			"world/level.dat": {}, "old/world/level.dat": {}, "new/world/level.dat": {},
+		}
+		if got := MainWorld(data); got != tt.want {
+			t.Errorf("%s: got %q, want %q", name, got, tt.want)
+		}
+	}
+}

@@ -36,7 +36,7 @@ func settingsRestored(kind string) []Entry {
 
 func settingsIgnored(kind string) []Entry {
 	return entries(kind, v1alpha1.ConditionFieldsIgnored,
-		isTrue(v1alpha1.ReasonSettingIgnored, Warning, "A key of `server.properties` that the group sets is not in effect. "+
-			"The message names the key, the cause and the remedy. The condition is present only in this case."),
+		isTrue(v1alpha1.ReasonSettingIgnored, Warning, "A setting in `server.properties` or in Paper's files is not in effect. "+
+			"The message names the setting, the cause and the remedy. The condition is present only in this case."),
 	)
 }

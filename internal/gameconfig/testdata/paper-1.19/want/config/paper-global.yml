@@ -3,6 +3,7 @@ _version: 28
 proxies:
   bungee-cord:
     online-mode: true
+    enabled: false
   proxy-protocol: false
   velocity:
     enabled: true
@@ -10,3 +11,5 @@ proxies:
     secret: "for\"war:ding #secret"
 timings:
   enabled: true
+misc:
+  connection-throttle: -1

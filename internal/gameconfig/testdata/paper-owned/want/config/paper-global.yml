@@ -7,6 +7,7 @@ anticheat:
 proxies:
   bungee-cord:
     online-mode: true
+    enabled: false
   # we forward
   velocity:
     enabled: true # by hand
@@ -16,3 +17,5 @@ proxies:
 messages:
   kick:
     connection-throttle: "Connection throttled! Please wait before reconnecting."
+misc:
+  connection-throttle: -1

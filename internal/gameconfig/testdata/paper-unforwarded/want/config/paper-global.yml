@@ -1,1 +1,3 @@
-proxies: {velocity: {enabled: false, online-mode: true, secret: old}}
+proxies: {velocity: {enabled: false, online-mode: true, secret: old}, bungee-cord: {enabled: false}}
+misc:
+  connection-throttle: -1

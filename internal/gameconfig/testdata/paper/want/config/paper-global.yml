@@ -3,3 +3,7 @@ proxies:
     enabled: true
     online-mode: true
     secret: "for\"war:ding #secret"
+  bungee-cord:
+    enabled: false
+misc:
+  connection-throttle: -1
