@@ -20,7 +20,7 @@ func TestThrottleThatTheImageHasTurnedOnIsReported(t *testing.T) {
 		t.Error("the agent would skip the review")
 	}
 	for version, want := range map[string]bool{"Paper 26.4.1": true, "Paper 26.3": false} {
-		ignored := choices.Review(a.describeGame(players.Observation{Version: version})).Ignored
+		ignored := choices.Review(a.describeGame(t.Context(), players.Observation{Version: version})).Ignored
 		if strings.Contains(strings.Join(ignored, " "), "misc.connection-throttle") != want {
 			t.Errorf("%s: the review is %q, want a warning: %t", version, ignored, want)
 		}

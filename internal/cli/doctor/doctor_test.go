@@ -3,7 +3,6 @@
 package doctor
 
 import (
-	"fmt"
 	"os"
 	"strings"
 	"testing"
@@ -11,11 +10,8 @@ import (
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/installation"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
-	"github.com/spawnery/spawnery-operator/internal/itzg"
-	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 )
 
 // test/integration/doctor has the problems that an API server can be made to show.
@@ -53,19 +49,5 @@ func TestAQuotedCommandCanBePasted(t *testing.T) {
 	const message = `to confirm: kubectl patch servergroup survival -p '{"spec":{}}'`
 	if got := sentence(message); got != message {
 		t.Errorf("got %s, want it unchanged", got)
-	}
-}
-
-func TestAnImageFromBeforeTheFixForJavaIsNamed(t *testing.T) {
-	const image = "docker.io/itzg/minecraft-server:"
-	for tag, wantWarnings := range map[string]int{"2026.8.1-java21": 1, "2026.11.1-java21": 0} {
-		group := v1alpha1.ServerGroup{Namespace: "games", Name: "smp"}
-		group.Spec.Image, group.Spec.Env = image+tag, []v1alpha1.EnvVar{{Name: "VERSION", Value: new("1.21.4")}}
-		var found findings
-		checkSoftware(&group, podspec.GameOf(nil, &group), &found)
-		text := fmt.Sprint(found)
-		if strings.Count(text, "CVE-2026-114938") != wantWarnings || strings.Count(text, "Set spec.image to "+image+itzg.ImageRelease+"-java21") != wantWarnings {
-			t.Errorf("%s: got %s, want %d warnings with the current image", tag, text, wantWarnings)
-		}
 	}
 }

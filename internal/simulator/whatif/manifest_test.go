@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/itzg"
 )
 
 const sample = "../../../config/samples/lobby.yaml"
@@ -38,7 +39,7 @@ func TestReadGroupAppliesDefaults(t *testing.T) {
 	want := v1alpha1.ServerGroupSpec{
 		NetworkRef: v1alpha1.NetworkReference{Name: "production"},
 		Type:       v1alpha1.GroupEphemeral,
-		Image:      "docker.io/itzg/minecraft-server:2026.8.1-java25",
+		Image:      "docker.io/itzg/minecraft-server:" + itzg.ImageRelease + "-java25",
 		MaxPlayers: 40,
 		Scaling: v1alpha1.Scaling{
 			MinReplicas: new(int32(1)), MaxReplicas: 8, SpareSlots: new(int32(20)),
