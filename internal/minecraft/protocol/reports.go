@@ -101,20 +101,27 @@ func (r Reports) model() (Version, error) {
 			return Version{}, fmt.Errorf("protocol %d belongs to Minecraft %s, not to %s; use protocol_version from the version.json in the server's jar",
 				r.Number, Releases(known.Releases), r.Release)
 		}
-		return *known, r.checkNotListedElsewhere(known)
+		return *known, r.checkNumber()
 	}
 	model := *table.Newest()
 	if !isLaterThanDefault(r.Release) {
 		model = *table.rows[lastDefaultProtocol]
 	}
 	model.Releases = nil
-	return model, r.checkNotListedElsewhere(&model)
+	return model, r.checkNumber()
 }
 
-// checkNotListedElsewhere keeps a mistyped number from ending the hold of a release, such as 778 for 26.4.1.
-func (r Reports) checkNotListedElsewhere(row *Version) error {
-	if builtIn().Releases().Has(r.Release) && !Releases(row.Releases).Has(r.Release) {
-		return fmt.Errorf("the protocol of Minecraft %s is not %d; use protocol_version from the version.json in the server's jar", r.Release, r.Number)
+// checkNumber keeps a mistyped number from ending the hold of a release. No release has a lower number than an earlier one.
+func (r Reports) checkNumber() error {
+	const remedy = "use protocol_version from the version.json in the server's jar"
+	for _, number := range slices.Backward(builtIn().Numbers()) {
+		releases := Releases(builtIn().rows[number].Releases)
+		switch {
+		case releases.Has(r.Release) && r.Number != number:
+			return fmt.Errorf("the protocol of Minecraft %s is %d, not %d; %s", r.Release, number, r.Number, remedy)
+		case IsNewer(r.Release, releases[0]) && r.Number < number:
+			return fmt.Errorf("the protocol of Minecraft %s is at least %d, which is that of %s; %s", r.Release, number, releases[0], remedy)
+		}
 	}
 	return nil
 }
