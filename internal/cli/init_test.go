@@ -47,8 +47,8 @@ func TestInitWritesOneServer(t *testing.T) {
 		"--type modrinth --version 1.20.1":    {"-java17", "add MODRINTH_MODPACK to spec.env", "a modpack may turn the whitelist on"},
 		"--type gtnh":                         {"-java25", `"1.7.10"`, "memory: 8Gi", "size: 20Gi"},
 		"--type gtnh --memory 12Gi":           {"memory: 12Gi"},
-		"--version latest --load-balancer":    {"only for the Minecraft releases from 1.20.5", `value: "LATEST"`, "-java25", "type: LoadBalancer"},
-		"--version 26.4.9":                    {`value: "26.4.9"`},
+		"--version latest --load-balancer":    {"because LATEST can move to a version", `value: "LATEST"`, "-java25", "type: LoadBalancer"},
+		"--version 26.4.9":                    {`value: "26.4.9"`, "only for the Minecraft releases from 1.20.5", "warning: Paper has no stable build for Minecraft 26.4.9"},
 		"--type fabric --authentication Game": {"flavor: Fabric"},
 		"--authentication game --offline":     {"confirmBypass: true", "warning: everyone who reaches the server"},
 	} {

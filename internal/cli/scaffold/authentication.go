@@ -19,6 +19,8 @@ func (n *network) chooseAuthentication(flag string) (string, error) {
 	}
 	var obstacle, note string
 	switch {
+	case itzg.IsMoving(n.Version):
+		obstacle = n.Version + " can move to a version that the proxy does not support"
 	case !supported.Has(n.Version):
 		obstacle = fmt.Sprintf("the proxy authenticates players only for the Minecraft releases from %s to %s", supported[0], supported[len(supported)-1])
 	case !n.Software.forwards:

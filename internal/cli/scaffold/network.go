@@ -17,6 +17,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/crdschema"
+	"github.com/spawnery/spawnery-operator/internal/itzg"
 )
 
 //go:embed network.yaml.tmpl
@@ -66,6 +67,10 @@ func (n network) warnings() []string {
 		warnings = append(warnings, "vanilla has no forwarding of player identities: its servers accept any player name, and players get offline UUIDs and no skins")
 	case n.OneServer && n.Offline:
 		warnings = append(warnings, "everyone who reaches the server can join under any name, including a server operator's name")
+	}
+	if n.Software.Type == "PAPER" && itzg.IsBefore(itzg.NewestStablePaper, n.Version) {
+		warnings = append(warnings, fmt.Sprintf("Paper has no stable build for Minecraft %s that this plugin knows of, so the image may install a test build; "+
+			"omit --version to run %s", n.Version, itzg.NewestStablePaper))
 	}
 	warnings = append(warnings, n.Software.warnings()...)
 	if n.NodePort < 30000 || n.NodePort > 32767 {
