@@ -70,9 +70,9 @@ var _ = Describe(backupSpecs+" on a claim", Label("backup"), orderBackups, func(
 		createBackedUpGroup(ctx, persistentGroup{name: group, replicas: 1}, createRepositoryClaim(ctx, "undone-repository"))
 		inWorld(ctx, framework.Namespace, server, "echo old >"+file)
 		pod := podUID(ctx, server)
-		// The double reports the newest release. A patch of it is an update that the manager does not hold.
-		_, newest := protocol.NewestBuiltIn()
-		patchGroup(ctx, group, `{"spec":{"backup":{"beforeImageChange":true},"env":[{"name":"VERSION","value":"`+newest+`.1"}]}}`)
+		// The double reports the newest release, so an update needs a confirmation.
+		patchGroup(ctx, group, `{"metadata":{"annotations":{"spawnery.cloud/confirm-version":"99.1"}},`+
+			`"spec":{"backup":{"beforeImageChange":true},"env":[{"name":"VERSION","value":"99.1"}]}}`)
 		waitForNewPod(ctx, server, pod)
 		inWorld(ctx, framework.Namespace, server, "echo converted >"+file)
 
