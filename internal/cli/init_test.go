@@ -14,7 +14,9 @@ func TestInitWritesWhatTheFlagsSelect(t *testing.T) {
 		flags string
 		want  []string
 	}{
-		"the defaults":                    {"", []string{"namespace: minecraft", "onlineMode: true", "port: 30565", "value: PAPER", `value: "26.3"`, "2026.12.2-java25"}},
+		"the defaults": {
+			"", []string{"namespace: minecraft", "onlineMode: true", "port: 30565", "value: PAPER", `value: "26.3"`, "2026.12.2-java25"},
+		},
 		"an older version needs Java 21":  {"--version 1.21", []string{`value: "1.21"`, "2026.12.2-java21"}},
 		"Fabric needs two mods":           {"--type Fabric", []string{"flavor: Fabric", `"fabric-api,fabricproxy-lite"`}},
 		"Folia has no management server":  {"--type folia", []string{"value: FOLIA", "managementServer: Disabled"}},
@@ -42,13 +44,15 @@ func TestInitWritesWhatTheFlagsSelect(t *testing.T) {
 
 func TestInitWritesOneServer(t *testing.T) {
 	for flags, wanted := range map[string][]string{
-		"--type vanilla":                      {"note: the manifest has one server", "flavor: Vanilla", "forwarding: None", "nodePort: 30565"},
-		"--type forge --version 1.12.2":       {"value: FORGE", "flavor: Custom", "-java8"},
-		"--type modrinth --version 1.20.1":    {"-java17", "add MODRINTH_MODPACK to spec.env", "a modpack may turn the whitelist on"},
-		"--type gtnh":                         {"-java25", `"1.7.10"`, "memory: 8Gi", "size: 20Gi"},
-		"--type gtnh --memory 12Gi":           {"memory: 12Gi"},
-		"--version latest --load-balancer":    {"because LATEST can move to a version", `value: "LATEST"`, "-java25", "type: LoadBalancer"},
-		"--version 26.4.9":                    {`value: "26.4.9"`, "only for the Minecraft releases from 1.20.5", "warning: Paper has no stable build for Minecraft 26.4.9"},
+		"--type vanilla":                   {"note: the manifest has one server", "flavor: Vanilla", "forwarding: None", "nodePort: 30565"},
+		"--type forge --version 1.12.2":    {"value: FORGE", "flavor: Custom", "-java8"},
+		"--type modrinth --version 1.20.1": {"-java17", "add MODRINTH_MODPACK to spec.env", "a modpack may turn the whitelist on"},
+		"--type gtnh":                      {"-java25", `"1.7.10"`, "memory: 8Gi", "size: 20Gi"},
+		"--type gtnh --memory 12Gi":        {"memory: 12Gi"},
+		"--version latest --load-balancer": {"because LATEST can move to a version", `value: "LATEST"`, "-java25", "type: LoadBalancer"},
+		"--version 26.4.9": {
+			`value: "26.4.9"`, "only for the Minecraft releases from 1.20.5", "warning: Paper has no stable build for Minecraft 26.4.9",
+		},
 		"--type fabric --authentication Game": {"flavor: Fabric"},
 		"--authentication game --offline":     {"confirmBypass: true", "warning: everyone who reaches the server"},
 	} {

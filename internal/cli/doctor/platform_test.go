@@ -37,12 +37,14 @@ func TestGamesAndPlatforms(t *testing.T) {
 		namespace string
 		want      []string
 	}{
-		"a literal version":              {fill(itzg, "{name: VERSION, value: 26.1.2}"), nil},
-		"latest":                         {fill(itzg, "{name: VERSION, value: latest}"), []string{"newest Minecraft"}},
-		"the image's default":            {fill(itzg, "{name: TYPE, value: PAPER}"), []string{"newest Minecraft"}},
-		"a modpack":                      {fill(itzg, "{name: TYPE, value: modrinth}"), []string{"newest release"}},
-		"a pinned modpack":               {fill(itzg, "{name: TYPE, value: modrinth}, {name: MODRINTH_VERSION, value: v1}"), nil},
-		"a pack in an old image":         {"servergroups: [{spec: {image: 'itzg/minecraft-server:2025.1.0', env: [{name: TYPE, value: FTB}]}}]", []string{"CVE-", "old image"}},
+		"a literal version":   {fill(itzg, "{name: VERSION, value: 26.1.2}"), nil},
+		"latest":              {fill(itzg, "{name: VERSION, value: latest}"), []string{"newest Minecraft"}},
+		"the image's default": {fill(itzg, "{name: TYPE, value: PAPER}"), []string{"newest Minecraft"}},
+		"a modpack":           {fill(itzg, "{name: TYPE, value: modrinth}"), []string{"newest release"}},
+		"a pinned modpack":    {fill(itzg, "{name: TYPE, value: modrinth}, {name: MODRINTH_VERSION, value: v1}"), nil},
+		"a pack in an old image": {
+			"servergroups: [{spec: {image: 'itzg/minecraft-server:2025.1.0', env: [{name: TYPE, value: FTB}]}}]", []string{"CVE-", "old image"},
+		},
 		"a heap above the default limit": {"networks: [{spec: {defaults: {resources: {limits: {memory: 4Gi}}}}}]\nservergroups: [{spec: {env: [{name: MEMORY, value: 8G}]}}]", []string{"heap of 8G"}},
 		"backups of an old game":         {level + "servergroups: [{spec: {backup: {repository: {secretRef: {name: s3}}}}, status: {game: {version: 1.12.2}}}]", []string{"can crash"}},
 		"a version from a ConfigMap":     {fill(itzg, "{name: VERSION, valueFrom: {configMapKeyRef: {name: a, key: b}}}"), nil},

@@ -59,7 +59,8 @@ var _ = Describe("Whether players can join", Label("servergroup", "joinable"), f
 
 	It("names an unsupported game, also while it sleeps, and still starts it", func() {
 		startWorld("1.20.1", 763)
-		Expect(f.get.groupCondition("survival", "Joinable")).To(MatchRegexp(`^False VersionUnsupported: .*26\.1 - 26\.1\.2, and survival-0 runs Minecraft 1\.20\.1 with protocol 763`))
+		Expect(f.get.groupCondition("survival", "Joinable")).To(
+			MatchRegexp(`^False VersionUnsupported: .*26\.1 - 26\.1\.2, and survival-0 runs Minecraft 1\.20\.1 with protocol 763`))
 		Expect(f.get.groupCondition("survival", "Stalled")).To(ContainSubstring("VersionUnsupported"))
 		awaitRest(v1alpha1.WorldAsleep)
 		Expect(metricValues("spawnery_servergroup_unjoinable")).To(Equal(map[string]int{"survival VersionUnsupported": 1}))
