@@ -11,7 +11,7 @@ import (
 // A report decides whether the results pass, and prints them.
 type report struct {
 	results []result
-	// strict is for scheduled runs, whose output nobody reads unless they fail.
+	// strict makes an unreachable publisher a failure. A scheduled run is noticed only if it fails.
 	strict bool
 }
 

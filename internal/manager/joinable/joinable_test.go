@@ -49,7 +49,7 @@ func TestWhichChangesOfVersionAreHeld(t *testing.T) {
 	}{
 		"to a patch that only the manager names": {from: "1.21.4", to: "26.1.2", proxies: older},
 		"to a patch with its own protocol":       {from: "26.3", to: "26.4.1", proxies: december, wantHeld: true},
-		"to a patch that nobody lists":           {from: "26.1.2", to: "26.1.3", proxies: older, wantHeld: true},
+		"to a patch that is not listed":          {from: "26.1.2", to: "26.1.3", proxies: older, wantHeld: true},
 		"to an unknown patch without proxies":    {from: "26.4.1", to: "26.4.9", wantHeld: true},
 		"to a patch that is built in":            {from: "26.3", to: "26.4.1"},
 		"to a newer release":                     {from: "26.1.2", to: "26.2", proxies: older, wantHeld: true},

@@ -77,7 +77,7 @@ func TestEachPatchReleaseIsInTheRowOfItsProtocol(t *testing.T) {
 		}
 	}
 	if releases := builtIn().Releases(); releases.Has("26.3.1") {
-		t.Error("the table admits 26.3.1, whose protocol nobody knows")
+		t.Error("the table admits 26.3.1, although no row lists it")
 	}
 }
 
