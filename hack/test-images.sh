@@ -5,8 +5,11 @@
 # clusters, into the folder of image archives:
 #
 #   spawnery.test/double        our double of Paper, with two tags to change between,
-#                               one that is started by a shell, and two that
-#                               behave like Paper in itzg's image
+#                               one that is started by a shell, two that
+#                               behave like Paper in itzg's image, and one
+#                               that also installs it like that image
+#   spawnery.test/itzg/minecraft-server:double
+#                               the last one, under a name that Spawnery takes for itzg's
 #   spawnery.test/content       nothing but files
 #   spawnery.test/minestom      the servers of examples/minestom
 #   spawnery.test/npm-server    the server of the npm package minecraft-protocol
@@ -51,6 +54,17 @@ for tag in paper paper-next; do
 		-workdir /data -user 1000:1000 -link /bin/sh=busybox -link /bin/cat=busybox -link /bin/ls=busybox \
 		"$(command -v busybox)=/bin/busybox" "$work/double=/double" "$work/baked=/data")
 	echo "spawnery.test/double:$tag $digest"
+done
+
+# The env file that Spawnery writes for itzg's image needs bash and the usual commands.
+mapfile -t itzg < <(busybox --list | grep -vxE 'busybox|bash' | sed 's|.*|-link=/bin/&=busybox|' && hack/image-libraries.sh "$BASH")
+for image in double:itzg itzg/minecraft-server:double; do
+	digest=$("$bin/mkimage" -o "$folder/${image//[:\/]/-}.tar" -t "spawnery.test/$image" -entrypoint /start -workdir /data -user 1000:1000 \
+		-env PATH=/usr/local/sbin:/usr/local/bin:/usr/bin:/bin -env TYPE=PAPER -env VERSION=LATEST \
+		-link /usr/bin/mc-image-helper=/double -link /usr/local/bin/double=/double -link /usr/bin/env=/bin/busybox \
+		"${itzg[@]}" "$BASH=/bin/bash" "$(command -v busybox)=/bin/busybox" "$work/double=/double" test/double/itzg/start.sh=/start \
+		test/double/adapter/installer.sh=/adapter/mc-image-helper test/double/adapter/runner.sh=/usr/local/bin/mc-server-runner)
+	echo "spawnery.test/$image $digest"
 done
 
 hack/image-minestom.sh "$folder/minestom.tar"
