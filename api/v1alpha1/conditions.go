@@ -118,8 +118,8 @@ const (
 	ConditionDrainProgressing = "DrainProgressing"
 	// ConditionSidecarsRunning indicates whether all containers of spec.sidecars run in a server's pod.
 	ConditionSidecarsRunning = "SidecarsRunning"
-	// ConditionTemplateCopied is False if a world of server.template was left out of a server's data
-	// directory, and is absent otherwise.
+	// ConditionTemplateCopied is False if a world or a jar of server.template was left out of a server's
+	// data directory, and is absent otherwise.
 	ConditionTemplateCopied = "TemplateCopied"
 	// ConditionSettingsRestored is False if a world could not restore a setting that was removed from
 	// the spec, and is absent otherwise.
@@ -248,6 +248,7 @@ const (
 	ReasonPinned                 = "Pinned"
 	ReasonWithinLimits           = "WithinLimits"
 	ReasonCrashLoopBackoff       = "CrashLoopBackoff"
+	ReasonDownloadOutage         = "DownloadOutage"
 	ReasonNoRecentFailures       = "NoRecentFailures"
 	ReasonGaveUp                 = "GaveUp"
 	ReasonRepeatedCrashes        = "RepeatedCrashes"
@@ -440,6 +441,7 @@ const (
 // Reasons of the conditions TemplateCopied, SettingsRestored, FoldersWritable and AddressAssigned.
 const (
 	ReasonWorldLeftOut        = "WorldLeftOut"
+	ReasonJarKept             = "JarKept"
 	ReasonSettingKept         = "SettingKept"
 	ReasonFolderOwnedByRoot   = "FolderOwnedByRoot"
 	ReasonLoadBalancerPending = "LoadBalancerPending"

@@ -39,6 +39,12 @@ type GameRun struct {
 	// +optional
 	ExitCode *int32 `json:"exitCode,omitempty"`
 
+	// downloadOutage is true for a start that failed because a download service was unavailable. Such a
+	// start does not count as a failure of the group.
+	//
+	// +optional
+	DownloadOutage *bool `json:"downloadOutage,omitempty"`
+
 	// restartCount is the container's restart count during the run. It is unset for the first run.
 	//
 	// +optional

@@ -75,4 +75,9 @@ type Crash struct {
 	//
 	// +optional
 	Cause CrashCause `json:"cause,omitempty"`
+
+	// downloadOutage is true if the cause is DownloadFailed, and the download's service was unavailable.
+	//
+	// +optional
+	DownloadOutage *bool `json:"downloadOutage,omitempty"`
 }

@@ -224,7 +224,7 @@ const (
 type TemplateMode string
 
 const (
-	// TemplateIfMissing keeps existing files.
+	// TemplateIfMissing keeps worlds and edited files, and updates the other files.
 	TemplateIfMissing TemplateMode = "IfMissing"
 	// TemplateAlways overwrites existing files.
 	TemplateAlways TemplateMode = "Always"
@@ -274,10 +274,11 @@ type TemplateLayer struct {
 	// +kubebuilder:validation:XValidation:rule="!self.split('/').exists(part, part == '..' || part == '.')",message="path must not contain . or .. as a part"
 	Path string `json:"path,omitempty"`
 
-	// mode selects how to handle each file that already exists. IfMissing keeps the file, so that edits
-	// survive a restart. Always overwrites it. Neither mode deletes files. IfMissing copies a world
-	// folder either completely or not at all. Defaults to IfMissing in a Persistent group and to Always
-	// in an Ephemeral group.
+	// mode selects how to handle each file that already exists. IfMissing replaces the file only if a
+	// layer has copied it and it has not been changed since, so edits survive. Always overwrites it. Both
+	// modes delete an unchanged file that an update of the layer no longer has. IfMissing copies a world
+	// folder either completely or not at all, and never replaces its files. Defaults to IfMissing in a
+	// Persistent group and to Always in an Ephemeral group.
 	//
 	// +optional
 	Mode TemplateMode `json:"mode,omitempty"`

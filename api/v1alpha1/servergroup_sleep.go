@@ -129,6 +129,12 @@ type WorldStatus struct {
 	// +kubebuilder:validation:Minimum=1
 	Failures int32 `json:"failures,omitempty"`
 
+	// outageAttempts is like the group's status.outageAttempts, for a private world.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	OutageAttempts int32 `json:"outageAttempts,omitempty"`
+
 	// lastStartSeconds is how long the world's last start took, from the creation of its pod until it
 	// was Ready. It is unset until a start has succeeded.
 	//

@@ -114,7 +114,8 @@ type ServerGroupStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Pinned until"
 	PinnedUntil *metav1.Time `json:"pinnedUntil,omitempty"`
 
-	// consecutiveFailures is the number of failed server starts since the last successful start.
+	// consecutiveFailures is the number of failed server starts since the last successful start. It
+	// leaves out those that failed because a download service was unavailable.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=0
@@ -126,6 +127,21 @@ type ServerGroupStatus struct {
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Last failure"
 	LastFailureAt *metav1.Time `json:"lastFailureAt,omitempty"`
+
+	// outageAttempts is the number of attempts since the last counted failure that failed because a
+	// download service was unavailable. They delay the next start, but the group never gives up on them.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Attempts in a download outage"
+	OutageAttempts int32 `json:"outageAttempts,omitempty"`
+
+	// lastHungDownloadAt is the time of the latest missed startup deadline that was taken out of
+	// consecutiveFailures, because the server's output showed a download that hung.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Last hung download"
+	LastHungDownloadAt *metav1.Time `json:"lastHungDownloadAt,omitempty"`
 
 	// observedRetry is the last value of the annotation spawnery.cloud/retry that the operator has
 	// handled, truncated to 253 characters.

@@ -13,6 +13,8 @@ func startsAndCrashes(kind string) []Entry {
 	return slices.Concat(
 		entries(kind, v1alpha1.ConditionBackingOff,
 			isTrue(v1alpha1.ReasonCrashLoopBackoff, Warning, "A server failed to start. The message gives the time of the next attempt."),
+			isTrue(v1alpha1.ReasonDownloadOutage, Warning, "A server failed to start, because a download service was unavailable. "+
+				"The group retries until the service is back. The message gives the time of the next attempt."),
 			isTrue(v1alpha1.ReasonRepeatedCrashes, Warning, "The replacement of a crashed server has crashed too. The message gives the time of the next start."),
 			isFalse(v1alpha1.ReasonNoRecentFailures, None, "The group is not in a back-off, so new servers start without delay."),
 			isFalse(v1alpha1.ReasonGaveUp, None, "Six starts in a row failed. Unless slowRetrySeconds is set, the group stops retrying. To retry, restart the group, edit its spec or change its spawnery.cloud/retry annotation."),

@@ -69,6 +69,7 @@ var headlines = map[string]string{
 	v1alpha1.ReasonServerNotAccepted:   "A server's pod cannot be created.",
 	v1alpha1.ReasonServerFailed:        "A server has failed to become ready.",
 	v1alpha1.ReasonCrashLoopBackoff:    "Several starts in a row have failed.",
+	v1alpha1.ReasonDownloadOutage:      "A download service is unavailable.",
 	v1alpha1.ReasonStartupTimeout:      "The game did not start in time.",
 	v1alpha1.ReasonRecoveryTimeout:     "The game went down, and did not come back in time.",
 	v1alpha1.ReasonUpgradingWorld:      "A world is being upgraded, and must not be interrupted.",

@@ -16,7 +16,9 @@ func fieldsIgnored(kind string) []Entry {
 func templateCopied(kind string) []Entry {
 	return entries(kind, v1alpha1.ConditionTemplateCopied,
 		isFalse(v1alpha1.ReasonWorldLeftOut, None, "A world folder in `server.template` was not copied, because the data directory already has that folder. "+
-			"The condition is informational, and is present only in this case."),
+			"The condition is informational, and is absent if everything was copied."),
+		isFalse(v1alpha1.ReasonJarKept, None, "A jar in `server.template` was not copied, because the world has one with that name that no layer is known to have copied. "+
+			"To use the template's jar, delete the world's and restart the server."),
 	)
 }
 
