@@ -2308,10 +2308,11 @@ spec:
                             rule: self.matches('^[^@ ]+@sha256:[a-f0-9]{64}$')
                         mode:
                           description: |-
-                            mode selects how to handle each file that already exists. IfMissing keeps the file, so that edits
-                            survive a restart. Always overwrites it. Neither mode deletes files. IfMissing copies a world
-                            folder either completely or not at all. Defaults to IfMissing in a Persistent group and to Always
-                            in an Ephemeral group.
+                            mode selects how to handle each file that already exists. IfMissing replaces the file only if a
+                            layer has copied it and it has not been changed since, so edits survive. Always overwrites it. Both
+                            modes delete an unchanged file that an update of the layer no longer has. IfMissing copies a world
+                            folder either completely or not at all, and never replaces its files. Defaults to IfMissing in a
+                            Persistent group and to Always in an Ephemeral group.
                           enum:
                           - IfMissing
                           - Always
@@ -3724,8 +3725,9 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               consecutiveFailures:
-                description: consecutiveFailures is the number of failed server starts
-                  since the last successful start.
+                description: |-
+                  consecutiveFailures is the number of failed server starts since the last successful start. It
+                  leaves out those that failed because a download service was unavailable.
                 format: int32
                 minimum: 0
                 type: integer
@@ -4006,6 +4008,12 @@ spec:
                   It is unset until a start fails.
                 format: date-time
                 type: string
+              lastHungDownloadAt:
+                description: |-
+                  lastHungDownloadAt is the time of the latest missed startup deadline that was taken out of
+                  consecutiveFailures, because the server's output showed a download that hung.
+                format: date-time
+                type: string
               lastStart:
                 description: lastStart describes the last game that started in a Persistent
                   group, even if it never became Ready.
@@ -4050,6 +4058,13 @@ spec:
                   of this group.
                 format: int32
                 minimum: 0
+                type: integer
+              outageAttempts:
+                description: |-
+                  outageAttempts is the number of attempts since the last counted failure that failed because a
+                  download service was unavailable. They delay the next start, but the group never gives up on them.
+                format: int32
+                minimum: 1
                 type: integer
               phase:
                 description: phase summarizes the conditions as Pending, Ready or
@@ -4109,6 +4124,10 @@ spec:
                       maxLength: 63
                       minLength: 1
                       type: string
+                    downloadOutage:
+                      description: downloadOutage is true if the cause is DownloadFailed,
+                        and the download's service was unavailable.
+                      type: boolean
                     exitCode:
                       description: exitCode is the exit code of the game's container.
                         It is unset if the game had not exited.
@@ -4312,6 +4331,12 @@ spec:
                       format: int32
                       maximum: 999
                       minimum: 0
+                      type: integer
+                    outageAttempts:
+                      description: outageAttempts is like the group's status.outageAttempts,
+                        for a private world.
+                      format: int32
+                      minimum: 1
                       type: integer
                     protocol:
                       description: |-

@@ -348,6 +348,11 @@ spec:
                   lastRun describes the game's latest failed start, crash, freeze or intended stop, or a loss of
                   readiness that made the server fail. It is kept when the game restarts.
                 properties:
+                  downloadOutage:
+                    description: |-
+                      downloadOutage is true for a start that failed because a download service was unavailable. Such a
+                      start does not count as a failure of the group.
+                    type: boolean
                   endedAt:
                     description: endedAt is the time at which the game exited, or
                       at which its deadline passed.
