@@ -49,6 +49,7 @@ func (r *Reconciler) observeGame(ctx context.Context, server *v1alpha1.Server, o
 	}
 	r.evictions.Record(evictionKey(server), pod, observed.now)
 	observed.game = gameContainerOf(pod, round)
+	observed.game.LastExit = observed.crashEvidence().WithOutage(observed.game.LastExit)
 	observed.game.CrashReported = observed.crashEvidence().RunningGameCrashed()
 	observed.game.RestartedCrash = observed.crashEvidence().RestartedCrash()
 	return err

@@ -115,7 +115,7 @@ func reportBlocked(conditions *status.Conditions, group *v1alpha1.ServerGroup, o
 	blocked := problems.blocked.Or(observed.blocked)
 	accepted, _ := conditions.Get(v1alpha1.ConditionAccepted)
 	previous, _ := conditions.Previous(v1alpha1.ConditionStartBlocked)
-	failing := decided.Failures.Streak.Failures > 0 && (problems.starting || !needsNoNewServer(group, observed, decided))
+	failing := decided.Failures.Streak.Attempts() > 0 && (problems.starting || !needsNoNewServer(group, observed, decided))
 	// The cause of a failure can no longer be read if the failed Server never had a pod or has been
 	// deleted. The previous condition is then kept.
 	causeIsLost := problems.failedWithoutPod || (!failed.Found() && !problems.starting)

@@ -103,6 +103,8 @@ func buildStatus(group *v1alpha1.ServerGroup, observed observation, decided plan
 		QueuedPlayers:       int32(observed.queued),
 		ConsecutiveFailures: new(int32(max(decided.Failures.Streak.Failures, decided.Worlds.MostFailures))),
 		LastFailureAt:       model.ToAPITime(decided.Failures.Streak.LastFailureAt),
+		OutageAttempts:      int32(decided.Failures.Streak.Outages),
+		LastHungDownloadAt:  model.ToAPITime(decided.Failures.Streak.LastHangAt),
 		FirstRegisteredAt:   previous.FirstRegisteredAt,
 		LastDecision:        status.EventNote(decided.Note),
 		Decision:            decisionOf(decided),
@@ -284,6 +286,13 @@ func reportCrashing(conditions *status.Conditions, group *v1alpha1.ServerGroup, 
 		game, runs.Count, runs.StaysUpAfter().Seconds(), model.FormatTime(runs.LastAt)))
 }
 
+func backOffReason(streak backoff.Streak) string {
+	if streak.Outages > 0 {
+		return v1alpha1.ReasonDownloadOutage
+	}
+	return v1alpha1.ReasonCrashLoopBackoff
+}
+
 func reportFailures(conditions *status.Conditions, decided plan.Plan) {
 	failures := decided.Failures
 	note := failures.Note
@@ -292,7 +301,7 @@ func reportFailures(conditions *status.Conditions, decided plan.Plan) {
 	}
 	switch failures.State {
 	case backoff.BackingOff:
-		conditions.True(v1alpha1.ConditionBackingOff, v1alpha1.ReasonCrashLoopBackoff, note)
+		conditions.True(v1alpha1.ConditionBackingOff, backOffReason(failures.Streak), note)
 	case backoff.GaveUp:
 		conditions.False(v1alpha1.ConditionBackingOff, v1alpha1.ReasonGaveUp, note)
 	case backoff.NoFailures, backoff.Retrying:

@@ -111,7 +111,7 @@ func sameButForReason(a, b v1alpha1.WorldStatus) bool {
 		return true
 	}
 	return a.State == b.State && a.Delay == b.Delay && a.LastStartSeconds == b.LastStartSeconds && a.Title == b.Title && a.Failures == b.Failures &&
-		a.Claim == b.Claim && a.StoppedAt.Equal(b.StoppedAt) && a.FailedAt.Equal(b.FailedAt)
+		a.OutageAttempts == b.OutageAttempts && a.Claim == b.Claim && a.StoppedAt.Equal(b.StoppedAt) && a.FailedAt.Equal(b.FailedAt)
 }
 
 // onlyRunsAdvanced is like onlyProgressChanged, but also permits what successful Backups and drills change.

@@ -51,8 +51,8 @@ func waitReason(group *v1alpha1.ServerGroup, world v1alpha1.WorldStatus) (WaitRe
 		return NotAccepted, messageOf(v1alpha1.ConditionAccepted)
 	case world.Failures > 0 && world.Delay == v1alpha1.WakeFailed:
 		return GaveUp, describeFailures(world.Failures, world.FailedAt)
-	case world.Failures > 0:
-		return BetweenAttempts, describeFailures(world.Failures, world.FailedAt)
+	case world.Failures+world.OutageAttempts > 0:
+		return BetweenAttempts, describeFailures(world.Failures+world.OutageAttempts, world.FailedAt)
 	case world.Delay == v1alpha1.WakeAfterOtherWorld:
 		return Due, "another world must stop first, because of privateWorlds.maxAwake"
 	case failures > 0:

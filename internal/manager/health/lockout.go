@@ -126,7 +126,7 @@ func (g serverGroup) isRetrying() bool {
 	const longestBackOff = 3 * time.Minute
 	forgotten := g.condition(v1alpha1.ConditionAvailable).Status == metav1.ConditionTrue &&
 		lasted(model.FromAPITime(g.Status.LastFailureAt), longestBackOff+g.startupDeadline(), g.now)
-	return ptr.Deref(g.Status.ConsecutiveFailures, 0) > 0 && !forgotten
+	return ptr.Deref(g.Status.ConsecutiveFailures, 0)+g.Status.OutageAttempts > 0 && !forgotten
 }
 
 // isStuck finds a group that creates no Server, or whose Servers keep replacing each other without a failure.

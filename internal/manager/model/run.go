@@ -66,6 +66,8 @@ func (r Run) Outcome() v1alpha1.RunOutcome {
 type LastRun struct {
 	Outcome v1alpha1.RunOutcome
 	EndedAt time.Time
+	// DownloadOutage is true for a start that failed because a download service was unavailable.
+	DownloadOutage bool
 }
 
 // Crashed reports whether the game was Ready, and then crashed or froze.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
@@ -121,7 +122,17 @@ func (l *Lifecycle) LastRun(previous *v1alpha1.ServerStatus, d phase.Decision) v
 	if d.Outcome == "" || l.Game.exited() {
 		return l.withRestartedCrash(last, previous)
 	}
-	return v1alpha1.GameRun{Outcome: d.Outcome, EndedAt: model.ToAPITime(l.Now), RestartCount: l.Game.Restarts}
+	return l.runWithoutExit(d, last)
+}
+
+// runWithoutExit describes a run that a decision has ended. If an outage has ended the run before it, that
+// outage has used up the startup deadline.
+func (l *Lifecycle) runWithoutExit(d phase.Decision, last v1alpha1.GameRun) v1alpha1.GameRun {
+	run := v1alpha1.GameRun{Outcome: d.Outcome, EndedAt: model.ToAPITime(l.Now), RestartCount: l.Game.Restarts}
+	if d.Reason != v1alpha1.ReasonGameCrashed && run.Outcome == v1alpha1.RunFailedStart && last.RestartCount == run.RestartCount-1 {
+		run.DownloadOutage = last.DownloadOutage
+	}
+	return run
 }
 
 // withRestartedCrash returns the crash that a script in the container has hidden, or else last. A run that
@@ -154,7 +165,8 @@ func lastRunOf(status *v1alpha1.ServerStatus) model.LastRun {
 	if status.LastRun.Outcome == "" && status.FailedAt != nil {
 		return model.LastRun{Outcome: model.Run{WasReady: status.ReadySince != nil}.Outcome(), EndedAt: status.FailedAt.Time}
 	}
-	return model.LastRun{Outcome: status.LastRun.Outcome, EndedAt: model.FromAPITime(status.LastRun.EndedAt)}
+	last := &status.LastRun
+	return model.LastRun{Outcome: last.Outcome, EndedAt: model.FromAPITime(last.EndedAt), DownloadOutage: ptr.Deref(last.DownloadOutage, false)}
 }
 
 // GameAfterExit returns the state of a game that may have exited or died, and may have been restarted since.

@@ -5,6 +5,8 @@ package plan
 import (
 	"time"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backoff"
@@ -37,4 +39,15 @@ func (p *Plan) CrashSeries() v1alpha1.CrashSeries {
 		Crashes: int32(p.Crashes.Count), Replacements: int32(p.Crashes.Replacements),
 		LastCrashAt: model.ToAPITime(p.Crashes.LastAt), LastReadySeconds: int32(p.Crashes.LastReadyFor / time.Second),
 	}
+}
+
+// hungDownloads returns the times of the matching starts that missed their deadline in a download.
+func hungDownloads(group *v1alpha1.ServerGroup, matches func(v1alpha1.Crash) bool) []time.Time {
+	var times []time.Time
+	for _, crash := range group.Status.RecentCrashes {
+		if crash.ExitCode == nil && ptr.Deref(crash.DownloadOutage, false) && matches(crash) {
+			times = append(times, crash.Time.Time)
+		}
+	}
+	return times
 }

@@ -331,6 +331,7 @@ func countFailures(in Input) backoff.Streak {
 		return backoff.Streak{}
 	}
 	history := historyOf(in)
+	history.Hangs = hungDownloads(in.Group, func(v1alpha1.Crash) bool { return true })
 	var required []int
 	if !in.Group.IsEphemeral() {
 		history.ResetRule, required = resetRuleOf(in)
@@ -343,7 +344,9 @@ func historyOf(in Input) backoff.History {
 	return backoff.History{
 		Streak: backoff.Streak{
 			Failures:      int(ptr.Deref(status.ConsecutiveFailures, 0)),
+			Outages:       int(status.OutageAttempts),
 			LastFailureAt: model.FromAPITime(status.LastFailureAt),
+			LastHangAt:    model.FromAPITime(status.LastHungDownloadAt),
 		},
 		ObservedGeneration: ptr.Deref(status.ObservedGeneration, in.Group.Generation),
 		Generation:         in.Group.Generation,

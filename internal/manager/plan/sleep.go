@@ -50,7 +50,7 @@ func (p *Plan) readWorlds(in Input) ordinals.Worlds {
 	group := in.Group
 	worlds := ordinals.Worlds{
 		Stopped: stoppedOrdinals(group), Pods: ordinalsOf(group, in.Sleep.Pods),
-		Failures: p.Failures.Streak.Failures, Records: recordsOf(group), PartlyPublic: in.Sleep.PartlyPublic,
+		Failures: p.Failures.Streak.Attempts(), Records: recordsOf(group), PartlyPublic: in.Sleep.PartlyPublic,
 	}
 	if !group.Sleeps() {
 		return worlds
@@ -193,7 +193,7 @@ func recordsOf(group *v1alpha1.ServerGroup) []ordinals.World {
 			AwakeUntil: model.FromAPITime(world.AwakeUntil), StoppedAt: model.FromAPITime(world.StoppedAt),
 			FailedAt: model.FromAPITime(world.FailedAt), LastStart: time.Duration(world.LastStartSeconds) * time.Second,
 			Title: world.Title, Failures: int(world.Failures), WaitingSince: model.FromAPITime(world.WaitingSince),
-			DiskUsed: world.DiskUsedPercent,
+			DiskUsed: world.DiskUsedPercent, Outages: int(world.OutageAttempts),
 		})
 	}
 	return records
@@ -205,6 +205,6 @@ func worldStatus(record *ordinals.World) v1alpha1.WorldStatus {
 		AwakeUntil: model.ToAPITime(record.AwakeUntil), StoppedAt: model.ToAPITime(record.StoppedAt),
 		FailedAt: model.ToAPITime(record.FailedAt), LastStartSeconds: int32(record.LastStart / time.Second),
 		Title: record.Title, Failures: int32(record.Failures), WaitingSince: model.ToAPITime(record.WaitingSince),
-		DiskUsedPercent: record.DiskUsed,
+		DiskUsedPercent: record.DiskUsed, OutageAttempts: int32(record.Outages),
 	}
 }

@@ -122,8 +122,8 @@ var forms = []form{
 	{DownloadFailed, "*ReactiveException: java.net.UnknownHostException*"},
 	{DownloadFailed, "*ReactiveException: io.netty.channel.ConnectTimeoutException*"},
 	// Every command of the installer ends with one of these (itzg/mc-image-helper 1.84.0, ExceptionHandler).
-	{DownloadFailed, "[mc-image-helper]*Invalid parameter provided for '*' command*"},
-	{DownloadFailed, "[mc-image-helper]*'*' command failed*"},
+	{DownloadFailed, installerRefused},
+	{DownloadFailed, installerFailed},
 	{DownloadFailed, "[init]*ERROR*Failed to download*"},
 	{DownloadFailed, "[init]*ERROR*Failed to retrieve*"},
 	{DownloadFailed, "[init]*ERROR*Failed to *install*"},

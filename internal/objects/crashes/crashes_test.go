@@ -158,3 +158,26 @@ func TestTerminationMessageKeepsItsCrashReportAfterThePreStopHook(t *testing.T) 
 		t.Errorf("found no crash report in %q", message)
 	}
 }
+
+func TestOnlyAFailedStartWithoutAnotherCauseIsAnOutage(t *testing.T) {
+	// The kubelet has cut off the installer's own line.
+	const refused = "\tSuppressed: java.lang.Exception: #block terminated with an error\nCaused by: java.net.ConnectException: Connection refused\n"
+	for name, row := range map[string]struct {
+		output, reason string
+		outcome        v1alpha1.RunOutcome
+		want           bool
+	}{
+		"a failed start":   {output: refused, outcome: v1alpha1.RunFailedStart, want: true},
+		"after Ready":      {output: refused, outcome: v1alpha1.RunCrash},
+		"a lack of memory": {output: refused, outcome: v1alpha1.RunFailedStart, reason: "OOMKilled"},
+		"a full disk":      {output: refused + "tee: No space left on device\n", outcome: v1alpha1.RunFailedStart},
+	} {
+		evidence := evidenceOf(corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{FinishedAt: end, Message: row.output, Reason: row.reason}})
+		run := v1alpha1.GameRun{Outcome: row.outcome, EndedAt: &end, ExitCode: new(int32(1))}
+		record, _ := evidence.Record(&v1alpha1.ServerGroup{}, "hub-a", run)
+		run = evidence.WithOutage(run)
+		if (record.DownloadOutage != nil) != row.want || (run.DownloadOutage != nil) != row.want || (record.Cause == v1alpha1.CrashDownloadFailed) != row.want {
+			t.Errorf("%s: got the record %+v and the run %+v, want an outage: %t", name, record, run, row.want)
+		}
+	}
+}

@@ -41,7 +41,8 @@ var remedies = map[v1alpha1.CrashCause]string{
 	v1alpha1.CrashWrongJava: "The image's Java version is incompatible with the game or a mod. Set spec.image to an image with the Java version " +
 		"that the error names. Old versions of Forge need Java 8.",
 	v1alpha1.CrashBrokenMod: "A mod is missing or broken. Add, update or remove the mod that the error names.",
-	v1alpha1.CrashDownloadFailed: "A download or installation failed. If the error shows a timeout or a status of 429 or 5xx, the download service may be down. " +
+	v1alpha1.CrashDownloadFailed: "A download or installation failed. After a timeout, a failed connection or a status of 429 or 5xx, " +
+		"the group keeps retrying until the download service is back. " +
 		"Otherwise, check the versions, plugins, URLs and API keys in spec.env, and that the pod can reach the internet.",
 	v1alpha1.CrashDiskFull: "A disk is full. Expand the world's claim (spec.storage.size), or delete files from it with the kubectl-spawnery " +
 		"plugin's files command.",

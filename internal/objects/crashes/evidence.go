@@ -64,7 +64,8 @@ type Record struct {
 // Improves reports whether r is news after an earlier record of its server. Evidence can arrive late,
 // and it disappears with the pod.
 func (r Record) Improves(earlier Record) bool {
-	return !r.Time.Equal(&earlier.Time) || r.weight >= earlier.weight && r.Line != earlier.Line
+	return !r.Time.Equal(&earlier.Time) || r.weight >= earlier.weight && r.Line != earlier.Line ||
+		r.DownloadOutage != nil && earlier.DownloadOutage == nil
 }
 
 // CrashReported reports whether the run that exited last wrote a crash report.
@@ -113,11 +114,25 @@ func (e Evidence) Record(group *v1alpha1.ServerGroup, server string, run v1alpha
 	switch cause := v1alpha1.CrashCause(gamelog.CauseOf(record.Line)); {
 	case found.killedForMemory:
 		record.Cause = v1alpha1.CrashOutOfMemory
+	case found.showsOutage(run, cause):
+		record.Cause, record.DownloadOutage = v1alpha1.CrashDownloadFailed, new(true)
 	case !ruledOut(cause, group, run):
 		record.Cause = cause
 	}
 	record.MayBeSlow = missedDeadline(run) && found.report == nil && record.Cause == ""
 	return record, true
+}
+
+// WithOutage sets the field DownloadOutage of the run that exited last.
+func (e Evidence) WithOutage(run v1alpha1.GameRun) v1alpha1.GameRun {
+	if run.Outcome != v1alpha1.RunFailedStart || run.EndedAt == nil {
+		return run
+	}
+	found := e.ofRun(run)
+	if line, _ := found.bestLine(); found.showsOutage(run, v1alpha1.CrashCause(gamelog.CauseOf(line))) {
+		run.DownloadOutage = new(true)
+	}
+	return run
 }
 
 // StartedLate reports whether a run missed its startup deadline, and then became Ready.
@@ -158,6 +173,17 @@ func (t traces) showsCrash(run v1alpha1.GameRun) bool {
 	case v1alpha1.RunStop:
 	}
 	return false
+}
+
+// showsOutage reports whether a start has failed only because a download service was unavailable.
+func (t traces) showsOutage(run v1alpha1.GameRun, cause v1alpha1.CrashCause) bool {
+	switch {
+	case run.Outcome != v1alpha1.RunFailedStart, t.report != nil, t.killedForMemory, cause != "" && cause != v1alpha1.CrashDownloadFailed:
+		return false
+	case run.ExitCode == nil:
+		return gamelog.HangsInDownload(t.output)
+	}
+	return gamelog.ShowsOutage(t.output)
 }
 
 // bestLine returns the excerpt from the best source, and the weight of that source.

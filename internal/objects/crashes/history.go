@@ -38,6 +38,7 @@ func Add(recent []v1alpha1.Crash, crash v1alpha1.Crash) []v1alpha1.Crash {
 	recent = slices.Clone(recent)
 	if i := Index(recent, crash); i >= 0 {
 		recent[i].Cause = cmp.Or(crash.Cause, recent[i].Cause)
+		recent[i].DownloadOutage = cmp.Or(crash.DownloadOutage, recent[i].DownloadOutage)
 		return recent
 	}
 	recent = append(recent, crash)

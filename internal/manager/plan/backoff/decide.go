@@ -21,7 +21,7 @@ const (
 // delayEnd returns the time at which the delay after the last failure ends. The delay doubles with
 // each failure, from 10 s to 160 s.
 func (s Streak) delayEnd() time.Time {
-	doublings := min(max(s.Failures-1, 0), maxDoublings)
+	doublings := min(max(s.Attempts()-1, 0), maxDoublings)
 	return s.LastFailureAt.Add(firstDelay << doublings)
 }
 
@@ -60,13 +60,15 @@ type Decision struct {
 func DecideBackoff(s Streak, now time.Time) Decision {
 	d := Decision{Streak: s}
 	switch {
-	case s.Failures <= 0:
+	case s.Attempts() <= 0:
 		d.Note = "no server has failed to start recently"
 	case s.Failures >= GiveUpAfter:
 		d.State = GaveUp
 		d.Note = fmt.Sprintf("gave up after %d failed attempts, the last at %s; "+
 			"to retry, edit the group's spec or change the value of its %s annotation",
 			s.Failures, model.FormatTime(s.LastFailureAt), v1alpha1.AnnotationRetry)
+	case s.Outages > 0:
+		d.waitForOutage(now)
 	case now.Before(s.delayEnd()):
 		d.State, d.NextAttempt, d.Recheck = BackingOff, s.delayEnd(), s.delayEnd()
 		d.Note = fmt.Sprintf("attempt %d of %d failed; next attempt at %s", s.Failures, GiveUpAfter, model.FormatTime(d.NextAttempt))
@@ -76,6 +78,16 @@ func DecideBackoff(s Streak, now time.Time) Decision {
 			s.Failures, GiveUpAfter, model.FormatTime(s.LastFailureAt))
 	}
 	return d
+}
+
+// waitForOutage completes the decision for a group whose last attempt has not counted.
+func (d *Decision) waitForOutage(now time.Time) {
+	s := d.Streak
+	d.State, d.Note = Retrying, fmt.Sprintf("a download service was unavailable at %s; the group retries until it is back", model.FormatTime(s.LastFailureAt))
+	if now.Before(s.delayEnd()) {
+		d.State, d.NextAttempt, d.Recheck = BackingOff, s.delayEnd(), s.delayEnd()
+		d.Note += "; next attempt at " + model.FormatTime(d.NextAttempt)
+	}
 }
 
 // MayCreate returns the gate that applies to every creation of a server. It does not apply to

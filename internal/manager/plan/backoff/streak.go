@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package backoff counts the failed starts and the crashes of a group's servers. Both delay the next
-// start. Only failed starts make the group give up and wait for the user.
+// start. Only failed starts make the group give up and wait for the user, and not even those if a download
+// service was unavailable.
 package backoff
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -17,9 +19,50 @@ import (
 type Streak struct {
 	// Failures is the number of failed attempts.
 	Failures int
+	// Outages is the number of attempts since the last counted one that failed because a download service
+	// was unavailable. They only add to the delay.
+	Outages int
 	// LastFailureAt is the time at which the first server of the most recent attempt failed. It is
 	// kept when the streak is reset, so that earlier failures are not counted again.
 	LastFailureAt time.Time
+	// LastHangAt is the latest missed deadline that is known to be a hung download. A reset keeps it too.
+	LastHangAt time.Time
+}
+
+// Attempts returns the number of attempts that delay the next one.
+func (s Streak) Attempts() int { return s.Failures + s.Outages }
+
+func (s Streak) resetAt(last time.Time) Streak {
+	return Streak{LastFailureAt: last, LastHangAt: s.LastHangAt}
+}
+
+// with adds a failed start, unless it belongs to the attempt that started the current delay.
+func (s Streak) with(failed *model.Server) Streak {
+	switch {
+	case s.Attempts() > 0 && failed.FailedAt.Before(s.delayEnd()):
+		return s
+	case failed.LastRun.DownloadOutage:
+		s.Outages++
+	default:
+		s.Failures, s.Outages = s.Failures+1, 0
+	}
+	s.LastFailureAt = failed.FailedAt
+	return s
+}
+
+// without turns a counted failure into an outage for each new hang. Servers that hung together count once.
+func (s Streak) without(hangs []time.Time) Streak {
+	for _, at := range slices.SortedFunc(slices.Values(hangs), time.Time.Compare) {
+		if !at.After(s.LastHangAt) {
+			continue
+		}
+		uncounted := s.Outages > 0 && at.Equal(s.LastFailureAt)
+		if s.Failures > 0 && !uncounted && !at.Before(s.LastHangAt.Add(firstDelay)) {
+			s.Failures, s.Outages = s.Failures-1, s.Outages+1
+		}
+		s.LastHangAt = at
+	}
+	return s
 }
 
 // ResetRule selects the event that resets a streak.
@@ -53,6 +96,9 @@ type History struct {
 	ObservedPodHash, PodHash string
 	ResetRule                ResetRule
 	Servers                  []model.Server
+	// Hangs are the times of failed starts that hung in a download. The kubelet reveals a game's output only
+	// when its pod stops, so such a start has been counted by then.
+	Hangs []time.Time
 }
 
 // startsOver reports whether the user has asked for a retry, or new pods differ, as after a restart.
@@ -67,44 +113,43 @@ func (h *History) startsOver() bool {
 // requiredOrdinals are the ordinals that AllRequiredReady and AllFailedReady wait for. If it is
 // empty, AllRequiredReady never resets the streak.
 func CountFailures(h History, requiredOrdinals []int) Streak {
+	hangs := slices.Clone(h.Hangs)
+	for i := range h.Servers {
+		// The download has ended with an error only after the deadline.
+		if s := &h.Servers[i]; s.MissedStartup && s.LastRun.DownloadOutage && s.LastRun.EndedAt.After(s.FailedAt) {
+			hangs = append(hangs, s.FailedAt)
+		}
+	}
+	return countStarts(h, requiredOrdinals).without(hangs)
+}
+
+func countStarts(h History, requiredOrdinals []int) Streak {
 	s := h.Streak
 	last := s.LastFailureAt // the latest failure, even one that did not count as a new attempt
-	failures := failuresAfter(s.LastFailureAt, h.Servers)
-	if h.ObservedGeneration != h.Generation || h.startsOver() {
-		return Streak{LastFailureAt: latest(last, failures)}
-	}
-	for _, at := range failures {
-		if succeeded(h, requiredOrdinals, last, at) {
-			s = Streak{LastFailureAt: last}
+	for _, failed := range failedAfter(s.LastFailureAt, h.Servers) {
+		if succeeded(h, requiredOrdinals, last, failed.FailedAt) {
+			s = s.resetAt(last)
 		}
-		if s.Failures == 0 || !at.Before(s.delayEnd()) {
-			s = Streak{Failures: s.Failures + 1, LastFailureAt: at}
-		}
-		last = at
+		s, last = s.with(failed), failed.FailedAt
 	}
-	if succeeded(h, requiredOrdinals, last, time.Time{}) {
-		return Streak{LastFailureAt: last}
+	if h.ObservedGeneration != h.Generation || h.startsOver() || succeeded(h, requiredOrdinals, last, time.Time{}) {
+		return s.resetAt(last)
 	}
 	return s
 }
 
-// failuresAfter returns the times of the failed starts after last, in ascending order.
-func failuresAfter(last time.Time, servers []model.Server) []time.Time {
-	var failures []time.Time
+// failedAfter returns the servers that failed to start after last, in the order of their failures.
+func failedAfter(last time.Time, servers []model.Server) []*model.Server {
+	var failed []*model.Server
 	for i := range servers {
-		if at := servers[i].FailedAt; at.After(last) && servers[i].FailedToStart() {
-			failures = append(failures, at)
+		if s := &servers[i]; s.FailedAt.After(last) && s.FailedToStart() {
+			failed = append(failed, s)
 		}
 	}
-	slices.SortFunc(failures, time.Time.Compare)
-	return failures
-}
-
-func latest(last time.Time, sorted []time.Time) time.Time {
-	if len(sorted) == 0 {
-		return last
-	}
-	return sorted[len(sorted)-1]
+	slices.SortFunc(failed, func(a, b *model.Server) int {
+		return cmp.Or(a.FailedAt.Compare(b.FailedAt), cmp.Compare(a.Name, b.Name))
+	})
+	return failed
 }
 
 // succeeded reports whether there was a success between the failures at last and next. A zero next

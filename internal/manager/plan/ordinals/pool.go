@@ -32,9 +32,11 @@ type Pool struct {
 
 // Backoff is the failure streak of one private world.
 type Backoff struct {
-	Failures int
-	Gate     model.Gate
+	Failures, Outages int
+	Gate              model.Gate
 }
+
+func (b Backoff) hasFailed() bool { return b.Failures+b.Outages > 0 }
 
 func (p *Pool) active() bool { return p.MaxAwake > 0 }
 
@@ -45,7 +47,7 @@ func (in *Input) backoffOf(ordinal int) Backoff {
 	if in.Worlds.Pool.active() {
 		return in.Worlds.Pool.Backoffs[ordinal]
 	}
-	return Backoff{in.Worlds.Failures, in.Gate}
+	return Backoff{Failures: in.Worlds.Failures, Gate: in.Gate}
 }
 
 // limitAwake finds the private worlds that could start now, and gives them the free places: first to
@@ -98,7 +100,7 @@ func (in *Input) isBrokenPrivateWorld(ordinal int) bool {
 	stuck := slices.ContainsFunc(in.serversOf(ordinal), func(s model.Server) bool {
 		return s.Phase == v1alpha1.ServerFailed || claimUnavailable(&s) || s.Outage == model.OutageWaiting
 	})
-	return in.Worlds.Pool.active() && (stuck || in.backoffOf(ordinal).Failures > 0)
+	return in.Worlds.Pool.active() && (stuck || in.backoffOf(ordinal).hasFailed())
 }
 
 // awaitsPool reports whether the world was part of a pool that is partly public now. It stays as it is
@@ -137,7 +139,8 @@ func (in *Input) takenPlaces(held map[int]int) int {
 // describePrivate adds to a record what only a private world has.
 func (w *world) describePrivate(in *Input, record *World) {
 	pool := &in.Worlds.Pool
-	record.Title, record.Failures = pool.Titles[record.Ordinal], pool.Backoffs[record.Ordinal].Failures
+	streak := pool.Backoffs[record.Ordinal]
+	record.Title, record.Failures, record.Outages = pool.Titles[record.Ordinal], streak.Failures, streak.Outages
 	if w.awaitsPool(in) {
 		if record.Title = w.previous.Title; record.Title == "" && w.held == 0 {
 			record.State = v1alpha1.WorldUnassigned

@@ -128,7 +128,7 @@ func (w *world) failedAt(in *Input) time.Time {
 	case s != nil && !s.FailedAt.IsZero():
 		return s.FailedAt
 	case s != nil && s.Phase == v1alpha1.ServerReady:
-	case in.backoffOf(w.previous.Ordinal).Failures > 0:
+	case in.backoffOf(w.previous.Ordinal).hasFailed():
 		return w.previous.FailedAt
 	}
 	return time.Time{}

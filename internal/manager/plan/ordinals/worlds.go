@@ -31,7 +31,7 @@ type Worlds struct {
 	AllAwake v1alpha1.AwakeReason
 	// Pods has the ordinals that have a pod, which can outlive its Server.
 	Pods map[int]bool
-	// Failures is the length of the group's failure streak.
+	// Failures is the length of the group's failure streak, including the attempts in a download outage.
 	Failures int
 	// Records are the records in the group's status, by ordinal.
 	Records []World
@@ -66,6 +66,7 @@ type World struct {
 	// Only a private world has these fields.
 	Title        string
 	Failures     int
+	Outages      int
 	WaitingSince time.Time
 }
 
@@ -215,7 +216,7 @@ func (p *Plan) replaceFailed(in *Input, w *world) {
 // cannot be installing or converting its world. A start that seems dead keeps its deadline, because a mod may
 // have reported a crash that it survived.
 func extraTimeEnd(in *Input, s *model.Server) time.Time {
-	edited := s.Spec == model.SpecOld || in.backoffOf(s.Ordinal).Failures == 0
+	edited := s.Spec == model.SpecOld || !in.backoffOf(s.Ordinal).hasFailed()
 	interruptible := s.Game != model.GameMayRun && (s.Game != model.GameFailedToStart || s.Spec == model.SpecOld)
 	if (!s.MissedStartup && !s.Dead) || (edited && interruptible) {
 		return time.Time{}
