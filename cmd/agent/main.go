@@ -16,6 +16,7 @@ import (
 	"runtime/debug"
 	"strconv"
 	"syscall"
+	"time"
 
 	"github.com/go-logr/logr"
 	"github.com/go-logr/logr/funcr"
@@ -166,7 +167,7 @@ func writeData(ctx context.Context, command string, opts options) error {
 		return err
 	}
 	if command == "template" {
-		return layers.Run(ctx, layers.Config{Spec: spec, DataDir: opts.layersDataDir, TerminationLog: opts.terminationLog})
+		return layers.Run(ctx, layers.Config{Spec: spec, DataDir: opts.layersDataDir, TerminationLog: opts.terminationLog, Now: time.Now()})
 	}
 	// Merging a large file makes much garbage. The rest of the limit is for the pages of the binary.
 	debug.SetMemoryLimit(spec.MemoryLimit() - 32<<20)

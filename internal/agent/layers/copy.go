@@ -52,7 +52,7 @@ func (c *layerCopier) visit(ctx context.Context, name string, entry fs.DirEntry,
 		return fmt.Errorf("interrupted: %w", context.Cause(ctx))
 	case name == lostAndFound, name == stagingDir, name == serverspec.SoftwareFile, name == serverspec.SettingsFile,
 		name == serverspec.WorldMarkFile, name == serverspec.NotesFile, name == serverspec.WorldDirFile, name == serverspec.CopyDir,
-		strings.HasPrefix(name, serverspec.UploadMarkPrefix):
+		strings.HasPrefix(name, serverspec.UploadMarkPrefix), strings.HasPrefix(name, recordFile):
 		return skip(entry)
 	case err != nil:
 		return readError(name, err)
@@ -133,6 +133,10 @@ func (c *layerCopier) copyDirectory(name string) error {
 // needsCopy reports whether an entry is missing from the data directory or has to be replaced
 // there. The function same reports whether the existing entry already equals the layer's entry.
 func (c *layerCopier) needsCopy(name string, same func(fs.FileInfo) bool) (bool, error) {
+	entries, err := c.track(name)
+	if err != nil {
+		return false, err
+	}
 	info, err := c.data.Lstat(name)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -140,6 +144,9 @@ func (c *layerCopier) needsCopy(name string, same func(fs.FileInfo) bool) (bool,
 	case err != nil:
 		return false, c.data.linkError(name, err)
 	case c.mode == serverspec.LayerIfMissing:
+		if c.isOutdated(name, entries) {
+			return true, nil
+		}
 	case info.IsDir():
 		return false, fmt.Errorf("%s is a file in the layer but a directory in the data directory: remove that "+
 			"directory from the data directory", name)
@@ -219,7 +226,7 @@ func (c *layerCopier) write(name string, source io.Reader, mode fs.FileMode) (in
 	err = errors.Join(err, file.Chmod(mode))
 	if c.spec.Ordinal != nil {
 		// Sync the files of a persistent world. Otherwise a node crash could leave a truncated
-		// file, which an IfMissing layer would never replace.
+		// file, which would then count as edited.
 		err = errors.Join(err, file.Sync())
 	}
 	return size, errors.Join(err, file.Close())

@@ -3,6 +3,7 @@
 // Package layers copies the layers of spec.server.template into a data directory, before the game's
 // settings are written there. All files are first copied to a staging directory and then moved into
 // place. An unreadable layer or a full volume therefore leaves the data directory unchanged.
+// A world has a record of the copied files, so that an update replaces or removes those that nobody has edited.
 package layers
 
 import (
@@ -12,10 +13,14 @@ import (
 	"io/fs"
 	"os"
 	"path"
+	"slices"
+	"strings"
+	"time"
 
 	"github.com/go-logr/logr"
 
 	"github.com/spawnery/spawnery-operator/internal/base/folders"
+	"github.com/spawnery/spawnery-operator/internal/base/shorten"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 )
 
@@ -26,13 +31,18 @@ const stagingDir = ".spawnery-template"
 // lostAndFound is a directory that the volume's file system creates. Only root can read it.
 const lostAndFound = "lost+found"
 
+// maxNamed limits the worlds and the jars that the note names.
+const maxNamed = 3
+
 // Config specifies the layers and their destination.
 type Config struct {
 	Spec serverspec.Spec
 	// DataDir is the mount path of the data volume in this container.
 	DataDir string
-	// TerminationLog receives a note if a world is left out.
+	// TerminationLog receives a note if a world is left out, or a jar is kept.
 	TerminationLog string
+	// Now is the start of the copy. If it is zero, every file of a layer is read.
+	Now time.Time
 }
 
 // Run copies the layers into the data directory. It is idempotent.
@@ -42,7 +52,7 @@ func Run(ctx context.Context, cfg Config) error {
 		return fmt.Errorf("opening the data directory: %w", err)
 	}
 	defer func() { _ = data.Close() }()
-	j := &job{spec: cfg.Spec, data: dataDir{data, cfg.Spec}, log: logr.FromContextOrDiscard(ctx)}
+	j := &job{spec: cfg.Spec, now: cfg.Now, data: dataDir{data, cfg.Spec}, log: logr.FromContextOrDiscard(ctx)}
 	for index, layer := range cfg.Spec.Layers {
 		tree, err := openLayer(layer)
 		if err != nil {
@@ -58,14 +68,17 @@ func Run(ctx context.Context, cfg Config) error {
 	if err := j.data.RemoveAll(stagingDir); err != nil {
 		return j.data.volumeError(err)
 	}
+	if err := j.beginUpdates(); err != nil {
+		return j.data.volumeError(err)
+	}
 	if err := j.stageLayers(ctx); err != nil {
 		// Remove the staged files, because the user needs free space to investigate the problem.
 		return errors.Join(err, j.data.RemoveAll(stagingDir))
 	}
-	if err := j.moveIntoPlace(); err != nil {
+	if err := j.applyUpdates(j.moveIntoPlace); err != nil {
 		return err
 	}
-	j.reportLeftOut(cfg.TerminationLog)
+	j.report(cfg.TerminationLog)
 	return errors.Join(j.markFinished(), j.data.RemoveAll(stagingDir))
 }
 
@@ -75,10 +88,13 @@ type job struct {
 	data  dataDir
 	trees []*os.Root
 	log   logr.Logger
+	now   time.Time
 	// leftOut describes the worlds that were not copied, because the data directory has others.
 	leftOut []string
 	// completing are the origin files of the worlds whose interrupted copy this run completes.
 	completing []string
+	// updates is nil for an Ephemeral server.
+	updates *updates
 }
 
 // layerError adds the layer's number and origin to err.
@@ -137,4 +153,20 @@ func (j *job) moveIntoPlace() error {
 		}
 		return nil
 	})
+}
+
+// report writes the note that the manager shows in the condition TemplateCopied.
+func (j *job) report(terminationLog string) {
+	note := ""
+	if len(j.leftOut) > 0 {
+		note = "the existing folder " + strings.Join(shorten.List(slices.Compact(j.leftOut), maxNamed), "; ")
+		j.log.Info("to replace a world, use kubectl spawnery files import")
+	}
+	if jars := j.keptJars(); len(jars) > 0 {
+		note += serverspec.JarsKept + shorten.Join(jars, maxNamed)
+	}
+	if note != "" {
+		// A failed write is ignored, because the worlds and the jars are also logged.
+		_ = os.WriteFile(terminationLog, []byte(note), 0o644)
+	}
 }

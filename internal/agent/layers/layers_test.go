@@ -47,12 +47,15 @@ func writeTree(t *testing.T, dir string, files tree) {
 	}
 }
 
-// readTree reads a directory recursively, including empty directories.
+// record is the file in which a world lists the files of its layers.
+const record = ".spawnery-layers"
+
+// readTree reads a directory recursively, including empty directories. It leaves out the record.
 func readTree(t *testing.T, dir string) tree {
 	t.Helper()
 	files := tree{}
 	err := filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
-		if err != nil || path == dir {
+		if err != nil || path == dir || path == filepath.Join(dir, record) {
 			return err
 		}
 		name := strings.TrimPrefix(path, dir+"/")

@@ -12,17 +12,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/spawnery/spawnery-operator/internal/base/shorten"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
-const (
-	// originPrefix and a hash name a file in a world. It says which layer's world this is, and is empty or unfinished.
-	originPrefix = serverspec.InternalFileMarker + "origin-"
-	// maxNamedWorlds limits the note about the worlds that were left out.
-	maxNamedWorlds = 3
-)
+// originPrefix and a hash name a file in a world. It says which layer's world this is, and is empty or unfinished.
+const originPrefix = serverspec.InternalFileMarker + "origin-"
 
 // chunkFolders hold an overworld that has no folder of its own, as before 26.1.
 var chunkFolders = []string{"region", "entities", "poi"}
@@ -134,15 +129,4 @@ func (c *layerCopier) stageOrigin(origin string) error {
 		return c.data.volumeError(err)
 	}
 	return nil
-}
-
-// reportLeftOut writes the note that the manager shows in the condition TemplateCopied.
-func (j *job) reportLeftOut(terminationLog string) {
-	if len(j.leftOut) == 0 {
-		return
-	}
-	note := "the existing folder " + strings.Join(shorten.List(slices.Compact(j.leftOut), maxNamedWorlds), "; ")
-	j.log.Info("to replace a world, use kubectl spawnery files import")
-	// A failed write is ignored, because the worlds are also logged.
-	_ = os.WriteFile(terminationLog, []byte(note), 0o644)
 }

@@ -87,6 +87,10 @@ const RoundEnded = "\nRoundEnded"
 // StoppedByKubelet ends the agent's termination message if the game's preStop hook has run.
 const StoppedByKubelet = "\nStoppedByKubelet"
 
+// JarsKept precedes a list of jars at the end of the termination message of the template container. They differ
+// from those of the layers, and were not replaced.
+const JarsKept = "\nJarsKept: "
+
 // FoldersOfRoot precedes a list of folders at the end of the termination message of the prepare container.
 // They belong to root, and could not be replaced.
 const FoldersOfRoot = "\nFoldersOfRoot: "
@@ -291,7 +295,7 @@ type Layer struct {
 type LayerMode string
 
 const (
-	// LayerIfMissing keeps existing files.
+	// LayerIfMissing keeps worlds and edited files.
 	LayerIfMissing LayerMode = "IfMissing"
 	// LayerAlways replaces existing files.
 	LayerAlways LayerMode = "Always"

@@ -31,6 +31,20 @@ var _ = Describe("A world with a template in the game's image", Label("server"),
 		f.startServer(server, 0)
 		Expect(f.get.serverCondition(server, "TemplateCopied")).To(MatchRegexp("^False WorldLeftOut: world was kept.*kubectl spawnery files import " + server))
 	})
+
+	It("names a jar that an update has not replaced", func() {
+		const server = "survival-0"
+		group := newPersistentGroup(1)
+		group.Spec.Server.Template = []v1alpha1.TemplateLayer{{FromGameImage: "/content"}}
+		f.createNetworkWith(group)
+		f.reconcileUntilStable(serverKind, server)
+		f.kubelet.setPodStatus(server, func(pod *corev1.Pod) {
+			completed := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: serverspec.JarsKept + "plugins/Shop.jar"}}
+			pod.Status.InitContainerStatuses = []corev1.ContainerStatus{{Name: naming.ContainerTemplate, State: completed}}
+		})
+		f.startServer(server, 0)
+		Expect(f.get.serverCondition(server, "TemplateCopied")).To(MatchRegexp("^False JarKept: .*were kept: plugins/Shop.jar. .*delete them"))
+	})
 })
 
 var _ = Describe("A world that cannot restore a setting", Label("server"), func() {
