@@ -30,7 +30,7 @@ func internPod(pod *corev1.Pod) {
 	}
 	for _, statuses := range [][]corev1.ContainerStatus{pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses} {
 		for i := range statuses {
-			statuses[i].Name, statuses[i].Image = intern(statuses[i].Name), intern(statuses[i].Image)
+			statuses[i].Name, statuses[i].Image, statuses[i].ImageID = intern(statuses[i].Name), intern(statuses[i].Image), intern(statuses[i].ImageID)
 		}
 	}
 }

@@ -79,8 +79,8 @@ func trimContainer(container *corev1.Container) corev1.Container {
 
 func trimContainerStatus(status *corev1.ContainerStatus) corev1.ContainerStatus {
 	return corev1.ContainerStatus{
-		Name: status.Name, Image: status.Image, Ready: status.Ready, Started: status.Started, RestartCount: status.RestartCount,
-		State: status.State, LastTerminationState: status.LastTerminationState,
+		Name: status.Name, Image: status.Image, ImageID: status.ImageID, Ready: status.Ready, Started: status.Started,
+		RestartCount: status.RestartCount, State: status.State, LastTerminationState: status.LastTerminationState,
 	}
 }
 

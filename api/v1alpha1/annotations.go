@@ -13,7 +13,8 @@ const (
 	AnnotationConfirmVersion = GroupName + "/confirm-version"
 
 	// AnnotationConfirmDowngrade on a ServerGroup lets an older Minecraft version open worlds that a newer
-	// one has written to, which can damage them. Its value names both, as in "26.1.2-to-1.21.4".
+	// one has written to, which can damage them. The message of the held change has the value, such as
+	// "26.1.2-to-1.21.4". It works once for each world.
 	AnnotationConfirmDowngrade = GroupName + "/confirm-downgrade"
 
 	// AnnotationConfirmAuthentication on a ServerGroup confirms a change of server.authentication or
@@ -23,7 +24,7 @@ const (
 	AnnotationConfirmAuthentication = GroupName + "/confirm-authentication"
 
 	// AnnotationConfirmNoCopy on a ServerGroup lets new software open worlds whose claims have no room for a
-	// copy. The message of the held change has the value, which covers only that change.
+	// copy. The message of the held change has the value, which works once for each world.
 	AnnotationConfirmNoCopy = GroupName + "/confirm-no-copy"
 
 	// AnnotationWorldResets with the value "true" on a ServerGroup declares that a plugin or a script resets its
@@ -37,6 +38,11 @@ const (
 	// AnnotationRestartedAt on a ServerGroup or ProxyGroup restarts the group. Its value is part of
 	// the pod digest, so changing it starts a rollout of all servers or proxies of the group.
 	AnnotationRestartedAt = GroupName + "/restartedAt"
+
+	// AnnotationUpdateRequestedAt on a ServerGroup asks for the newest software that the spec allows. Its value is
+	// a time in RFC 3339 format, and counts only if it is later than the group's creation and than each earlier
+	// request. It restarts nothing, so kubectl spawnery update sets AnnotationRestartedAt with it.
+	AnnotationUpdateRequestedAt = GroupName + "/update-requested-at"
 
 	// AnnotationRestartPrefix, followed by the name of a proxy's pod, makes a ProxyGroup replace that proxy.
 	// The value is the pod's UID.

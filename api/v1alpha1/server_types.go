@@ -123,6 +123,12 @@ type ServerStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Game"
 	Game GameVersion `json:"game,omitzero"`
 
+	// software is what is installed on the server.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Software"
+	Software InstalledSoftware `json:"software,omitzero"`
+
 	// players is the number of players on the server. It is unset while the count is unknown.
 	//
 	// +optional

@@ -284,8 +284,8 @@ type WorldBackupStatus struct {
 	// +kubebuilder:validation:MaxLength=512
 	Image string `json:"image,omitempty"`
 
-	// versionDigest is a hash of the variables in spec.env that select the game's version. It is set
-	// together with image. Changing these variables requires another backup.
+	// versionDigest is a hash of the variables in spec.env that select the game's version, with the last request
+	// for an update. It is set together with image. A change requires another backup. Only the operator reads it.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1

@@ -37,6 +37,12 @@ type ScheduledRestart struct {
 	//
 	// +optional
 	OnlyWhenEmpty *bool `json:"onlyWhenEmpty,omitempty"`
+
+	// updateSoftware lets the first start of each world after a scheduled time install the newest software
+	// that the spec allows, as kubectl spawnery update does. Defaults to false.
+	//
+	// +optional
+	UpdateSoftware *bool `json:"updateSoftware,omitempty"`
 }
 
 // ScheduledRestartStatus is the state of a group's scheduled restarts.

@@ -208,6 +208,13 @@ type ServerGroupStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Game"
 	Game GameVersion `json:"game,omitzero"`
 
+	// software is what is installed on the newest Ready server, and stays while none runs. New servers of an
+	// Ephemeral group get the same, until the spec selects other software or an update is requested.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Software"
+	Software InstalledSoftware `json:"software,omitzero"`
+
 	// allowedVersion records the value of the VERSION variable with which the worlds of a Persistent
 	// group may start.
 	//

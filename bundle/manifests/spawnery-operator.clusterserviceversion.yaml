@@ -248,10 +248,6 @@ metadata:
               {
                 "name": "MODRINTH_PROJECTS",
                 "value": "viaversion?"
-              },
-              {
-                "name": "IGNORE_FAILED_UPGRADES",
-                "value": "true"
               }
             ],
             "image": "docker.io/itzg/minecraft-server:2026.12.2-java25",
@@ -314,10 +310,6 @@ metadata:
               {
                 "name": "MODRINTH_PROJECTS",
                 "value": "viaversion?"
-              },
-              {
-                "name": "IGNORE_FAILED_UPGRADES",
-                "value": "true"
               }
             ],
             "image": "docker.io/itzg/minecraft-server:2026.12.2-java25",
@@ -376,7 +368,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.9.0
-    createdAt: "2027-01-09T22:24:31Z"
+    createdAt: "2027-01-10T02:59:10Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -1454,8 +1446,9 @@ spec:
         path: conditions
         x-descriptors:
         - urn:alm:descriptor:io.kubernetes.conditions
-      - description: consecutiveFailures is the number of failed server starts since
-          the last successful start.
+      - description: |-
+          consecutiveFailures is the number of failed server starts since the last successful start. It
+          leaves out those that failed because a download service was unavailable.
         displayName: Consecutive failed starts
         path: consecutiveFailures
       - description: |-
@@ -1504,6 +1497,11 @@ spec:
           is unset until a start fails.
         displayName: Last failure
         path: lastFailureAt
+      - description: |-
+          lastHungDownloadAt is the time of the latest missed startup deadline that was taken out of
+          consecutiveFailures, because the server's output showed a download that hung.
+        displayName: Last hung download
+        path: lastHungDownloadAt
       - description: lastStart describes the last game that started in a Persistent
           group, even if it never became Ready.
         displayName: Last start
@@ -1526,6 +1524,11 @@ spec:
           this group.
         displayName: Players online
         path: onlinePlayers
+      - description: |-
+          outageAttempts is the number of attempts since the last counted failure that failed because a
+          download service was unavailable. They delay the next start, but the group never gives up on them.
+        displayName: Attempts in a download outage
+        path: outageAttempts
       - description: phase summarizes the conditions as Pending, Ready or Degraded.
         displayName: Phase
         path: phase
@@ -1583,6 +1586,11 @@ spec:
           is unset unless spec.sleep is set.
         displayName: Sleeping worlds
         path: sleepingReplicas
+      - description: |-
+          software is what is installed on the newest Ready server, and stays while none runs. New servers of an
+          Ephemeral group get the same, until the spec selects other software or an update is requested.
+        displayName: Software
+        path: software
       - description: |-
           startProblem explains why a Persistent group could not start a world again: its spec is invalid, or
           the API server has refused the next pod in a dry run. While it is set, running worlds are not replaced,
@@ -1794,6 +1802,9 @@ spec:
           unknown.
         displayName: Seats
         path: slots
+      - description: software is what is installed on the server.
+        displayName: Software
+        path: software
       - description: startedAt is the time from which the startup deadline is measured.
         displayName: Started
         path: startedAt

@@ -1591,6 +1591,11 @@ spec:
                     maxLength: 64
                     minLength: 1
                     type: string
+                  updateSoftware:
+                    description: |-
+                      updateSoftware lets the first start of each world after a scheduled time install the newest software
+                      that the spec allows, as kubectl spawnery update does. Defaults to false.
+                    type: boolean
                   warningSeconds:
                     default: 300
                     description: |-
@@ -2307,10 +2312,11 @@ spec:
                             rule: self.matches('^[^@ ]+@sha256:[a-f0-9]{64}$')
                         mode:
                           description: |-
-                            mode selects how to handle each file that already exists. IfMissing keeps the file, so that edits
-                            survive a restart. Always overwrites it. Neither mode deletes files. IfMissing copies a world
-                            folder either completely or not at all. Defaults to IfMissing in a Persistent group and to Always
-                            in an Ephemeral group.
+                            mode selects how to handle each file that already exists. IfMissing replaces the file only if a
+                            layer has copied it and it has not been changed since, so edits survive. Always overwrites it. Both
+                            modes delete an unchanged file that an update of the layer no longer has. IfMissing copies a world
+                            folder either completely or not at all, and never replaces its files. Defaults to IfMissing in a
+                            Persistent group and to Always in an Ephemeral group.
                           enum:
                           - IfMissing
                           - Always
@@ -3618,8 +3624,8 @@ spec:
                           type: string
                         versionDigest:
                           description: |-
-                            versionDigest is a hash of the variables in spec.env that select the game's version. It is set
-                            together with image. Changing these variables requires another backup.
+                            versionDigest is a hash of the variables in spec.env that select the game's version, with the last request
+                            for an update. It is set together with image. A change requires another backup. Only the operator reads it.
                           maxLength: 64
                           minLength: 1
                           type: string
@@ -3723,8 +3729,9 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               consecutiveFailures:
-                description: consecutiveFailures is the number of failed server starts
-                  since the last successful start.
+                description: |-
+                  consecutiveFailures is the number of failed server starts since the last successful start. It
+                  leaves out those that failed because a download service was unavailable.
                 format: int32
                 minimum: 0
                 type: integer
@@ -4005,6 +4012,12 @@ spec:
                   It is unset until a start fails.
                 format: date-time
                 type: string
+              lastHungDownloadAt:
+                description: |-
+                  lastHungDownloadAt is the time of the latest missed startup deadline that was taken out of
+                  consecutiveFailures, because the server's output showed a download that hung.
+                format: date-time
+                type: string
               lastStart:
                 description: lastStart describes the last game that started in a Persistent
                   group, even if it never became Ready.
@@ -4049,6 +4062,13 @@ spec:
                   of this group.
                 format: int32
                 minimum: 0
+                type: integer
+              outageAttempts:
+                description: |-
+                  outageAttempts is the number of attempts since the last counted failure that failed because a
+                  download service was unavailable. They delay the next start, but the group never gives up on them.
+                format: int32
+                minimum: 1
                 type: integer
               phase:
                 description: phase summarizes the conditions as Pending, Ready or
@@ -4108,6 +4128,10 @@ spec:
                       maxLength: 63
                       minLength: 1
                       type: string
+                    downloadOutage:
+                      description: downloadOutage is true if the cause is DownloadFailed,
+                        and the download's service was unavailable.
+                      type: boolean
                     exitCode:
                       description: exitCode is the exit code of the game's container.
                         It is unset if the game had not exited.
@@ -4228,6 +4252,86 @@ spec:
                 format: int32
                 minimum: 0
                 type: integer
+              software:
+                description: |-
+                  software is what is installed on the newest Ready server, and stays while none runs. New servers of an
+                  Ephemeral group get the same, until the spec selects other software or an update is requested.
+                minProperties: 1
+                properties:
+                  build:
+                    description: |-
+                      build is the build of the server software, the version of the mod loader, or the ID of the
+                      modpack's release.
+                    maxLength: 64
+                    minLength: 1
+                    type: string
+                  change:
+                    description: change describes the last change of a world's software,
+                      mods or plugins.
+                    maxLength: 1024
+                    minLength: 1
+                    type: string
+                  changedAt:
+                    description: changedAt is the time of that change.
+                    format: date-time
+                    type: string
+                  image:
+                    description: |-
+                      image is the game's image with the digest that its registry has given it. New pods run it. It is set
+                      only in a group's status, and only if the node knows such a digest.
+                    maxLength: 1024
+                    minLength: 1
+                    type: string
+                  installedAt:
+                    description: installedAt is the time at which that build was installed.
+                    format: date-time
+                    type: string
+                  name:
+                    description: name is that of the server software or of the modpack,
+                      such as Paper.
+                    maxLength: 128
+                    minLength: 1
+                    type: string
+                  selection:
+                    description: selection is a digest of the installer's arguments
+                      that have selected the build. Only the operator reads it.
+                    maxLength: 64
+                    minLength: 1
+                    type: string
+                  specHash:
+                    description: |-
+                      specHash is a digest of the group's image and of the variables that select its software. It is set
+                      only in a group's status, and only the operator reads it.
+                    maxLength: 64
+                    minLength: 1
+                    type: string
+                  updateProblem:
+                    description: updateProblem says why that update has kept some
+                      or all of the installed software.
+                    maxLength: 1024
+                    minLength: 1
+                    type: string
+                  updatedFor:
+                    description: updatedFor is the time of the last request for an
+                      update that has been handled.
+                    format: date-time
+                    type: string
+                  usedConfirmations:
+                    description: |-
+                      usedConfirmations are the last values of the confirm annotations that a world has used. They do not
+                      work again.
+                    items:
+                      maxLength: 128
+                      type: string
+                    maxItems: 8
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  version:
+                    description: version is the Minecraft version.
+                    maxLength: 64
+                    minLength: 1
+                    type: string
+                type: object
               startProblem:
                 description: |-
                   startProblem explains why a Persistent group could not start a world again: its spec is invalid, or
@@ -4311,6 +4415,12 @@ spec:
                       format: int32
                       maximum: 999
                       minimum: 0
+                      type: integer
+                    outageAttempts:
+                      description: outageAttempts is like the group's status.outageAttempts,
+                        for a private world.
+                      format: int32
+                      minimum: 1
                       type: integer
                     protocol:
                       description: |-

@@ -12,6 +12,7 @@ import (
 	"net"
 	"os"
 	"os/signal"
+	"path/filepath"
 	"runtime"
 	"runtime/debug"
 	"strconv"
@@ -25,6 +26,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/agent"
 	"github.com/spawnery/spawnery-operator/internal/agent/configmaps"
 	"github.com/spawnery/spawnery-operator/internal/agent/fileserver"
+	"github.com/spawnery/spawnery-operator/internal/agent/installer"
 	"github.com/spawnery/spawnery-operator/internal/agent/layers"
 	"github.com/spawnery/spawnery-operator/internal/agent/mountpoints"
 	"github.com/spawnery/spawnery-operator/internal/agent/pluginapi"
@@ -40,13 +42,15 @@ import (
 // version is set at link time.
 var version = "dev"
 
-const usage = `usage: agent <configmaps|install|template|folders|prepare|run|external|rcon|backup|restore|drill|probe|files|serve> [flags]
+const usage = `usage: agent <configmaps|install|template|folders|prepare|image|variables|run|external|rcon|backup|restore|drill|probe|files|serve> [flags]
 
 configmaps  record the content of the pod's ConfigMaps, so that run notices a change
 install     copy this binary to --program-dir, for a container with another image
 template    copy the layers of server.template into the data directory
 folders     create the parent folders of the mount points that follow the flags
 prepare     write the game's configuration files into the data directory
+image       record the ID of the game's image, and copy the world if it has changed
+variables   print the variables that keep itzg's image at the installed software
 run         count players, grant seats and stop the game cleanly
 external    grant the seats of a server outside the cluster, and relay its players
 rcon        run one command in the game, and print its answer as JSON
@@ -68,6 +72,9 @@ type options struct {
 }
 
 func main() {
+	if name := filepath.Base(os.Args[0]); name == installer.Program || name == installer.Runner {
+		os.Exit(runInGameImage(name, os.Args[1:]))
+	}
 	if len(os.Args) < 2 {
 		fmt.Fprint(os.Stderr, usage)
 		os.Exit(2)
@@ -81,6 +88,8 @@ func main() {
 		os.Exit(runJob(os.Args[1], os.Args[2:]))
 	case files.CommandServe, files.CommandWait, files.CommandSettle, files.CommandSELinux:
 		os.Exit(runFiles(os.Args[1]))
+	case prepare.VariablesCommand, serverspec.ImageCommand:
+		os.Exit(runInGameImage(os.Args[1], nil))
 	case job.CommandProbe:
 		os.Exit(probeJob(os.Args[2:]))
 	}
@@ -130,7 +139,7 @@ func parseFlags(command string, args []string) options {
 	flags.StringVar(&opts.channelDir, "channel-dir", serverspec.ChannelDir, "directory with the manager's address and CA")
 	flags.StringVar(&opts.tokenFile, "token-file", serverspec.TokenFile, "file with the pod's token")
 	flags.StringVar(&opts.terminationLog, "termination-log", serverspec.TerminationLog, "file that receives the reason for a failure")
-	flags.StringVar(&opts.programDir, "program-dir", serverspec.ProgramDir, "directory that install copies the binary to")
+	flags.StringVar(&opts.programDir, "program-dir", serverspec.ProgramDir, "directory that install and prepare copy the binary to")
 	flags.StringVar(&opts.layersDataDir, "layers-data-dir", serverspec.LayersDataDir, "data directory of template and folders")
 	flags.StringVar(&opts.listen, "listen", ":"+strconv.Itoa(serverspec.Port), "address for proxies and the kubelet")
 	flags.StringVar(&opts.listenLocal, "listen-local", pluginapi.Address(), "loopback address of the plugin API")
@@ -174,6 +183,7 @@ func writeData(ctx context.Context, command string, opts options) error {
 	return prepare.RunOrWait(ctx, prepare.Config{
 		Spec: spec, RunDir: opts.runDir, ForwardingDir: opts.forwardingDir,
 		OverlayDir: opts.overlayDir, LookupEnv: os.LookupEnv, Environment: os.Environ(), TerminationLog: opts.terminationLog,
+		ProgramDir: opts.programDir,
 	}, clock.RealClock{})
 }
 

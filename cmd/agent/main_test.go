@@ -40,7 +40,7 @@ type fixture struct {
 func newFixture(t *testing.T) fixture {
 	t.Helper()
 	p := fixture{dir: t.TempDir()}
-	for _, name := range []string{"data", "run", "forwarding"} {
+	for _, name := range []string{"data", "run", "forwarding", "bin"} {
 		if err := os.Mkdir(filepath.Join(p.dir, name), 0o755); err != nil {
 			t.Fatal(err)
 		}
@@ -62,7 +62,7 @@ func (p fixture) command(t *testing.T, name string, extraArgs ...string) *exec.C
 	if err != nil {
 		t.Fatal(err)
 	}
-	args := append([]string{name}, extraArgs...)
+	args := append([]string{name, "-program-dir", filepath.Join(p.dir, "bin")}, extraArgs...)
 	for flag, path := range map[string]string{
 		"run-dir": "run", "forwarding-dir": "forwarding", "channel-dir": "channel", "token-file": "token", "termination-log": "termination-log",
 	} {

@@ -36,11 +36,13 @@ func (p fixture) prepareAs(t *testing.T, uid uint32) string {
 			t.Fatal(err)
 		}
 	}
-	// Recreate the run directory, because each call simulates a new pod with an empty volume.
-	if err := os.RemoveAll(filepath.Join(p.dir, "run")); err != nil {
-		t.Fatal(err)
+	// Each call simulates a new pod with empty volumes.
+	for _, name := range []string{"run", "bin"} {
+		if err := os.RemoveAll(filepath.Join(p.dir, name)); err != nil {
+			t.Fatal(err)
+		}
+		p.mkdirAs(t, name, int(uid), int(uid), 0o750)
 	}
-	p.mkdirAs(t, "run", int(uid), int(uid), 0o750)
 	for _, name := range []string{"termination-log", "forwarding/secret"} {
 		path := filepath.Join(p.dir, name)
 		if err := os.WriteFile(path, []byte("x"), 0o600); err != nil {

@@ -13,7 +13,6 @@ spec:
   - {name: TYPE, value: PAPER}
   - {name: VERSION, value: "26.3"}
   - {name: MODRINTH_PROJECTS, value: "viaversion?"} # Lets newer clients join.
-  - {name: IGNORE_FAILED_UPGRADES, value: "true"} # Keeps it while Modrinth is down.
   server:
     acceptEula: true # You accept the Minecraft EULA: https://aka.ms/MinecraftEULA
   # The first start pulls the image, downloads Paper and generates a world.

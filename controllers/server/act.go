@@ -17,12 +17,12 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/manager/joinable"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/starts"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
@@ -42,6 +42,7 @@ func (r *Reconciler) steps() []result.Step[*reconcileState] {
 		{Name: "stop the world before its disk is full", Do: r.stopForFullDisk},
 		{Name: "accept the server", Do: r.accept},
 		{Name: "reconcile the claim", Do: r.reconcileClaim},
+		{Name: "unpin an image that cannot be pulled", Do: r.unpinImage},
 		{Name: "create the pod", Do: r.createPod},
 	}
 }
@@ -165,7 +166,7 @@ func evictionKey(server *v1alpha1.Server) client.ObjectKey {
 
 func (r *Reconciler) createPod(ctx context.Context, rs *reconcileState) result.Outcome {
 	if hold := rs.observed.startHold; hold.Found() {
-		return result.Block(hold.Reason, hold.Message)
+		return result.Block(starts.Reason(hold), starts.Describe(rs.server, hold))
 	}
 	if prepared, running := rs.observed.preparingFor(); running && prepared < copyAfter {
 		rs.recheckIn(copyAfter)
@@ -253,10 +254,11 @@ func (r *Reconciler) syncPodHash(ctx context.Context, rs *reconcileState) error 
 
 // runtime returns the inputs for building the pod that do not come from the user's spec.
 func (r *Reconciler) runtime(rs *reconcileState) podspec.Runtime {
+	proxies := r.Sessions.ProxiesOf(client.ObjectKeyFromObject(rs.observed.group))
+	install, image := rs.install(proxies)
 	return podspec.Runtime{
 		Server: rs.server, OperatorImage: r.Image, StopToken: r.NewStopToken(), Title: rs.observed.privateWorld.GetTitle(),
-		VersionGuard:  joinable.GuardOf(rs.observed.inEffect, r.Sessions.ProxiesOf(client.ObjectKeyFromObject(rs.observed.group))),
-		Safeguard:     rs.safeguard(),
+		Safeguard: rs.safeguard(proxies), Install: install, PinnedImage: image,
 		ExistingClaim: podspec.ExistingClaimOf(rs.observed.group, rs.server.Spec.Ordinal),
 	}
 }

@@ -69,12 +69,9 @@ func (r *Reconciler) observeNewMount(ctx context.Context, server *v1alpha1.Serve
 	if observed.mount.Existing {
 		observed.claimProblem = cmp.Or(observed.claimProblem, claims.CheckVolume(claim))
 	}
-	if claim != nil && claims.IsFromRestore(claim) {
-		observed.restoredAt = claim.CreationTimestamp.Time
-	}
 	checks := []func() (claims.Problem, error){
 		func() (claims.Problem, error) { return r.checkNewerWorld(ctx, server, observed, claim) },
-		func() (claims.Problem, error) { return r.checkImage(ctx, observed.group, observed.mount) },
+		func() (claims.Problem, error) { return r.checkImage(ctx, server, observed) },
 	}
 	if wasBlocked {
 		checks = append(checks, func() (claims.Problem, error) { return live.CheckUsers(ctx, r.Live, observed.mount) })

@@ -28,7 +28,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/status/catalogue"
 	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
-	"github.com/spawnery/spawnery-operator/internal/objects/starthold"
+	"github.com/spawnery/spawnery-operator/internal/world/preflight"
 )
 
 // observation is the state that one reconcile of a Server reads. Its objects share memory with the
@@ -65,8 +65,8 @@ type observation struct {
 	// created on that claim.
 	mount        claims.Mount
 	claimProblem claims.Problem
-	// restoredAt is the time at which a Restore created that claim, or zero.
-	restoredAt time.Time
+	// backedUp is serverspec.Safeguard.BackedUp. It is set until the pod exists.
+	backedUp bool
 	// privateWorld is nil unless the world is private. It is empty if the world has no valid assignment.
 	privateWorld *agentv1alpha1.PrivateWorld
 	// duplicate names another Server that has the same ordinal and takes precedence.
@@ -74,7 +74,7 @@ type observation struct {
 	// prospect says whether a world could come back. It is zero while the game is healthy.
 	prospect ordinals.Prospect
 	// startHold explains why the pod does not start its game on this world.
-	startHold starthold.Hold
+	startHold preflight.Hold
 	// evicted delays the creation of the pod after repeated evictions.
 	evicted result.Outcome
 	// awaitsNode is true if the Server has AnnotationStandby and its pod is not scheduled yet. Such

@@ -13,10 +13,10 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/starts"
 	"github.com/spawnery/spawnery-operator/internal/manager/status/causes"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
-	"github.com/spawnery/spawnery-operator/internal/objects/starthold"
 )
 
 // podState returns the state of the Server's pod, with details for the status. It checks the
@@ -34,14 +34,16 @@ func podState(pod *corev1.Pod, round roundInfo) (phase.Pod, string) {
 }
 
 func stateOfContainers(pod *corev1.Pod, round roundInfo) (phase.Pod, string) {
-	if exit, failed := failedInitContainer(pod); failed {
+	// A held start is a wait, because a new pod would be held too.
+	held := starts.Held(pod).Found()
+	if exit, failed := failedInitContainer(pod); failed && !held {
 		if message := strings.TrimSpace(exit.Message); exit.Role == podstatus.RolePreparation && message != "" {
 			return phase.PodPrepareFailed, message
 		}
 		return phase.PodPrepareFailed, causes.OfExit(exit).Message()
 	}
 	game := podstatus.Container(pod.Status.ContainerStatuses, naming.ContainerServer)
-	if exit, ended := podstatus.FinalExit(pod, game); ended {
+	if exit, ended := podstatus.FinalExit(pod, game); ended && !held {
 		return stateAfterGame(exit, round)
 	}
 	if podstatus.Finished(pod) {
@@ -56,12 +58,8 @@ func stateOfContainers(pod *corev1.Pod, round roundInfo) (phase.Pod, string) {
 	return phase.PodWaiting, waitingMessage(pod)
 }
 
-// failedInitContainer returns the exit of the init container that has failed for good. A held start
-// is a wait, because a new pod would be held too.
+// failedInitContainer returns the exit of the init container that has failed for good.
 func failedInitContainer(pod *corev1.Pod) (podstatus.Exit, bool) {
-	if starthold.IsHeld(pod) {
-		return podstatus.Exit{}, false
-	}
 	for i := range pod.Status.InitContainerStatuses {
 		exit, ended := podstatus.FinalExit(pod, &pod.Status.InitContainerStatuses[i])
 		if ended && exit.Role != podstatus.RoleService && exit.ExitCode != 0 {

@@ -88,6 +88,7 @@ func buildStatus(rs *reconcileState) v1alpha1.ServerStatus {
 	if report := rs.observed.agent.Report; report.GetGame() != nil {
 		status.Game = joinable.GameOf(report)
 	}
+	status.Software = nextSoftware(rs.server.Status.Software, rs.observed.agent.Report.GetSoftware())
 	status.TickRate = tickRateOf(rs, status.Players)
 	status.Disk = nextDiskUsage(rs.server.Status.Disk, rs.observed.agent.Report.GetDisk(), rs.claimBytes)
 	status.Content = nextContent(rs.server.Status.Content, rs.observed.agent.Report.GetContent())

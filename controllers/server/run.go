@@ -13,9 +13,9 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/phase"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
+	"github.com/spawnery/spawnery-operator/internal/manager/starts"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
-	"github.com/spawnery/spawnery-operator/internal/objects/starthold"
 )
 
 // roundInfo holds the facts that a pod's status lacks to judge an exit of its game.
@@ -40,7 +40,7 @@ func (r *Reconciler) observeGame(ctx context.Context, server *v1alpha1.Server, o
 	if isDown || server.Status.Phase == v1alpha1.ServerFailed || podstatus.Finished(pod) || observed.agent.Report.GetDisk().GetFull() {
 		observed.prospect, err = r.observeProspect(ctx, server, observed)
 	}
-	observed.startHold = starthold.Of(server, pod)
+	observed.startHold = starts.Held(pod)
 	round := roundInfoOf(server, observed)
 	observed.podState, observed.podDetail = podState(pod, round)
 	if kept := observed.prospect.Obstacle(ordinals.ForEviction); observed.podState == phase.PodEvicted && kept != "" {
@@ -86,7 +86,7 @@ func gameContainerOf(pod *corev1.Pod, round roundInfo) observe.GameContainer {
 		game.StartedAt = running.StartedAt.Time
 	}
 	exit, ended := podstatus.LastEnd(pod, status)
-	if !ended || podstatus.Interrupted(pod) && !round.crashReported {
+	if !ended || podstatus.Interrupted(pod) && !round.crashReported || starts.IsHold(exit) {
 		return game
 	}
 	restarts := status.RestartCount

@@ -14,9 +14,9 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/joinable"
-	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/losses"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/starts"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
@@ -28,7 +28,7 @@ const (
 )
 
 // safeguard returns what the manager knows about the world of a Server that gets its pod.
-func (rs *reconcileState) safeguard() serverspec.Safeguard {
+func (rs *reconcileState) safeguard(proxies joinable.Proxies) serverspec.Safeguard {
 	group, ordinal := rs.observed.group, rs.server.Spec.Ordinal
 	if ordinal == nil {
 		return serverspec.Safeguard{}
@@ -37,20 +37,11 @@ func (rs *reconcileState) safeguard() serverspec.Safeguard {
 	guard := serverspec.Safeguard{
 		Serial: rs.server.CreationTimestamp.Unix(), LastReady: record.LastReady, WatchedSince: record.WatchedSince,
 		ModsEdited: record.Mods != "" && record.Mods != serverspec.ModsOf(podspec.EnvOf(&group.Spec)).Digest(),
-		Guardians:  serverspec.Digest(string(group.UID), string(rs.observed.Network.UID)), Confirmed: joinable.Confirmations(group),
+		Guardians:  serverspec.Digest(string(group.UID), string(rs.observed.Network.UID)), Confirmed: starts.Confirmations(group),
+		BackedUp: rs.observed.backedUp, Unadmitted: joinable.IsUnadmitted(rs.observed.inEffect, proxies),
 	}
 	if size := group.Spec.Storage.DeepCopy().Size; size != nil {
 		guard.ClaimBytes = size.Value()
-	}
-	// Until a game runs on a restored claim, its snapshot is its backup.
-	guard.BackedUpAt = rs.observed.restoredAt
-	for i := range group.Status.Backup.Worlds {
-		if world := &group.Status.Backup.Worlds[i]; world.ClaimName == rs.observed.mount.Claim {
-			guard.BackedUpAt = model.Later(guard.BackedUpAt, model.FromAPITime(world.LastSuccessfulTime))
-		}
-	}
-	if !group.Spec.Backup.GuardsChanges() {
-		guard.BackedUpAt = time.Time{}
 	}
 	return guard
 }
@@ -72,16 +63,17 @@ func (r *Reconciler) checkNewerWorld(
 	return claims.NewSurvey(group, nil, list.Items).CheckNewer(&world, observed.privateWorld.GetTitle()), nil
 }
 
-// preparingFor returns how long the prepare container of a world has been running, and whether it is.
+// preparingFor returns how long a container that may copy the world has been running, and whether one is.
 func (o observation) preparingFor() (time.Duration, bool) {
 	if o.pod == nil || !restartsInPlace(o.pod) {
 		return 0, false
 	}
-	status := podstatus.Container(o.pod.Status.InitContainerStatuses, naming.ContainerPrepare)
-	if status == nil || status.State.Running == nil {
-		return 0, false
+	for _, name := range []string{naming.ContainerPrepare, naming.ContainerImage} {
+		if status := podstatus.Container(o.pod.Status.InitContainerStatuses, name); status != nil && status.State.Running != nil {
+			return o.now.Sub(status.State.Running.StartedAt.Time), true
+		}
 	}
-	return o.now.Sub(status.State.Running.StartedAt.Time), true
+	return 0, false
 }
 
 // copiesWorld reports whether the startup deadline waits for the copy of a world.

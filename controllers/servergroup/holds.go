@@ -14,10 +14,11 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/joinable"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/starts"
 	"github.com/spawnery/spawnery-operator/internal/objects/authentication"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
-	"github.com/spawnery/spawnery-operator/internal/objects/starthold"
+	"github.com/spawnery/spawnery-operator/internal/world/preflight"
 )
 
 // holds is the result of the two guards of a world, for its players' UUIDs and for its version.
@@ -46,17 +47,17 @@ func (o *observation) observeHolds() map[string]string {
 		pod := o.pods[types.UID(object.Status.PodUID)]
 		var message string
 		if !server.Current() {
-			message = joinable.PredictHold(o.holds.group.ServerGroup, object, pod)
+			message = starts.Obstacle(o.holds.group.ServerGroup, object, pod)
 		}
-		switch hold := starthold.Of(object, pod); {
+		switch hold := starts.Held(pod); {
 		case message != "":
 			predicted[object.Name] = message
 		case !hold.Found(), !server.Current():
 		case o.needsNewPod(hold, server, pod):
 			server.Spec = model.SpecOld
 		default:
-			if server.StartHeld = true; hold.Reason == v1alpha1.ReasonVersionHeld {
-				message = hold.Message
+			if server.StartHeld = true; starts.Reason(hold) == v1alpha1.ReasonVersionHeld {
+				message = starts.Describe(object, hold)
 			}
 		}
 		o.holds.versionHold = cmp.Or(o.holds.versionHold, message)
@@ -65,11 +66,11 @@ func (o *observation) observeHolds() map[string]string {
 }
 
 // needsNewPod reports whether a hold would end in a new pod. A pod has the confirmations of its creation.
-func (o *observation) needsNewPod(hold starthold.Hold, server *model.Server, pod *corev1.Pod) bool {
-	if hold.Cause == "" {
-		return !joinable.GuardOf(o.holds.group, o.proxies).Holds(hold.Change)
+func (o *observation) needsNewPod(hold preflight.Hold, server *model.Server, pod *corev1.Pod) bool {
+	if hold.Cause == preflight.HoldUnadmitted {
+		return !joinable.IsUnadmitted(o.holds.group, o.proxies)
 	}
-	confirmed := slices.Contains(joinable.Confirmations(o.holds.group.ServerGroup), hold.Confirmation)
+	confirmed := slices.Contains(starts.Confirmations(o.holds.group.ServerGroup), hold.Confirmation)
 	return server.Resize == model.ResizePending || confirmed && !slices.Contains(podspec.SpecOf(pod).Safeguard.Confirmed, hold.Confirmation)
 }
 

@@ -36,7 +36,7 @@ type persistent struct {
 
 func (p *persistent) observe(ctx context.Context) (plan.Input, error) {
 	r, observed := p.r, p.observed
-	downgrades := observed.observeHolds()
+	held := observed.observeHolds()
 	var err error
 	p.worlds, err = worlds.Observer{Client: r.Client, Live: r.Live, Sessions: r.Sessions, Assignments: r.Assignments}.Observe(ctx, worlds.Members{
 		Now: observed.now, Group: p.group, HasNetwork: observed.Network != nil, Objects: observed.objects, Servers: observed.servers, Pods: observed.pods,
@@ -50,7 +50,7 @@ func (p *persistent) observe(ctx context.Context) (plan.Input, error) {
 	r.spacer.SetInterval(client.ObjectKeyFromObject(p.group), runInterval(p.backups.Runs()))
 	in := r.inputOf(p.group, *observed)
 	p.worlds.Fill(&in)
-	in.Claims.Downgrades, in.Losses = downgrades, p.worlds.DescribeLosses(p.backups.LastMeasured())
+	in.Claims.Held, in.Losses = held, p.worlds.DescribeLosses(p.backups.LastMeasured())
 	p.backups.Fill(&in.Schedules)
 	observed.awaited, observed.blocked, observed.poll = in.Sleep.Awaited, p.worlds.Blocked(), p.worlds.Poll()
 	return in, nil

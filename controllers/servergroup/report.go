@@ -82,6 +82,7 @@ func nextStatus(
 	reportNodes(conditions, observed, decided)
 	status := buildStatus(group, observed, decided)
 	status.Game, status.AllowedVersion = reportJoinable(conditions, group, observed), observed.holds.allowed
+	status.Software = nextSoftware(observed.holds.group.ServerGroup, &observed)
 	status.Address = observed.addresses.Report(conditions, group.Namespace)
 	observed.boosts.Report(conditions, &status)
 	observed.mode.report(conditions, &status, decided, outcome)

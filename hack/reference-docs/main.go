@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Command reference-docs generates the pages in docs/reference for permissions, conditions, events,
-// metrics, player messages, the server lifecycle and the kubectl plugin.
+// metrics, player messages, the server lifecycle and the kubectl plugin, and the table in safeguards.md.
 //
 //	reference-docs docs/reference
 package main
@@ -14,7 +14,7 @@ import (
 )
 
 func main() {
-	all, err := pages()
+	all, err := pages(os.Args[1])
 	for name, page := range all {
 		err = errors.Join(err, os.WriteFile(filepath.Join(os.Args[1], name), []byte(page), 0o644))
 	}
@@ -24,13 +24,16 @@ func main() {
 	}
 }
 
-// pages returns the content of each page by its file name.
-func pages() (map[string]string, error) {
-	metricsText, err := metricsPage()
-	if err != nil {
+// pages returns the content of each page by its path from the directory.
+func pages(directory string) (map[string]string, error) {
+	const safeguards = "../concepts/safeguards.md"
+	metricsText, metricsErr := metricsPage()
+	safeguardsText, err := safeguardsPage(filepath.Join(directory, safeguards))
+	if err := errors.Join(metricsErr, err); err != nil {
 		return nil, err
 	}
 	return map[string]string{
+		safeguards:            safeguardsText,
 		"permissions.md":      permissionsPage(),
 		"user-roles.md":       userRolesPage(),
 		"conditions.md":       conditionsPage(),

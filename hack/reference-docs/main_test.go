@@ -10,7 +10,7 @@ import (
 )
 
 func TestPagesAreUpToDate(t *testing.T) {
-	all, err := pages()
+	all, err := pages("../../docs/reference")
 	if err != nil {
 		t.Fatal(err)
 	}

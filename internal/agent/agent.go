@@ -173,6 +173,7 @@ func (a *Agent) Run(ctx context.Context) error {
 	loops.Go(func() { a.pauser.Run(ctx) })
 	loops.Go(func() { a.runForwardingProbes(ctx) })
 	loops.Go(func() { a.watchVersion(ctx) })
+	loops.Go(func() { a.watchSoftware(ctx) })
 	loops.Go(func() { a.watchMountedSecret(ctx) })
 	loops.Go(func() { a.watchConfigMaps(ctx) })
 	loops.Go(func() { a.watchCrashes(ctx) })

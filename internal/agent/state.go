@@ -37,6 +37,8 @@ type state struct {
 	forwarding probeResult
 	// version is nil until the game has answered.
 	version *agentv1alpha1.GameVersion
+	// software is nil until the data directory has a record.
+	software *agentv1alpha1.InstalledSoftware
 	// disk is nil unless the file system of a persistent world has been measured.
 	disk  *agentv1alpha1.DiskUsage
 	found findings
@@ -252,6 +254,7 @@ func (s *state) report(pending int, admitted []seatrequest.Player) *agentv1alpha
 		Labels:       s.published.Labels,
 		Gated:        s.gated(),
 		Game:         s.version,
+		Software:     s.software,
 		GameErrors:   s.found.errors,
 		Activity:     s.found.activity,
 		Disk:         s.disk,

@@ -22,6 +22,7 @@ func TestInitWritesWhatTheFlagsSelect(t *testing.T) {
 		"Folia has no management server":  {"--type folia", []string{"value: FOLIA", "managementServer: Disabled"}},
 		"vanilla has no forwarding":       {"--type vanilla --authentication proxy", []string{"kind: ProxyGroup", "forwarding: None", "warning: vanilla has no forwarding"}},
 		"Pufferfish":                      {"--type pufferfish", []string{`{name: PUFFERFISH_CONFIG_REPO, value: ""}`}},
+		"LATEST runs behind the proxy":    {"--version latest", []string{"kind: ProxyGroup", `value: "LATEST"`, "-java25"}},
 		"a load balancer":                 {"--load-balancer", []string{"type: LoadBalancer"}},
 		"an unusual node port":            {"--node-port 25565", []string{"port: 25565", "warning: most clusters allow only"}},
 		"offline mode":                    {"--offline", []string{"onlineMode: false"}},
@@ -44,12 +45,13 @@ func TestInitWritesWhatTheFlagsSelect(t *testing.T) {
 
 func TestInitWritesOneServer(t *testing.T) {
 	for flags, wanted := range map[string][]string{
-		"--type vanilla":                   {"note: the manifest has one server", "flavor: Vanilla", "forwarding: None", "nodePort: 30565"},
-		"--type forge --version 1.12.2":    {"value: FORGE", "flavor: Custom", "-java8"},
-		"--type modrinth --version 1.20.1": {"-java17", "add MODRINTH_MODPACK to spec.env", "a modpack may turn the whitelist on"},
-		"--type gtnh":                      {"-java25", `"1.7.10"`, "memory: 8Gi", "size: 20Gi"},
-		"--type gtnh --memory 12Gi":        {"memory: 12Gi"},
-		"--version latest --load-balancer": {"because LATEST can move to a version", `value: "LATEST"`, "-java25", "type: LoadBalancer"},
+		"--type vanilla":                     {"note: the manifest has one server", "flavor: Vanilla", "forwarding: None", "nodePort: 30565"},
+		"--type forge --version 1.12.2":      {"value: FORGE", "flavor: Custom", "-java8"},
+		"--type modrinth --version 1.20.1":   {"-java17", "add MODRINTH_MODPACK to spec.env", "a modpack may turn the whitelist on"},
+		"--type gtnh":                        {"-java25", `"1.7.10"`, "memory: 8Gi", "size: 20Gi"},
+		"--type gtnh --memory 12Gi":          {"memory: 12Gi"},
+		"--version snapshot --load-balancer": {"because SNAPSHOT can move to a version", `value: "SNAPSHOT"`, "-java25", "type: LoadBalancer"},
+		"--version latest --image own/paper": {"because LATEST can move to a version"},
 		"--version 26.4.9": {
 			`value: "26.4.9"`, "only for the Minecraft releases from 1.20.5", "warning: Paper has no stable build for Minecraft 26.4.9",
 		},
@@ -73,7 +75,7 @@ func TestInitWritesOneServer(t *testing.T) {
 func TestInitSaysHowAPlayerIsAdmitted(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for flags, want := range map[string][2]bool{
-		"--authentication game": {true, false}, "--version latest -f new.yaml": {true, false},
+		"--authentication game": {true, false}, "--version snapshot -f new.yaml": {true, false},
 		"--version 1.20.1 -f old.yaml": {true, true}, "-f network.yaml": {false, false},
 	} {
 		printed, err := runCommand(t, "init --accept-eula "+flags, "")
@@ -119,7 +121,7 @@ func TestInitRefusesInvalidFlags(t *testing.T) {
 		"an unknown mode":         {"--authentication mojang", "use proxy or game"},
 		"a modpack's version":     {"--type modrinth", "--type modrinth needs --version"},
 		"another version of GTNH": {"--type gtnh --version 1.20.1", "runs only Minecraft 1.7.10"},
-		"a moving version":        {"--version latest --authentication proxy", "--authentication proxy does not work"},
+		"a moving version":        {"--version snapshot --authentication proxy", "--authentication proxy does not work"},
 		"a name in upper case":    {"--name MyNet", `--name "MyNet" is not a valid name`},
 		"a name that is long":     {"--name " + strings.Repeat("a", 60), "the flags produce an invalid Network: the name must be"},
 		"an invalid namespace":    {"-n my_net", `--namespace "my_net" is not a valid name`},

@@ -92,6 +92,7 @@ func addCommands(root *cobra.Command, connection *cluster.Connection) {
 		lifecycle.NewUnretireCommand(connection),
 		lifecycle.NewDrainCommand(connection),
 		lifecycle.NewRestartCommand(connection),
+		lifecycle.NewUpdateCommand(connection),
 		lifecycle.NewWakeCommand(connection),
 		lifecycle.NewStopCommand(connection),
 		lifecycle.NewStartCommand(connection),

@@ -42,6 +42,11 @@ func addsMergedKeys(spec serverspec.Spec) bool {
 	return !itzg.IsBefore(spec.Software.Version, mergedRelease) && !spec.PaperFileFromImage && mountedLegacyPaths(spec) == nil
 }
 
+// NeedsDefaultFiles reports whether itzg's image must download the default configuration files.
+func NeedsDefaultFiles(spec serverspec.Spec, env itzg.Env) bool {
+	return spec.PaperFileFromImage || PaperFileFromImage(env) || mountedLegacyPaths(spec) != nil
+}
+
 func mountedLegacyPaths(spec serverspec.Spec) []string {
 	var mounted []string
 	for _, name := range legacyPaths {

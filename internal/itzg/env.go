@@ -37,6 +37,16 @@ type Variable struct {
 	Value string
 }
 
+// ParseEnv returns the variables of a process, which are in the format of os.Environ.
+func ParseEnv(environment []string) Env {
+	env := Env{}
+	for _, entry := range environment {
+		name, value, _ := strings.Cut(entry, "=")
+		env[name] = Value{Text: value}
+	}
+	return env
+}
+
 // Has reports whether a variable is set, even to an empty value.
 func (e Env) Has(name string) bool {
 	_, set := e[name]

@@ -13,9 +13,9 @@ import (
 	"unicode/utf16"
 )
 
-// A pack overwrites server.properties, and only CUSTOM_SERVER_PROPERTIES is applied after it. The manager
-// cannot set that variable: it reads no overlay, no claim and no envFrom, whose value it would hide. So the
-// container prepare writes a file that the image sources, and that extends the variable.
+// The container prepare writes a file that the image sources at each start. It sets the variables that the manager
+// cannot set, because the manager reads no overlay, no claim and no envFrom. One is CUSTOM_SERVER_PROPERTIES,
+// which alone is applied after a pack has overwritten server.properties.
 const (
 	// EnvFileVariable names that file (scripts/start-configuration).
 	EnvFileVariable = "LOAD_ENV_FROM_FILE"
@@ -32,12 +32,8 @@ var envFileFunctions string
 
 // Setup tells the container prepare what the manager has found in the game's variables.
 type Setup struct {
-	Release
-
-	// EnvFile is true if the game container of any server expects the file. See also WithWorld.
-	EnvFile bool `json:"envFile,omitempty"`
-	Pack    bool `json:"pack,omitempty"`
-	Bukkit  bool `json:"bukkit,omitempty"`
+	Pack   bool `json:"pack,omitempty"`
+	Bukkit bool `json:"bukkit,omitempty"`
 	// WithoutRCON is true if the owner of a persistent world has turned RCON off.
 	WithoutRCON bool `json:"withoutRcon,omitempty"`
 	// DerivedHeap is the MAX_MEMORY that the operator has chosen, and SizedHeap the same in megabytes.
@@ -45,22 +41,16 @@ type Setup struct {
 	SizedHeap   string `json:"sizedHeap,omitempty"`
 }
 
-// Setup asks for the file only if there may be a pack, a removal of prepared files, or a flag that competes with a heap in megabytes.
+// Setup lets the file correct the heap only if there may be a pack, or a flag that competes with a heap in megabytes.
 func (c Container) Setup() Setup {
-	setup := Setup{Release: c.Env.Release()}.With(c.Env)
-	setup.EnvFile = setup.Pack || c.HasEnvFrom || c.Env.hasValue("REMOVE_OLD_CONFIGS") || c.hidesFlags() && c.hasOldJava()
+	setup := Setup{}.With(c.Env)
+	mayCompete := setup.Pack || c.HasEnvFrom || c.hidesFlags() && c.hasOldJava()
 	for _, variable := range c.HeapVariables() {
-		if setup.EnvFile && variable.Name == "MAX_MEMORY" {
+		if mayCompete && variable.Name == "MAX_MEMORY" {
 			setup.DerivedHeap, setup.SizedHeap = variable.Value, c.megabytes(maxHeapPercent)
 		}
 	}
 	return setup
-}
-
-// WithWorld returns the setup of a persistent world, which also needs the file to stay at its release.
-func (s Setup) WithWorld() Setup {
-	s.EnvFile = s.EnvFile || s.Unpinned != ""
-	return s
 }
 
 // With adds what further variables show, such as those of envFrom.
@@ -84,12 +74,8 @@ type EnvFile struct {
 	Prepared []string
 	// Persistent is true if the world and its whitelist must survive an update of the pack.
 	Persistent bool
-	// World is the folder of a persistent world. Version is the version that has saved it, or empty if
-	// that is unknown.
-	World, Version string
-	// Move is empty unless this pod may install the newest release once. It must differ from pod to pod,
-	// because the file's time tells whether the game has run since.
-	Move string
+	// ProgramDir has the agent's binary, which keeps the installed software. It is empty if there is none.
+	ProgramDir string
 }
 
 var plainKey = regexp.MustCompile(`^[A-Za-z][\w.-]*$`)
@@ -103,8 +89,8 @@ func (f EnvFile) Render() string {
 	if f.Pack {
 		lines = append(lines, f.propertyCalls()...)
 	}
-	if f.Persistent && f.Unpinned != "" {
-		lines = append(lines, call("spawnery_keep_release", f.Unpinned, f.World, f.Version, f.Move))
+	if f.ProgramDir != "" {
+		lines = append(lines, call("spawnery_keep_software", f.ProgramDir))
 	}
 	return strings.Join(append(lines, ""), "\n")
 }
@@ -147,10 +133,13 @@ func (f EnvFile) propertyCalls() []string {
 func call(function string, arguments ...string) string {
 	words := []string{function}
 	for _, argument := range arguments {
-		words = append(words, "'"+strings.ReplaceAll(argument, "'", `'\''`)+"'")
+		words = append(words, Quote(argument))
 	}
 	return strings.Join(words, " ")
 }
+
+// Quote returns a text as one word of the shell.
+func Quote(text string) string { return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'" }
 
 // escapeValue follows SetPropertiesCommand of itzg/mc-image-helper 8bd3adc, which splits at line breaks
 // outside of double quotes, and then replaces \uXXXX.

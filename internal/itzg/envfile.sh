@@ -93,33 +93,9 @@ spawnery_keep_on() {
 	if [[ $(spawnery_current "$1") == [Tt][Rr][Uu][Ee] ]]; then spawnery_property "$1" true "${@:2}"; fi
 }
 
-# spawnery_saved_version LEVEL_FILE prints Data.Version.Name. NBT has control characters around each name.
-spawnery_saved_version() {
-	{ gzip -dc "$1" | LC_ALL=C tr -s '\000-\037' '\n' | LC_ALL=C sed -n '/^Version$/,$ { /^Name$/ { n; p; q; }; }'; } 2>/dev/null || true
-}
-
-# spawnery_manifest FILE KEY prints a value of a manifest of itzg/mc-image-helper 8bd3adc.
-spawnery_manifest() {
-	sed -n "s/.*\"$2\" *: *\"\{0,1\}\([[:alnum:]]*\).*/\1/p" "$1" 2>/dev/null || true
-}
-
-# spawnery_keep_release VARIABLE WORLD VERSION MOVE sets a variable that selects the newest release to the
-# installed one. With MOVE, it does so only after the game has saved the world in this pod.
-spawnery_keep_release() {
-	local level=$2/level.dat value=${!1:-} release=
-	if [[ $4 && ! $level -nt ${BASH_SOURCE[0]} ]]; then return 0; fi
-	if [[ ! ${value^^} =~ ^(|LATEST|LATEST-.*|SNAPSHOT)$ ]]; then return 0; fi
-	case $1 in
-	VERSION)
-		# An image that is built on this one may install a pack, which decides the version.
-		if [[ ${TYPE:-} =~ ^(AUTO_CURSEFORGE|MODRINTH)$ ]]; then return 0; fi
-		release=${3:-$(spawnery_saved_version "$level")}
-		if [[ $release ]]; then VERSION_FROM_MODRINTH_PROJECTS=false; fi
-		;;
-	CF_FILE_ID) release=$(spawnery_manifest .curseforge-manifest.json fileId) ;;
-	MODRINTH_VERSION) release=$(spawnery_manifest .modrinth-modpack-manifest.json versionId) ;;
-	FTB_MODPACK_VERSION_ID) release=$(sed -n 's/.*=//p' .ftb-installed 2>/dev/null || true) ;;
-	GTNH_PACK_VERSION) if [[ -f .gtnh-version ]]; then SKIP_GTNH_UPDATE_CHECK=true; fi ;;
-	esac
-	if [[ $release =~ ^[[:alnum:]._-]+$ && $release != 0 && $release != null ]]; then export "$1=$release"; fi
+# spawnery_keep_software DIRECTORY lets the agent set the variables that keep the installed software. If the node
+# lets no program run from a volume, those of the pod's first start apply. Packwiz loads this file a second time.
+spawnery_keep_software() {
+	if [[ $PATH == "$1":* ]]; then return 0; fi
+	eval "$("$1/agent" variables || cat "$1/variables")"
 }

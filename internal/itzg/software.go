@@ -45,16 +45,29 @@ func (e Env) Pack() string {
 	return strings.Join(parts, " ")
 }
 
+// FollowsVersion reports whether VERSION selects the game, and no pack, jar or file of variables does.
+func (e Env) FollowsVersion() bool {
+	t := TypeOf(e.Type())
+	return !t.Modpack && t.Needs == nil && !e.hides(typeVariables...) && !e.hasValue(t.jars...) &&
+		!e.hasValue(EnvFileVariable, "LOAD_ENV_FROM_ARCHIVE", "LOAD_ENV_FROM_GENERIC_PACK")
+}
+
+// AsksForNewest reports whether an update may move to another version of Minecraft. An unset VERSION stays.
+func (e Env) AsksForNewest() bool {
+	return IsMoving(e[VersionVariable].Text) || IsTrue(e["VERSION_FROM_MODRINTH_PROJECTS"].Text)
+}
+
 // IsMoving reports whether a value of VERSION stands for the newest one.
 func IsMoving(version string) bool {
 	return strings.EqualFold(version, "LATEST") || strings.EqualFold(version, "SNAPSHOT")
 }
 
-// keptVariables are the results of Unpinned for which spawnery_keep_release finds the installed release.
+// keptVariables are the results of Unpinned without which a server stays at the installed release.
 var keptVariables = []string{VersionVariable, "CF_FILE_ID", "MODRINTH_VERSION", "FTB_MODPACK_VERSION_ID", "GTNH_PACK_VERSION"}
 
 // Unpinned returns the variable without which the image installs the newest version of Minecraft or of the
-// pack. It returns "" if the variables select one release, or if a hidden value decides.
+// pack. It returns "" if the variables seem to select one release, or if a hidden value decides. It only serves
+// advice about servers that lack the EnvFile, because a value can also be a pattern.
 func (e Env) Unpinned() string {
 	t := TypeOf(e.Type())
 	pins := t.pins
@@ -92,27 +105,12 @@ func (c Container) Unpinned() string {
 	return ""
 }
 
-// CannotKeepRelease is like Unpinned, but returns "" if the EnvFile keeps a persistent world at its release.
+// CannotKeepRelease is like Unpinned, but returns "" if the EnvFile keeps a server at its release.
 func (c Container) CannotKeepRelease() string {
 	if name := c.Unpinned(); !slices.Contains(keptVariables, name) || IsImage(c.Image) && IsBefore(c.tag(), EnvFileSince) {
 		return name
 	}
 	return ""
-}
-
-// Release says how the variables select a release that they do not pin. It is zero if they pin one.
-type Release struct {
-	// Unpinned is the result of Env.Unpinned.
-	Unpinned string `json:"unpinned,omitempty"`
-	// Latest is true if the owner has asked for the newest release, as with VERSION=LATEST.
-	Latest bool `json:"latest,omitempty"`
-}
-
-// Release returns how the variables select a release.
-func (e Env) Release() Release {
-	name := e.Unpinned()
-	fromProjects := name == VersionVariable && IsTrue(e["VERSION_FROM_MODRINTH_PROJECTS"].Text)
-	return Release{Unpinned: name, Latest: e.hasValue(name) || fromProjects}
 }
 
 // WorldDir returns the folder that arguments of the game name as the parent of its worlds, or ""

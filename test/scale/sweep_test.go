@@ -67,6 +67,7 @@ var sweptCommands = []sweptCommand{
 	{"unretire SERVER --wait=false", "SERVER"},
 	{"drain SERVER --yes --wait=false", "SERVER"},
 	{"restart GROUP --yes --wait=false", "GROUP"},
+	{"update GROUP --yes --wait=false", "GROUP"},
 	{"drill WORLD --wait=false", "WORLD"},
 	{"restore WORLD --wait=false", "WORLD"},
 	{"stop WORLD --yes --wait=false", "WORLD"},

@@ -2425,6 +2425,8 @@ type ServerReport struct {
 	Disk *DiskUsage `protobuf:"bytes,160,opt,name=disk,proto3" json:"disk,omitempty"`
 	// The main world of a persistent server. It is unset until the agent has measured it.
 	Content *WorldContent `protobuf:"bytes,161,opt,name=content,proto3" json:"content,omitempty"`
+	// The record of the installed software. It is unset until the agent has read one.
+	Software *InstalledSoftware `protobuf:"bytes,162,opt,name=software,proto3" json:"software,omitempty"`
 	// The errors in the game's files. It is unset if there has been none since the agent started.
 	GameErrors *GameErrors `protobuf:"bytes,170,opt,name=game_errors,json=gameErrors,proto3" json:"game_errors,omitempty"`
 	// What a game that is not ready is doing. It is unset if none of its fields applies.
@@ -2685,6 +2687,13 @@ func (x *ServerReport) GetDisk() *DiskUsage {
 func (x *ServerReport) GetContent() *WorldContent {
 	if x != nil {
 		return x.Content
+	}
+	return nil
+}
+
+func (x *ServerReport) GetSoftware() *InstalledSoftware {
+	if x != nil {
+		return x.Software
 	}
 	return nil
 }
@@ -2976,6 +2985,124 @@ func (x *GameVersion) GetProtocols() []int32 {
 	return nil
 }
 
+// InstalledSoftware has the fields of the same type in the Kubernetes API. Times are in Unix seconds, or 0.
+// The game can write the record, so the manager limits each text.
+type InstalledSoftware struct {
+	state             protoimpl.MessageState `protogen:"open.v1"`
+	Name              string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Version           string                 `protobuf:"bytes,2,opt,name=version,proto3" json:"version,omitempty"`
+	Build             string                 `protobuf:"bytes,3,opt,name=build,proto3" json:"build,omitempty"`
+	Selection         string                 `protobuf:"bytes,4,opt,name=selection,proto3" json:"selection,omitempty"`
+	InstalledAt       int64                  `protobuf:"varint,5,opt,name=installed_at,json=installedAt,proto3" json:"installed_at,omitempty"`
+	Change            string                 `protobuf:"bytes,6,opt,name=change,proto3" json:"change,omitempty"`
+	ChangedAt         int64                  `protobuf:"varint,7,opt,name=changed_at,json=changedAt,proto3" json:"changed_at,omitempty"`
+	UpdatedFor        int64                  `protobuf:"varint,8,opt,name=updated_for,json=updatedFor,proto3" json:"updated_for,omitempty"`
+	UpdateProblem     string                 `protobuf:"bytes,9,opt,name=update_problem,json=updateProblem,proto3" json:"update_problem,omitempty"`
+	UsedConfirmations []string               `protobuf:"bytes,10,rep,name=used_confirmations,json=usedConfirmations,proto3" json:"used_confirmations,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
+}
+
+func (x *InstalledSoftware) Reset() {
+	*x = InstalledSoftware{}
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[22]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *InstalledSoftware) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*InstalledSoftware) ProtoMessage() {}
+
+func (x *InstalledSoftware) ProtoReflect() protoreflect.Message {
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[22]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use InstalledSoftware.ProtoReflect.Descriptor instead.
+func (*InstalledSoftware) Descriptor() ([]byte, []int) {
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{22}
+}
+
+func (x *InstalledSoftware) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *InstalledSoftware) GetVersion() string {
+	if x != nil {
+		return x.Version
+	}
+	return ""
+}
+
+func (x *InstalledSoftware) GetBuild() string {
+	if x != nil {
+		return x.Build
+	}
+	return ""
+}
+
+func (x *InstalledSoftware) GetSelection() string {
+	if x != nil {
+		return x.Selection
+	}
+	return ""
+}
+
+func (x *InstalledSoftware) GetInstalledAt() int64 {
+	if x != nil {
+		return x.InstalledAt
+	}
+	return 0
+}
+
+func (x *InstalledSoftware) GetChange() string {
+	if x != nil {
+		return x.Change
+	}
+	return ""
+}
+
+func (x *InstalledSoftware) GetChangedAt() int64 {
+	if x != nil {
+		return x.ChangedAt
+	}
+	return 0
+}
+
+func (x *InstalledSoftware) GetUpdatedFor() int64 {
+	if x != nil {
+		return x.UpdatedFor
+	}
+	return 0
+}
+
+func (x *InstalledSoftware) GetUpdateProblem() string {
+	if x != nil {
+		return x.UpdateProblem
+	}
+	return ""
+}
+
+func (x *InstalledSoftware) GetUsedConfirmations() []string {
+	if x != nil {
+		return x.UsedConfirmations
+	}
+	return nil
+}
+
 // SaveResult is the response to a SaveOrder.
 type SaveResult struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2989,7 +3116,7 @@ type SaveResult struct {
 
 func (x *SaveResult) Reset() {
 	*x = SaveResult{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[22]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3001,7 +3128,7 @@ func (x *SaveResult) String() string {
 func (*SaveResult) ProtoMessage() {}
 
 func (x *SaveResult) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[22]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3014,7 +3141,7 @@ func (x *SaveResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SaveResult.ProtoReflect.Descriptor instead.
 func (*SaveResult) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{22}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *SaveResult) GetId() string {
@@ -3049,7 +3176,7 @@ type ServerOrder struct {
 
 func (x *ServerOrder) Reset() {
 	*x = ServerOrder{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[23]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3061,7 +3188,7 @@ func (x *ServerOrder) String() string {
 func (*ServerOrder) ProtoMessage() {}
 
 func (x *ServerOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[23]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3074,7 +3201,7 @@ func (x *ServerOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServerOrder.ProtoReflect.Descriptor instead.
 func (*ServerOrder) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{23}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *ServerOrder) GetOrder() isServerOrder_Order {
@@ -3223,7 +3350,7 @@ type ServerSettings struct {
 
 func (x *ServerSettings) Reset() {
 	*x = ServerSettings{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[24]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3235,7 +3362,7 @@ func (x *ServerSettings) String() string {
 func (*ServerSettings) ProtoMessage() {}
 
 func (x *ServerSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[24]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3248,7 +3375,7 @@ func (x *ServerSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServerSettings.ProtoReflect.Descriptor instead.
 func (*ServerSettings) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{24}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *ServerSettings) GetServer() string {
@@ -3362,7 +3489,7 @@ type Spectators struct {
 
 func (x *Spectators) Reset() {
 	*x = Spectators{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[25]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3374,7 +3501,7 @@ func (x *Spectators) String() string {
 func (*Spectators) ProtoMessage() {}
 
 func (x *Spectators) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[25]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3387,7 +3514,7 @@ func (x *Spectators) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Spectators.ProtoReflect.Descriptor instead.
 func (*Spectators) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{25}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Spectators) GetPlayers() []*Player {
@@ -3408,7 +3535,7 @@ type SaveOrder struct {
 
 func (x *SaveOrder) Reset() {
 	*x = SaveOrder{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[26]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3420,7 +3547,7 @@ func (x *SaveOrder) String() string {
 func (*SaveOrder) ProtoMessage() {}
 
 func (x *SaveOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[26]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3433,7 +3560,7 @@ func (x *SaveOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SaveOrder.ProtoReflect.Descriptor instead.
 func (*SaveOrder) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{26}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *SaveOrder) GetId() string {
@@ -3466,7 +3593,7 @@ type ProxyMessage struct {
 
 func (x *ProxyMessage) Reset() {
 	*x = ProxyMessage{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[27]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3478,7 +3605,7 @@ func (x *ProxyMessage) String() string {
 func (*ProxyMessage) ProtoMessage() {}
 
 func (x *ProxyMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[27]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3491,7 +3618,7 @@ func (x *ProxyMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxyMessage.ProtoReflect.Descriptor instead.
 func (*ProxyMessage) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{27}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *ProxyMessage) GetMessage() isProxyMessage_Message {
@@ -3693,7 +3820,7 @@ type LoginClaim struct {
 
 func (x *LoginClaim) Reset() {
 	*x = LoginClaim{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[28]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3705,7 +3832,7 @@ func (x *LoginClaim) String() string {
 func (*LoginClaim) ProtoMessage() {}
 
 func (x *LoginClaim) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[28]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3718,7 +3845,7 @@ func (x *LoginClaim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LoginClaim.ProtoReflect.Descriptor instead.
 func (*LoginClaim) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{28}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *LoginClaim) GetId() string {
@@ -3763,7 +3890,7 @@ type UpstreamSwitch struct {
 
 func (x *UpstreamSwitch) Reset() {
 	*x = UpstreamSwitch{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[29]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3775,7 +3902,7 @@ func (x *UpstreamSwitch) String() string {
 func (*UpstreamSwitch) ProtoMessage() {}
 
 func (x *UpstreamSwitch) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[29]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3788,7 +3915,7 @@ func (x *UpstreamSwitch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpstreamSwitch.ProtoReflect.Descriptor instead.
 func (*UpstreamSwitch) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{29}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *UpstreamSwitch) GetGroup() string {
@@ -3826,7 +3953,7 @@ type LoginClaimResponse struct {
 
 func (x *LoginClaimResponse) Reset() {
 	*x = LoginClaimResponse{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[30]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3838,7 +3965,7 @@ func (x *LoginClaimResponse) String() string {
 func (*LoginClaimResponse) ProtoMessage() {}
 
 func (x *LoginClaimResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[30]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3851,7 +3978,7 @@ func (x *LoginClaimResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LoginClaimResponse.ProtoReflect.Descriptor instead.
 func (*LoginClaimResponse) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{30}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *LoginClaimResponse) GetId() string {
@@ -3913,7 +4040,7 @@ type EvictSession struct {
 
 func (x *EvictSession) Reset() {
 	*x = EvictSession{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[31]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3925,7 +4052,7 @@ func (x *EvictSession) String() string {
 func (*EvictSession) ProtoMessage() {}
 
 func (x *EvictSession) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[31]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3938,7 +4065,7 @@ func (x *EvictSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EvictSession.ProtoReflect.Descriptor instead.
 func (*EvictSession) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{31}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *EvictSession) GetId() string {
@@ -3987,7 +4114,7 @@ type EvictSessionResponse struct {
 
 func (x *EvictSessionResponse) Reset() {
 	*x = EvictSessionResponse{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[32]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3999,7 +4126,7 @@ func (x *EvictSessionResponse) String() string {
 func (*EvictSessionResponse) ProtoMessage() {}
 
 func (x *EvictSessionResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[32]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4012,7 +4139,7 @@ func (x *EvictSessionResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EvictSessionResponse.ProtoReflect.Descriptor instead.
 func (*EvictSessionResponse) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{32}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *EvictSessionResponse) GetId() string {
@@ -4060,7 +4187,7 @@ type TicketUse struct {
 
 func (x *TicketUse) Reset() {
 	*x = TicketUse{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[33]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4072,7 +4199,7 @@ func (x *TicketUse) String() string {
 func (*TicketUse) ProtoMessage() {}
 
 func (x *TicketUse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[33]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4085,7 +4212,7 @@ func (x *TicketUse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TicketUse.ProtoReflect.Descriptor instead.
 func (*TicketUse) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{33}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *TicketUse) GetId() string {
@@ -4114,7 +4241,7 @@ type TicketResponse struct {
 
 func (x *TicketResponse) Reset() {
 	*x = TicketResponse{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[34]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4126,7 +4253,7 @@ func (x *TicketResponse) String() string {
 func (*TicketResponse) ProtoMessage() {}
 
 func (x *TicketResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[34]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4139,7 +4266,7 @@ func (x *TicketResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TicketResponse.ProtoReflect.Descriptor instead.
 func (*TicketResponse) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{34}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *TicketResponse) GetId() string {
@@ -4171,7 +4298,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[35]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4183,7 +4310,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[35]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4196,7 +4323,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{35}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Handover) GetTicket() []byte {
@@ -4228,7 +4355,7 @@ type PutHandover struct {
 
 func (x *PutHandover) Reset() {
 	*x = PutHandover{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[36]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4240,7 +4367,7 @@ func (x *PutHandover) String() string {
 func (*PutHandover) ProtoMessage() {}
 
 func (x *PutHandover) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[36]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4253,7 +4380,7 @@ func (x *PutHandover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutHandover.ProtoReflect.Descriptor instead.
 func (*PutHandover) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{36}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *PutHandover) GetId() string {
@@ -4292,7 +4419,7 @@ type TakeHandover struct {
 
 func (x *TakeHandover) Reset() {
 	*x = TakeHandover{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[37]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4304,7 +4431,7 @@ func (x *TakeHandover) String() string {
 func (*TakeHandover) ProtoMessage() {}
 
 func (x *TakeHandover) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[37]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4317,7 +4444,7 @@ func (x *TakeHandover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeHandover.ProtoReflect.Descriptor instead.
 func (*TakeHandover) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{37}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *TakeHandover) GetId() string {
@@ -4347,7 +4474,7 @@ type HandoverResponse struct {
 
 func (x *HandoverResponse) Reset() {
 	*x = HandoverResponse{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[38]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4359,7 +4486,7 @@ func (x *HandoverResponse) String() string {
 func (*HandoverResponse) ProtoMessage() {}
 
 func (x *HandoverResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[38]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4372,7 +4499,7 @@ func (x *HandoverResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverResponse.ProtoReflect.Descriptor instead.
 func (*HandoverResponse) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{38}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *HandoverResponse) GetId() string {
@@ -4411,7 +4538,7 @@ type RelayRequest struct {
 
 func (x *RelayRequest) Reset() {
 	*x = RelayRequest{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[39]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4423,7 +4550,7 @@ func (x *RelayRequest) String() string {
 func (*RelayRequest) ProtoMessage() {}
 
 func (x *RelayRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[39]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4436,7 +4563,7 @@ func (x *RelayRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RelayRequest.ProtoReflect.Descriptor instead.
 func (*RelayRequest) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{39}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *RelayRequest) GetId() string {
@@ -4557,7 +4684,7 @@ type ListPlayers struct {
 
 func (x *ListPlayers) Reset() {
 	*x = ListPlayers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[40]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4569,7 +4696,7 @@ func (x *ListPlayers) String() string {
 func (*ListPlayers) ProtoMessage() {}
 
 func (x *ListPlayers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[40]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4582,7 +4709,7 @@ func (x *ListPlayers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPlayers.ProtoReflect.Descriptor instead.
 func (*ListPlayers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{40}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{41}
 }
 
 // FindPlayer requests the address that a player connects from.
@@ -4596,7 +4723,7 @@ type FindPlayer struct {
 
 func (x *FindPlayer) Reset() {
 	*x = FindPlayer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[41]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4608,7 +4735,7 @@ func (x *FindPlayer) String() string {
 func (*FindPlayer) ProtoMessage() {}
 
 func (x *FindPlayer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[41]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4621,7 +4748,7 @@ func (x *FindPlayer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindPlayer.ProtoReflect.Descriptor instead.
 func (*FindPlayer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{41}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *FindPlayer) GetPlayer() *Player {
@@ -4644,7 +4771,7 @@ type SendPlayer struct {
 
 func (x *SendPlayer) Reset() {
 	*x = SendPlayer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[42]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4656,7 +4783,7 @@ func (x *SendPlayer) String() string {
 func (*SendPlayer) ProtoMessage() {}
 
 func (x *SendPlayer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[42]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4669,7 +4796,7 @@ func (x *SendPlayer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SendPlayer.ProtoReflect.Descriptor instead.
 func (*SendPlayer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{42}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *SendPlayer) GetPlayer() *Player {
@@ -4703,7 +4830,7 @@ type TellPlayers struct {
 
 func (x *TellPlayers) Reset() {
 	*x = TellPlayers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[43]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4715,7 +4842,7 @@ func (x *TellPlayers) String() string {
 func (*TellPlayers) ProtoMessage() {}
 
 func (x *TellPlayers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[43]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4728,7 +4855,7 @@ func (x *TellPlayers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TellPlayers.ProtoReflect.Descriptor instead.
 func (*TellPlayers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{43}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *TellPlayers) GetPlayer() *Player {
@@ -4765,7 +4892,7 @@ type DisconnectPlayer struct {
 
 func (x *DisconnectPlayer) Reset() {
 	*x = DisconnectPlayer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[44]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4777,7 +4904,7 @@ func (x *DisconnectPlayer) String() string {
 func (*DisconnectPlayer) ProtoMessage() {}
 
 func (x *DisconnectPlayer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[44]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4790,7 +4917,7 @@ func (x *DisconnectPlayer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisconnectPlayer.ProtoReflect.Descriptor instead.
 func (*DisconnectPlayer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{44}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *DisconnectPlayer) GetPlayer() *Player {
@@ -4825,7 +4952,7 @@ type PluginPayload struct {
 
 func (x *PluginPayload) Reset() {
 	*x = PluginPayload{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[45]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4837,7 +4964,7 @@ func (x *PluginPayload) String() string {
 func (*PluginPayload) ProtoMessage() {}
 
 func (x *PluginPayload) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[45]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4850,7 +4977,7 @@ func (x *PluginPayload) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PluginPayload.ProtoReflect.Descriptor instead.
 func (*PluginPayload) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{45}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *PluginPayload) GetPlayer() *Player {
@@ -4898,7 +5025,7 @@ type RelayResponse struct {
 
 func (x *RelayResponse) Reset() {
 	*x = RelayResponse{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[46]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4910,7 +5037,7 @@ func (x *RelayResponse) String() string {
 func (*RelayResponse) ProtoMessage() {}
 
 func (x *RelayResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[46]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4923,7 +5050,7 @@ func (x *RelayResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RelayResponse.ProtoReflect.Descriptor instead.
 func (*RelayResponse) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{46}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *RelayResponse) GetId() string {
@@ -5009,7 +5136,7 @@ type CommandRequest struct {
 
 func (x *CommandRequest) Reset() {
 	*x = CommandRequest{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[47]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5021,7 +5148,7 @@ func (x *CommandRequest) String() string {
 func (*CommandRequest) ProtoMessage() {}
 
 func (x *CommandRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[47]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5034,7 +5161,7 @@ func (x *CommandRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommandRequest.ProtoReflect.Descriptor instead.
 func (*CommandRequest) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{47}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *CommandRequest) GetId() string {
@@ -5308,7 +5435,7 @@ type IdentifyBan struct {
 
 func (x *IdentifyBan) Reset() {
 	*x = IdentifyBan{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[48]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5320,7 +5447,7 @@ func (x *IdentifyBan) String() string {
 func (*IdentifyBan) ProtoMessage() {}
 
 func (x *IdentifyBan) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[48]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5333,7 +5460,7 @@ func (x *IdentifyBan) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentifyBan.ProtoReflect.Descriptor instead.
 func (*IdentifyBan) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{48}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{49}
 }
 
 // KickPlayer disconnects a player from the network.
@@ -5349,7 +5476,7 @@ type KickPlayer struct {
 
 func (x *KickPlayer) Reset() {
 	*x = KickPlayer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[49]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5361,7 +5488,7 @@ func (x *KickPlayer) String() string {
 func (*KickPlayer) ProtoMessage() {}
 
 func (x *KickPlayer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[49]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5374,7 +5501,7 @@ func (x *KickPlayer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KickPlayer.ProtoReflect.Descriptor instead.
 func (*KickPlayer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{49}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *KickPlayer) GetPlayer() *Player {
@@ -5402,7 +5529,7 @@ type Announce struct {
 
 func (x *Announce) Reset() {
 	*x = Announce{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[50]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5414,7 +5541,7 @@ func (x *Announce) String() string {
 func (*Announce) ProtoMessage() {}
 
 func (x *Announce) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[50]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5427,7 +5554,7 @@ func (x *Announce) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Announce.ProtoReflect.Descriptor instead.
 func (*Announce) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{50}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Announce) GetText() string {
@@ -5458,7 +5585,7 @@ type RuleChange struct {
 
 func (x *RuleChange) Reset() {
 	*x = RuleChange{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[51]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5470,7 +5597,7 @@ func (x *RuleChange) String() string {
 func (*RuleChange) ProtoMessage() {}
 
 func (x *RuleChange) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[51]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5483,7 +5610,7 @@ func (x *RuleChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RuleChange.ProtoReflect.Descriptor instead.
 func (*RuleChange) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{51}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *RuleChange) GetType() JoinRuleType {
@@ -5543,7 +5670,7 @@ type JoinRules struct {
 
 func (x *JoinRules) Reset() {
 	*x = JoinRules{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[52]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5555,7 +5682,7 @@ func (x *JoinRules) String() string {
 func (*JoinRules) ProtoMessage() {}
 
 func (x *JoinRules) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[52]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5568,7 +5695,7 @@ func (x *JoinRules) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinRules.ProtoReflect.Descriptor instead.
 func (*JoinRules) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{52}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *JoinRules) GetRules() []*JoinRule {
@@ -5600,7 +5727,7 @@ type JoinRulesDelta struct {
 
 func (x *JoinRulesDelta) Reset() {
 	*x = JoinRulesDelta{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[53]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5612,7 +5739,7 @@ func (x *JoinRulesDelta) String() string {
 func (*JoinRulesDelta) ProtoMessage() {}
 
 func (x *JoinRulesDelta) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[53]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5625,7 +5752,7 @@ func (x *JoinRulesDelta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinRulesDelta.ProtoReflect.Descriptor instead.
 func (*JoinRulesDelta) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{53}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *JoinRulesDelta) GetRulesEdit() *ListEdit {
@@ -5669,7 +5796,7 @@ type ListEdit struct {
 
 func (x *ListEdit) Reset() {
 	*x = ListEdit{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[54]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5681,7 +5808,7 @@ func (x *ListEdit) String() string {
 func (*ListEdit) ProtoMessage() {}
 
 func (x *ListEdit) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[54]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5694,7 +5821,7 @@ func (x *ListEdit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListEdit.ProtoReflect.Descriptor instead.
 func (*ListEdit) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{54}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *ListEdit) GetRemoved() []uint32 {
@@ -5733,7 +5860,7 @@ type JoinRule struct {
 
 func (x *JoinRule) Reset() {
 	*x = JoinRule{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[55]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5745,7 +5872,7 @@ func (x *JoinRule) String() string {
 func (*JoinRule) ProtoMessage() {}
 
 func (x *JoinRule) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[55]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5758,7 +5885,7 @@ func (x *JoinRule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinRule.ProtoReflect.Descriptor instead.
 func (*JoinRule) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{55}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *JoinRule) GetName() string {
@@ -5830,7 +5957,7 @@ type ScaleGroup struct {
 
 func (x *ScaleGroup) Reset() {
 	*x = ScaleGroup{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[56]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5842,7 +5969,7 @@ func (x *ScaleGroup) String() string {
 func (*ScaleGroup) ProtoMessage() {}
 
 func (x *ScaleGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[56]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5855,7 +5982,7 @@ func (x *ScaleGroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScaleGroup.ProtoReflect.Descriptor instead.
 func (*ScaleGroup) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{56}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *ScaleGroup) GetGroup() string {
@@ -5889,7 +6016,7 @@ type GroupName struct {
 
 func (x *GroupName) Reset() {
 	*x = GroupName{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[57]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5901,7 +6028,7 @@ func (x *GroupName) String() string {
 func (*GroupName) ProtoMessage() {}
 
 func (x *GroupName) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[57]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5914,7 +6041,7 @@ func (x *GroupName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GroupName.ProtoReflect.Descriptor instead.
 func (*GroupName) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{57}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *GroupName) GetGroup() string {
@@ -5934,7 +6061,7 @@ type ServerName struct {
 
 func (x *ServerName) Reset() {
 	*x = ServerName{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[58]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5946,7 +6073,7 @@ func (x *ServerName) String() string {
 func (*ServerName) ProtoMessage() {}
 
 func (x *ServerName) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[58]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5959,7 +6086,7 @@ func (x *ServerName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServerName.ProtoReflect.Descriptor instead.
 func (*ServerName) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{58}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *ServerName) GetServer() string {
@@ -5988,7 +6115,7 @@ type MovePlayers struct {
 
 func (x *MovePlayers) Reset() {
 	*x = MovePlayers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[59]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6000,7 +6127,7 @@ func (x *MovePlayers) String() string {
 func (*MovePlayers) ProtoMessage() {}
 
 func (x *MovePlayers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[59]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6013,7 +6140,7 @@ func (x *MovePlayers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MovePlayers.ProtoReflect.Descriptor instead.
 func (*MovePlayers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{59}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *MovePlayers) GetWho() isMovePlayers_Who {
@@ -6107,7 +6234,7 @@ type Everybody struct {
 
 func (x *Everybody) Reset() {
 	*x = Everybody{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[60]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6119,7 +6246,7 @@ func (x *Everybody) String() string {
 func (*Everybody) ProtoMessage() {}
 
 func (x *Everybody) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[60]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6132,7 +6259,7 @@ func (x *Everybody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Everybody.ProtoReflect.Descriptor instead.
 func (*Everybody) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{60}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{61}
 }
 
 // NamePlayers requests the list of players and their servers.
@@ -6144,7 +6271,7 @@ type NamePlayers struct {
 
 func (x *NamePlayers) Reset() {
 	*x = NamePlayers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6156,7 +6283,7 @@ func (x *NamePlayers) String() string {
 func (*NamePlayers) ProtoMessage() {}
 
 func (x *NamePlayers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6169,7 +6296,7 @@ func (x *NamePlayers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NamePlayers.ProtoReflect.Descriptor instead.
 func (*NamePlayers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{61}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{62}
 }
 
 // CommandResponse is the response to a CommandRequest.
@@ -6207,7 +6334,7 @@ type CommandResponse struct {
 
 func (x *CommandResponse) Reset() {
 	*x = CommandResponse{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6219,7 +6346,7 @@ func (x *CommandResponse) String() string {
 func (*CommandResponse) ProtoMessage() {}
 
 func (x *CommandResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6232,7 +6359,7 @@ func (x *CommandResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommandResponse.ProtoReflect.Descriptor instead.
 func (*CommandResponse) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{62}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *CommandResponse) GetId() string {
@@ -6354,7 +6481,7 @@ type UnreachedPlayers struct {
 
 func (x *UnreachedPlayers) Reset() {
 	*x = UnreachedPlayers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[63]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6366,7 +6493,7 @@ func (x *UnreachedPlayers) String() string {
 func (*UnreachedPlayers) ProtoMessage() {}
 
 func (x *UnreachedPlayers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[63]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6379,7 +6506,7 @@ func (x *UnreachedPlayers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnreachedPlayers.ProtoReflect.Descriptor instead.
 func (*UnreachedPlayers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{63}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *UnreachedPlayers) GetPlayers() int32 {
@@ -6426,7 +6553,7 @@ type PlayerLocation struct {
 
 func (x *PlayerLocation) Reset() {
 	*x = PlayerLocation{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[64]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6438,7 +6565,7 @@ func (x *PlayerLocation) String() string {
 func (*PlayerLocation) ProtoMessage() {}
 
 func (x *PlayerLocation) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[64]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6451,7 +6578,7 @@ func (x *PlayerLocation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlayerLocation.ProtoReflect.Descriptor instead.
 func (*PlayerLocation) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{64}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *PlayerLocation) GetPlayer() *Player {
@@ -6528,7 +6655,7 @@ type ConnectResult struct {
 
 func (x *ConnectResult) Reset() {
 	*x = ConnectResult{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[65]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6540,7 +6667,7 @@ func (x *ConnectResult) String() string {
 func (*ConnectResult) ProtoMessage() {}
 
 func (x *ConnectResult) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[65]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6553,7 +6680,7 @@ func (x *ConnectResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConnectResult.ProtoReflect.Descriptor instead.
 func (*ConnectResult) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{65}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *ConnectResult) GetId() string {
@@ -6610,7 +6737,7 @@ type PartySeats struct {
 
 func (x *PartySeats) Reset() {
 	*x = PartySeats{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[66]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6622,7 +6749,7 @@ func (x *PartySeats) String() string {
 func (*PartySeats) ProtoMessage() {}
 
 func (x *PartySeats) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[66]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6635,7 +6762,7 @@ func (x *PartySeats) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartySeats.ProtoReflect.Descriptor instead.
 func (*PartySeats) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{66}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *PartySeats) GetServer() string {
@@ -6733,7 +6860,7 @@ type ProxyReport struct {
 
 func (x *ProxyReport) Reset() {
 	*x = ProxyReport{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[67]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6745,7 +6872,7 @@ func (x *ProxyReport) String() string {
 func (*ProxyReport) ProtoMessage() {}
 
 func (x *ProxyReport) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[67]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6758,7 +6885,7 @@ func (x *ProxyReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxyReport.ProtoReflect.Descriptor instead.
 func (*ProxyReport) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{67}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *ProxyReport) GetSampledAt() *timestamppb.Timestamp {
@@ -6915,7 +7042,7 @@ type LoginOutcomes struct {
 
 func (x *LoginOutcomes) Reset() {
 	*x = LoginOutcomes{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[68]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6927,7 +7054,7 @@ func (x *LoginOutcomes) String() string {
 func (*LoginOutcomes) ProtoMessage() {}
 
 func (x *LoginOutcomes) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[68]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6940,7 +7067,7 @@ func (x *LoginOutcomes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LoginOutcomes.ProtoReflect.Descriptor instead.
 func (*LoginOutcomes) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{68}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *LoginOutcomes) GetPlayedAt() *timestamppb.Timestamp {
@@ -6972,7 +7099,7 @@ type RefusedLogin struct {
 
 func (x *RefusedLogin) Reset() {
 	*x = RefusedLogin{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[69]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6984,7 +7111,7 @@ func (x *RefusedLogin) String() string {
 func (*RefusedLogin) ProtoMessage() {}
 
 func (x *RefusedLogin) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[69]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6997,7 +7124,7 @@ func (x *RefusedLogin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RefusedLogin.ProtoReflect.Descriptor instead.
 func (*RefusedLogin) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{69}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *RefusedLogin) GetPlayer() string {
@@ -7042,7 +7169,7 @@ type PassedConnections struct {
 
 func (x *PassedConnections) Reset() {
 	*x = PassedConnections{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[70]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7054,7 +7181,7 @@ func (x *PassedConnections) String() string {
 func (*PassedConnections) ProtoMessage() {}
 
 func (x *PassedConnections) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[70]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7067,7 +7194,7 @@ func (x *PassedConnections) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PassedConnections.ProtoReflect.Descriptor instead.
 func (*PassedConnections) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{70}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *PassedConnections) GetServer() string {
@@ -7103,7 +7230,7 @@ type UnreachableServer struct {
 
 func (x *UnreachableServer) Reset() {
 	*x = UnreachableServer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[71]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7115,7 +7242,7 @@ func (x *UnreachableServer) String() string {
 func (*UnreachableServer) ProtoMessage() {}
 
 func (x *UnreachableServer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[71]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7128,7 +7255,7 @@ func (x *UnreachableServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnreachableServer.ProtoReflect.Descriptor instead.
 func (*UnreachableServer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{71}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *UnreachableServer) GetServer() string {
@@ -7164,7 +7291,7 @@ type RosterDelta struct {
 
 func (x *RosterDelta) Reset() {
 	*x = RosterDelta{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[72]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7176,7 +7303,7 @@ func (x *RosterDelta) String() string {
 func (*RosterDelta) ProtoMessage() {}
 
 func (x *RosterDelta) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[72]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7189,7 +7316,7 @@ func (x *RosterDelta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RosterDelta.ProtoReflect.Descriptor instead.
 func (*RosterDelta) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{72}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *RosterDelta) GetSequence() uint64 {
@@ -7229,7 +7356,7 @@ type ResendRoster struct {
 
 func (x *ResendRoster) Reset() {
 	*x = ResendRoster{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[73]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7241,7 +7368,7 @@ func (x *ResendRoster) String() string {
 func (*ResendRoster) ProtoMessage() {}
 
 func (x *ResendRoster) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[73]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7254,7 +7381,7 @@ func (x *ResendRoster) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResendRoster.ProtoReflect.Descriptor instead.
 func (*ResendRoster) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{73}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{74}
 }
 
 // LoginOrigins counts logins by their source address.
@@ -7272,7 +7399,7 @@ type LoginOrigins struct {
 
 func (x *LoginOrigins) Reset() {
 	*x = LoginOrigins{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[74]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7284,7 +7411,7 @@ func (x *LoginOrigins) String() string {
 func (*LoginOrigins) ProtoMessage() {}
 
 func (x *LoginOrigins) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[74]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7297,7 +7424,7 @@ func (x *LoginOrigins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LoginOrigins.ProtoReflect.Descriptor instead.
 func (*LoginOrigins) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{74}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *LoginOrigins) GetLogins() int32 {
@@ -7333,7 +7460,7 @@ type LuckPermsStatus struct {
 
 func (x *LuckPermsStatus) Reset() {
 	*x = LuckPermsStatus{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[75]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7345,7 +7472,7 @@ func (x *LuckPermsStatus) String() string {
 func (*LuckPermsStatus) ProtoMessage() {}
 
 func (x *LuckPermsStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[75]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7358,7 +7485,7 @@ func (x *LuckPermsStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LuckPermsStatus.ProtoReflect.Descriptor instead.
 func (*LuckPermsStatus) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{75}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *LuckPermsStatus) GetState() LuckPermsState {
@@ -7390,7 +7517,7 @@ type ConfigProblem struct {
 
 func (x *ConfigProblem) Reset() {
 	*x = ConfigProblem{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[76]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7402,7 +7529,7 @@ func (x *ConfigProblem) String() string {
 func (*ConfigProblem) ProtoMessage() {}
 
 func (x *ConfigProblem) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[76]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7415,7 +7542,7 @@ func (x *ConfigProblem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigProblem.ProtoReflect.Descriptor instead.
 func (*ConfigProblem) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{76}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *ConfigProblem) GetPart() ConfigPart {
@@ -7458,7 +7585,7 @@ type RosterEntry struct {
 
 func (x *RosterEntry) Reset() {
 	*x = RosterEntry{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[77]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7470,7 +7597,7 @@ func (x *RosterEntry) String() string {
 func (*RosterEntry) ProtoMessage() {}
 
 func (x *RosterEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[77]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7483,7 +7610,7 @@ func (x *RosterEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RosterEntry.ProtoReflect.Descriptor instead.
 func (*RosterEntry) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{77}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *RosterEntry) GetPlayer() *Player {
@@ -7547,7 +7674,7 @@ type QueueEntry struct {
 
 func (x *QueueEntry) Reset() {
 	*x = QueueEntry{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[78]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7559,7 +7686,7 @@ func (x *QueueEntry) String() string {
 func (*QueueEntry) ProtoMessage() {}
 
 func (x *QueueEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[78]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7572,7 +7699,7 @@ func (x *QueueEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueEntry.ProtoReflect.Descriptor instead.
 func (*QueueEntry) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{78}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *QueueEntry) GetId() uint64 {
@@ -7643,7 +7770,7 @@ type Queues struct {
 
 func (x *Queues) Reset() {
 	*x = Queues{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[79]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7655,7 +7782,7 @@ func (x *Queues) String() string {
 func (*Queues) ProtoMessage() {}
 
 func (x *Queues) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[79]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7668,7 +7795,7 @@ func (x *Queues) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Queues.ProtoReflect.Descriptor instead.
 func (*Queues) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{79}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *Queues) GetQueues() []*QueueState {
@@ -7698,7 +7825,7 @@ type QueueState struct {
 
 func (x *QueueState) Reset() {
 	*x = QueueState{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[80]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7710,7 +7837,7 @@ func (x *QueueState) String() string {
 func (*QueueState) ProtoMessage() {}
 
 func (x *QueueState) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[80]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7723,7 +7850,7 @@ func (x *QueueState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueState.ProtoReflect.Descriptor instead.
 func (*QueueState) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{80}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *QueueState) GetGroup() string {
@@ -7771,7 +7898,7 @@ type QueuePlace struct {
 
 func (x *QueuePlace) Reset() {
 	*x = QueuePlace{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[81]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7783,7 +7910,7 @@ func (x *QueuePlace) String() string {
 func (*QueuePlace) ProtoMessage() {}
 
 func (x *QueuePlace) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[81]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7796,7 +7923,7 @@ func (x *QueuePlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueuePlace.ProtoReflect.Descriptor instead.
 func (*QueuePlace) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{81}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *QueuePlace) GetId() uint64 {
@@ -7846,7 +7973,7 @@ type WaitingPlayers struct {
 
 func (x *WaitingPlayers) Reset() {
 	*x = WaitingPlayers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[82]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7858,7 +7985,7 @@ func (x *WaitingPlayers) String() string {
 func (*WaitingPlayers) ProtoMessage() {}
 
 func (x *WaitingPlayers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[82]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7871,7 +7998,7 @@ func (x *WaitingPlayers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WaitingPlayers.ProtoReflect.Descriptor instead.
 func (*WaitingPlayers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{82}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *WaitingPlayers) GetGroup() string {
@@ -7916,7 +8043,7 @@ type MoveProgress struct {
 
 func (x *MoveProgress) Reset() {
 	*x = MoveProgress{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[83]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7928,7 +8055,7 @@ func (x *MoveProgress) String() string {
 func (*MoveProgress) ProtoMessage() {}
 
 func (x *MoveProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[83]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7941,7 +8068,7 @@ func (x *MoveProgress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MoveProgress.ProtoReflect.Descriptor instead.
 func (*MoveProgress) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{83}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *MoveProgress) GetServer() string {
@@ -7978,7 +8105,7 @@ type ForwardingProblem struct {
 
 func (x *ForwardingProblem) Reset() {
 	*x = ForwardingProblem{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[84]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7990,7 +8117,7 @@ func (x *ForwardingProblem) String() string {
 func (*ForwardingProblem) ProtoMessage() {}
 
 func (x *ForwardingProblem) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[84]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8003,7 +8130,7 @@ func (x *ForwardingProblem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForwardingProblem.ProtoReflect.Descriptor instead.
 func (*ForwardingProblem) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{84}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *ForwardingProblem) GetServer() string {
@@ -8047,7 +8174,7 @@ type ProxyOrder struct {
 
 func (x *ProxyOrder) Reset() {
 	*x = ProxyOrder{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[85]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8059,7 +8186,7 @@ func (x *ProxyOrder) String() string {
 func (*ProxyOrder) ProtoMessage() {}
 
 func (x *ProxyOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[85]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8072,7 +8199,7 @@ func (x *ProxyOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxyOrder.ProtoReflect.Descriptor instead.
 func (*ProxyOrder) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{85}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *ProxyOrder) GetOrder() isProxyOrder_Order {
@@ -8347,7 +8474,7 @@ type ConnectOrder struct {
 
 func (x *ConnectOrder) Reset() {
 	*x = ConnectOrder{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[86]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8359,7 +8486,7 @@ func (x *ConnectOrder) String() string {
 func (*ConnectOrder) ProtoMessage() {}
 
 func (x *ConnectOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[86]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8372,7 +8499,7 @@ func (x *ConnectOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConnectOrder.ProtoReflect.Descriptor instead.
 func (*ConnectOrder) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{86}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *ConnectOrder) GetId() string {
@@ -8450,7 +8577,7 @@ type PartyOrder struct {
 
 func (x *PartyOrder) Reset() {
 	*x = PartyOrder{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[87]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8462,7 +8589,7 @@ func (x *PartyOrder) String() string {
 func (*PartyOrder) ProtoMessage() {}
 
 func (x *PartyOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[87]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8475,7 +8602,7 @@ func (x *PartyOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartyOrder.ProtoReflect.Descriptor instead.
 func (*PartyOrder) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{87}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *PartyOrder) GetStep() PartyStep {
@@ -8607,7 +8734,7 @@ type ProxySettings struct {
 
 func (x *ProxySettings) Reset() {
 	*x = ProxySettings{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[88]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8619,7 +8746,7 @@ func (x *ProxySettings) String() string {
 func (*ProxySettings) ProtoMessage() {}
 
 func (x *ProxySettings) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[88]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8632,7 +8759,7 @@ func (x *ProxySettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxySettings.ProtoReflect.Descriptor instead.
 func (*ProxySettings) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{88}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *ProxySettings) GetNetwork() string {
@@ -8823,7 +8950,7 @@ type Upstream struct {
 
 func (x *Upstream) Reset() {
 	*x = Upstream{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[89]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8835,7 +8962,7 @@ func (x *Upstream) String() string {
 func (*Upstream) ProtoMessage() {}
 
 func (x *Upstream) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[89]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8848,7 +8975,7 @@ func (x *Upstream) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Upstream.ProtoReflect.Descriptor instead.
 func (*Upstream) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{89}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *Upstream) GetTrustedCidrs() []string {
@@ -8878,7 +9005,7 @@ type UpstreamEntry struct {
 
 func (x *UpstreamEntry) Reset() {
 	*x = UpstreamEntry{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[90]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8890,7 +9017,7 @@ func (x *UpstreamEntry) String() string {
 func (*UpstreamEntry) ProtoMessage() {}
 
 func (x *UpstreamEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[90]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8903,7 +9030,7 @@ func (x *UpstreamEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpstreamEntry.ProtoReflect.Descriptor instead.
 func (*UpstreamEntry) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{90}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *UpstreamEntry) GetName() string {
@@ -8940,7 +9067,7 @@ type SessionServerLimits struct {
 
 func (x *SessionServerLimits) Reset() {
 	*x = SessionServerLimits{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[91]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8952,7 +9079,7 @@ func (x *SessionServerLimits) String() string {
 func (*SessionServerLimits) ProtoMessage() {}
 
 func (x *SessionServerLimits) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[91]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8965,7 +9092,7 @@ func (x *SessionServerLimits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionServerLimits.ProtoReflect.Descriptor instead.
 func (*SessionServerLimits) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{91}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *SessionServerLimits) GetRequestsPerMinute() int32 {
@@ -9004,7 +9131,7 @@ type Transfer struct {
 
 func (x *Transfer) Reset() {
 	*x = Transfer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[92]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9016,7 +9143,7 @@ func (x *Transfer) String() string {
 func (*Transfer) ProtoMessage() {}
 
 func (x *Transfer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[92]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9029,7 +9156,7 @@ func (x *Transfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Transfer.ProtoReflect.Descriptor instead.
 func (*Transfer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{92}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *Transfer) GetAddress() string {
@@ -9078,7 +9205,7 @@ type RateLimits struct {
 
 func (x *RateLimits) Reset() {
 	*x = RateLimits{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[93]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9090,7 +9217,7 @@ func (x *RateLimits) String() string {
 func (*RateLimits) ProtoMessage() {}
 
 func (x *RateLimits) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[93]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9103,7 +9230,7 @@ func (x *RateLimits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RateLimits.ProtoReflect.Descriptor instead.
 func (*RateLimits) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{93}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *RateLimits) GetLoginsPerSecond() int32 {
@@ -9151,7 +9278,7 @@ type Commands struct {
 
 func (x *Commands) Reset() {
 	*x = Commands{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[94]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9163,7 +9290,7 @@ func (x *Commands) String() string {
 func (*Commands) ProtoMessage() {}
 
 func (x *Commands) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[94]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9176,7 +9303,7 @@ func (x *Commands) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Commands.ProtoReflect.Descriptor instead.
 func (*Commands) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{94}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *Commands) GetNames() []string {
@@ -9197,7 +9324,7 @@ type ProxyProtocol struct {
 
 func (x *ProxyProtocol) Reset() {
 	*x = ProxyProtocol{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[95]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9209,7 +9336,7 @@ func (x *ProxyProtocol) String() string {
 func (*ProxyProtocol) ProtoMessage() {}
 
 func (x *ProxyProtocol) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[95]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9222,7 +9349,7 @@ func (x *ProxyProtocol) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxyProtocol.ProtoReflect.Descriptor instead.
 func (*ProxyProtocol) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{95}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *ProxyProtocol) GetTrustedCidrs() []string {
@@ -9245,7 +9372,7 @@ type ForcedHost struct {
 
 func (x *ForcedHost) Reset() {
 	*x = ForcedHost{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[96]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9257,7 +9384,7 @@ func (x *ForcedHost) String() string {
 func (*ForcedHost) ProtoMessage() {}
 
 func (x *ForcedHost) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[96]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9270,7 +9397,7 @@ func (x *ForcedHost) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForcedHost.ProtoReflect.Descriptor instead.
 func (*ForcedHost) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{96}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *ForcedHost) GetHost() string {
@@ -9306,7 +9433,7 @@ type PermissionGroup struct {
 
 func (x *PermissionGroup) Reset() {
 	*x = PermissionGroup{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[97]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9318,7 +9445,7 @@ func (x *PermissionGroup) String() string {
 func (*PermissionGroup) ProtoMessage() {}
 
 func (x *PermissionGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[97]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9331,7 +9458,7 @@ func (x *PermissionGroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PermissionGroup.ProtoReflect.Descriptor instead.
 func (*PermissionGroup) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{97}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *PermissionGroup) GetName() string {
@@ -9393,7 +9520,7 @@ type Directory struct {
 
 func (x *Directory) Reset() {
 	*x = Directory{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[98]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9405,7 +9532,7 @@ func (x *Directory) String() string {
 func (*Directory) ProtoMessage() {}
 
 func (x *Directory) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[98]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9418,7 +9545,7 @@ func (x *Directory) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Directory.ProtoReflect.Descriptor instead.
 func (*Directory) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{98}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *Directory) GetRevision() uint64 {
@@ -9484,7 +9611,7 @@ type DirectoryProxies struct {
 
 func (x *DirectoryProxies) Reset() {
 	*x = DirectoryProxies{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[99]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9496,7 +9623,7 @@ func (x *DirectoryProxies) String() string {
 func (*DirectoryProxies) ProtoMessage() {}
 
 func (x *DirectoryProxies) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[99]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9509,7 +9636,7 @@ func (x *DirectoryProxies) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectoryProxies.ProtoReflect.Descriptor instead.
 func (*DirectoryProxies) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{99}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *DirectoryProxies) GetGroup() string {
@@ -9609,7 +9736,7 @@ type DirectoryGroup struct {
 
 func (x *DirectoryGroup) Reset() {
 	*x = DirectoryGroup{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[100]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9621,7 +9748,7 @@ func (x *DirectoryGroup) String() string {
 func (*DirectoryGroup) ProtoMessage() {}
 
 func (x *DirectoryGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[100]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9634,7 +9761,7 @@ func (x *DirectoryGroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectoryGroup.ProtoReflect.Descriptor instead.
 func (*DirectoryGroup) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{100}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *DirectoryGroup) GetName() string {
@@ -9851,7 +9978,7 @@ type DelayedWorld struct {
 
 func (x *DelayedWorld) Reset() {
 	*x = DelayedWorld{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[101]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9863,7 +9990,7 @@ func (x *DelayedWorld) String() string {
 func (*DelayedWorld) ProtoMessage() {}
 
 func (x *DelayedWorld) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[101]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9876,7 +10003,7 @@ func (x *DelayedWorld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelayedWorld.ProtoReflect.Descriptor instead.
 func (*DelayedWorld) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{101}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *DelayedWorld) GetOrdinal() int32 {
@@ -9906,7 +10033,7 @@ type JoinPermission struct {
 
 func (x *JoinPermission) Reset() {
 	*x = JoinPermission{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[102]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9918,7 +10045,7 @@ func (x *JoinPermission) String() string {
 func (*JoinPermission) ProtoMessage() {}
 
 func (x *JoinPermission) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[102]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9931,7 +10058,7 @@ func (x *JoinPermission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinPermission.ProtoReflect.Descriptor instead.
 func (*JoinPermission) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{102}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *JoinPermission) GetNode() string {
@@ -9989,7 +10116,7 @@ type DirectoryServer struct {
 
 func (x *DirectoryServer) Reset() {
 	*x = DirectoryServer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[103]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10001,7 +10128,7 @@ func (x *DirectoryServer) String() string {
 func (*DirectoryServer) ProtoMessage() {}
 
 func (x *DirectoryServer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[103]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10014,7 +10141,7 @@ func (x *DirectoryServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectoryServer.ProtoReflect.Descriptor instead.
 func (*DirectoryServer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{103}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *DirectoryServer) GetName() string {
@@ -10150,7 +10277,7 @@ type GameErrors struct {
 
 func (x *GameErrors) Reset() {
 	*x = GameErrors{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[104]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10162,7 +10289,7 @@ func (x *GameErrors) String() string {
 func (*GameErrors) ProtoMessage() {}
 
 func (x *GameErrors) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[104]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10175,7 +10302,7 @@ func (x *GameErrors) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GameErrors.ProtoReflect.Descriptor instead.
 func (*GameErrors) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{104}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *GameErrors) GetCrashReport() *GameError {
@@ -10210,7 +10337,7 @@ type GameError struct {
 
 func (x *GameError) Reset() {
 	*x = GameError{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[105]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10222,7 +10349,7 @@ func (x *GameError) String() string {
 func (*GameError) ProtoMessage() {}
 
 func (x *GameError) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[105]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10235,7 +10362,7 @@ func (x *GameError) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GameError.ProtoReflect.Descriptor instead.
 func (*GameError) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{105}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *GameError) GetWrittenAt() *timestamppb.Timestamp {
@@ -10285,7 +10412,7 @@ type GameActivity struct {
 
 func (x *GameActivity) Reset() {
 	*x = GameActivity{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[106]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10297,7 +10424,7 @@ func (x *GameActivity) String() string {
 func (*GameActivity) ProtoMessage() {}
 
 func (x *GameActivity) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[106]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10310,7 +10437,7 @@ func (x *GameActivity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GameActivity.ProtoReflect.Descriptor instead.
 func (*GameActivity) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{106}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *GameActivity) GetSaving() bool {
@@ -10367,7 +10494,7 @@ type WorldUpgrade struct {
 
 func (x *WorldUpgrade) Reset() {
 	*x = WorldUpgrade{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[107]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10379,7 +10506,7 @@ func (x *WorldUpgrade) String() string {
 func (*WorldUpgrade) ProtoMessage() {}
 
 func (x *WorldUpgrade) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[107]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10392,7 +10519,7 @@ func (x *WorldUpgrade) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WorldUpgrade.ProtoReflect.Descriptor instead.
 func (*WorldUpgrade) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{107}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *WorldUpgrade) GetProgressAt() *timestamppb.Timestamp {
@@ -10416,7 +10543,7 @@ type TickRate struct {
 
 func (x *TickRate) Reset() {
 	*x = TickRate{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[108]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10428,7 +10555,7 @@ func (x *TickRate) String() string {
 func (*TickRate) ProtoMessage() {}
 
 func (x *TickRate) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[108]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10441,7 +10568,7 @@ func (x *TickRate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TickRate.ProtoReflect.Descriptor instead.
 func (*TickRate) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{108}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *TickRate) GetState() TickState {
@@ -10553,7 +10680,7 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1a\n" +
 	"\breplicas\x18\x02 \x01(\x05R\breplicas\x129\n" +
 	"\n" +
-	"expires_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\"\xea\x0e\n" +
+	"expires_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\"\xb3\x0f\n" +
 	"\fServerReport\x129\n" +
 	"\n" +
 	"sampled_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\tsampledAt\x12A\n" +
@@ -10592,7 +10719,8 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x0esecret_missing\x18\x97\x01 \x01(\bR\rsecretMissing\x128\n" +
 	"\x04game\x18\x12 \x01(\v2$.spawnery.agent.v1alpha1.GameVersionR\x04game\x127\n" +
 	"\x04disk\x18\xa0\x01 \x01(\v2\".spawnery.agent.v1alpha1.DiskUsageR\x04disk\x12@\n" +
-	"\acontent\x18\xa1\x01 \x01(\v2%.spawnery.agent.v1alpha1.WorldContentR\acontent\x12E\n" +
+	"\acontent\x18\xa1\x01 \x01(\v2%.spawnery.agent.v1alpha1.WorldContentR\acontent\x12G\n" +
+	"\bsoftware\x18\xa2\x01 \x01(\v2*.spawnery.agent.v1alpha1.InstalledSoftwareR\bsoftware\x12E\n" +
 	"\vgame_errors\x18\xaa\x01 \x01(\v2#.spawnery.agent.v1alpha1.GameErrorsR\n" +
 	"gameErrors\x12B\n" +
 	"\bactivity\x18\xab\x01 \x01(\v2%.spawnery.agent.v1alpha1.GameActivityR\bactivity\x12\"\n" +
@@ -10625,7 +10753,21 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\fedited_bytes\x18\x06 \x01(\x03R\veditedBytes\"E\n" +
 	"\vGameVersion\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\tR\aversion\x12\x1c\n" +
-	"\tprotocols\x18\x02 \x03(\x05R\tprotocols\"2\n" +
+	"\tprotocols\x18\x02 \x03(\x05R\tprotocols\"\xc6\x02\n" +
+	"\x11InstalledSoftware\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
+	"\aversion\x18\x02 \x01(\tR\aversion\x12\x14\n" +
+	"\x05build\x18\x03 \x01(\tR\x05build\x12\x1c\n" +
+	"\tselection\x18\x04 \x01(\tR\tselection\x12!\n" +
+	"\finstalled_at\x18\x05 \x01(\x03R\vinstalledAt\x12\x16\n" +
+	"\x06change\x18\x06 \x01(\tR\x06change\x12\x1d\n" +
+	"\n" +
+	"changed_at\x18\a \x01(\x03R\tchangedAt\x12\x1f\n" +
+	"\vupdated_for\x18\b \x01(\x03R\n" +
+	"updatedFor\x12%\n" +
+	"\x0eupdate_problem\x18\t \x01(\tR\rupdateProblem\x12-\n" +
+	"\x12used_confirmations\x18\n" +
+	" \x03(\tR\x11usedConfirmations\"2\n" +
 	"\n" +
 	"SaveResult\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x14\n" +
@@ -11337,7 +11479,7 @@ func file_api_agent_v1alpha1_channel_proto_rawDescGZIP() []byte {
 }
 
 var file_api_agent_v1alpha1_channel_proto_enumTypes = make([]protoimpl.EnumInfo, 17)
-var file_api_agent_v1alpha1_channel_proto_msgTypes = make([]protoimpl.MessageInfo, 114)
+var file_api_agent_v1alpha1_channel_proto_msgTypes = make([]protoimpl.MessageInfo, 115)
 var file_api_agent_v1alpha1_channel_proto_goTypes = []any{
 	(Result)(0),                   // 0: spawnery.agent.v1alpha1.Result
 	(GameState)(0),                // 1: spawnery.agent.v1alpha1.GameState
@@ -11378,104 +11520,105 @@ var file_api_agent_v1alpha1_channel_proto_goTypes = []any{
 	(*DiskUsage)(nil),             // 36: spawnery.agent.v1alpha1.DiskUsage
 	(*WorldContent)(nil),          // 37: spawnery.agent.v1alpha1.WorldContent
 	(*GameVersion)(nil),           // 38: spawnery.agent.v1alpha1.GameVersion
-	(*SaveResult)(nil),            // 39: spawnery.agent.v1alpha1.SaveResult
-	(*ServerOrder)(nil),           // 40: spawnery.agent.v1alpha1.ServerOrder
-	(*ServerSettings)(nil),        // 41: spawnery.agent.v1alpha1.ServerSettings
-	(*Spectators)(nil),            // 42: spawnery.agent.v1alpha1.Spectators
-	(*SaveOrder)(nil),             // 43: spawnery.agent.v1alpha1.SaveOrder
-	(*ProxyMessage)(nil),          // 44: spawnery.agent.v1alpha1.ProxyMessage
-	(*LoginClaim)(nil),            // 45: spawnery.agent.v1alpha1.LoginClaim
-	(*UpstreamSwitch)(nil),        // 46: spawnery.agent.v1alpha1.UpstreamSwitch
-	(*LoginClaimResponse)(nil),    // 47: spawnery.agent.v1alpha1.LoginClaimResponse
-	(*EvictSession)(nil),          // 48: spawnery.agent.v1alpha1.EvictSession
-	(*EvictSessionResponse)(nil),  // 49: spawnery.agent.v1alpha1.EvictSessionResponse
-	(*TicketUse)(nil),             // 50: spawnery.agent.v1alpha1.TicketUse
-	(*TicketResponse)(nil),        // 51: spawnery.agent.v1alpha1.TicketResponse
-	(*Handover)(nil),              // 52: spawnery.agent.v1alpha1.Handover
-	(*PutHandover)(nil),           // 53: spawnery.agent.v1alpha1.PutHandover
-	(*TakeHandover)(nil),          // 54: spawnery.agent.v1alpha1.TakeHandover
-	(*HandoverResponse)(nil),      // 55: spawnery.agent.v1alpha1.HandoverResponse
-	(*RelayRequest)(nil),          // 56: spawnery.agent.v1alpha1.RelayRequest
-	(*ListPlayers)(nil),           // 57: spawnery.agent.v1alpha1.ListPlayers
-	(*FindPlayer)(nil),            // 58: spawnery.agent.v1alpha1.FindPlayer
-	(*SendPlayer)(nil),            // 59: spawnery.agent.v1alpha1.SendPlayer
-	(*TellPlayers)(nil),           // 60: spawnery.agent.v1alpha1.TellPlayers
-	(*DisconnectPlayer)(nil),      // 61: spawnery.agent.v1alpha1.DisconnectPlayer
-	(*PluginPayload)(nil),         // 62: spawnery.agent.v1alpha1.PluginPayload
-	(*RelayResponse)(nil),         // 63: spawnery.agent.v1alpha1.RelayResponse
-	(*CommandRequest)(nil),        // 64: spawnery.agent.v1alpha1.CommandRequest
-	(*IdentifyBan)(nil),           // 65: spawnery.agent.v1alpha1.IdentifyBan
-	(*KickPlayer)(nil),            // 66: spawnery.agent.v1alpha1.KickPlayer
-	(*Announce)(nil),              // 67: spawnery.agent.v1alpha1.Announce
-	(*RuleChange)(nil),            // 68: spawnery.agent.v1alpha1.RuleChange
-	(*JoinRules)(nil),             // 69: spawnery.agent.v1alpha1.JoinRules
-	(*JoinRulesDelta)(nil),        // 70: spawnery.agent.v1alpha1.JoinRulesDelta
-	(*ListEdit)(nil),              // 71: spawnery.agent.v1alpha1.ListEdit
-	(*JoinRule)(nil),              // 72: spawnery.agent.v1alpha1.JoinRule
-	(*ScaleGroup)(nil),            // 73: spawnery.agent.v1alpha1.ScaleGroup
-	(*GroupName)(nil),             // 74: spawnery.agent.v1alpha1.GroupName
-	(*ServerName)(nil),            // 75: spawnery.agent.v1alpha1.ServerName
-	(*MovePlayers)(nil),           // 76: spawnery.agent.v1alpha1.MovePlayers
-	(*Everybody)(nil),             // 77: spawnery.agent.v1alpha1.Everybody
-	(*NamePlayers)(nil),           // 78: spawnery.agent.v1alpha1.NamePlayers
-	(*CommandResponse)(nil),       // 79: spawnery.agent.v1alpha1.CommandResponse
-	(*UnreachedPlayers)(nil),      // 80: spawnery.agent.v1alpha1.UnreachedPlayers
-	(*PlayerLocation)(nil),        // 81: spawnery.agent.v1alpha1.PlayerLocation
-	(*ConnectResult)(nil),         // 82: spawnery.agent.v1alpha1.ConnectResult
-	(*PartySeats)(nil),            // 83: spawnery.agent.v1alpha1.PartySeats
-	(*ProxyReport)(nil),           // 84: spawnery.agent.v1alpha1.ProxyReport
-	(*LoginOutcomes)(nil),         // 85: spawnery.agent.v1alpha1.LoginOutcomes
-	(*RefusedLogin)(nil),          // 86: spawnery.agent.v1alpha1.RefusedLogin
-	(*PassedConnections)(nil),     // 87: spawnery.agent.v1alpha1.PassedConnections
-	(*UnreachableServer)(nil),     // 88: spawnery.agent.v1alpha1.UnreachableServer
-	(*RosterDelta)(nil),           // 89: spawnery.agent.v1alpha1.RosterDelta
-	(*ResendRoster)(nil),          // 90: spawnery.agent.v1alpha1.ResendRoster
-	(*LoginOrigins)(nil),          // 91: spawnery.agent.v1alpha1.LoginOrigins
-	(*LuckPermsStatus)(nil),       // 92: spawnery.agent.v1alpha1.LuckPermsStatus
-	(*ConfigProblem)(nil),         // 93: spawnery.agent.v1alpha1.ConfigProblem
-	(*RosterEntry)(nil),           // 94: spawnery.agent.v1alpha1.RosterEntry
-	(*QueueEntry)(nil),            // 95: spawnery.agent.v1alpha1.QueueEntry
-	(*Queues)(nil),                // 96: spawnery.agent.v1alpha1.Queues
-	(*QueueState)(nil),            // 97: spawnery.agent.v1alpha1.QueueState
-	(*QueuePlace)(nil),            // 98: spawnery.agent.v1alpha1.QueuePlace
-	(*WaitingPlayers)(nil),        // 99: spawnery.agent.v1alpha1.WaitingPlayers
-	(*MoveProgress)(nil),          // 100: spawnery.agent.v1alpha1.MoveProgress
-	(*ForwardingProblem)(nil),     // 101: spawnery.agent.v1alpha1.ForwardingProblem
-	(*ProxyOrder)(nil),            // 102: spawnery.agent.v1alpha1.ProxyOrder
-	(*ConnectOrder)(nil),          // 103: spawnery.agent.v1alpha1.ConnectOrder
-	(*PartyOrder)(nil),            // 104: spawnery.agent.v1alpha1.PartyOrder
-	(*ProxySettings)(nil),         // 105: spawnery.agent.v1alpha1.ProxySettings
-	(*Upstream)(nil),              // 106: spawnery.agent.v1alpha1.Upstream
-	(*UpstreamEntry)(nil),         // 107: spawnery.agent.v1alpha1.UpstreamEntry
-	(*SessionServerLimits)(nil),   // 108: spawnery.agent.v1alpha1.SessionServerLimits
-	(*Transfer)(nil),              // 109: spawnery.agent.v1alpha1.Transfer
-	(*RateLimits)(nil),            // 110: spawnery.agent.v1alpha1.RateLimits
-	(*Commands)(nil),              // 111: spawnery.agent.v1alpha1.Commands
-	(*ProxyProtocol)(nil),         // 112: spawnery.agent.v1alpha1.ProxyProtocol
-	(*ForcedHost)(nil),            // 113: spawnery.agent.v1alpha1.ForcedHost
-	(*PermissionGroup)(nil),       // 114: spawnery.agent.v1alpha1.PermissionGroup
-	(*Directory)(nil),             // 115: spawnery.agent.v1alpha1.Directory
-	(*DirectoryProxies)(nil),      // 116: spawnery.agent.v1alpha1.DirectoryProxies
-	(*DirectoryGroup)(nil),        // 117: spawnery.agent.v1alpha1.DirectoryGroup
-	(*DelayedWorld)(nil),          // 118: spawnery.agent.v1alpha1.DelayedWorld
-	(*JoinPermission)(nil),        // 119: spawnery.agent.v1alpha1.JoinPermission
-	(*DirectoryServer)(nil),       // 120: spawnery.agent.v1alpha1.DirectoryServer
-	(*GameErrors)(nil),            // 121: spawnery.agent.v1alpha1.GameErrors
-	(*GameError)(nil),             // 122: spawnery.agent.v1alpha1.GameError
-	(*GameActivity)(nil),          // 123: spawnery.agent.v1alpha1.GameActivity
-	(*WorldUpgrade)(nil),          // 124: spawnery.agent.v1alpha1.WorldUpgrade
-	(*TickRate)(nil),              // 125: spawnery.agent.v1alpha1.TickRate
-	nil,                           // 126: spawnery.agent.v1alpha1.Connect.LabelsEntry
-	nil,                           // 127: spawnery.agent.v1alpha1.ServerReport.LabelsEntry
-	nil,                           // 128: spawnery.agent.v1alpha1.QueueState.PartiesEntry
-	nil,                           // 129: spawnery.agent.v1alpha1.ConnectOrder.LabelsEntry
-	nil,                           // 130: spawnery.agent.v1alpha1.DirectoryServer.LabelsEntry
-	(*timestamppb.Timestamp)(nil), // 131: google.protobuf.Timestamp
+	(*InstalledSoftware)(nil),     // 39: spawnery.agent.v1alpha1.InstalledSoftware
+	(*SaveResult)(nil),            // 40: spawnery.agent.v1alpha1.SaveResult
+	(*ServerOrder)(nil),           // 41: spawnery.agent.v1alpha1.ServerOrder
+	(*ServerSettings)(nil),        // 42: spawnery.agent.v1alpha1.ServerSettings
+	(*Spectators)(nil),            // 43: spawnery.agent.v1alpha1.Spectators
+	(*SaveOrder)(nil),             // 44: spawnery.agent.v1alpha1.SaveOrder
+	(*ProxyMessage)(nil),          // 45: spawnery.agent.v1alpha1.ProxyMessage
+	(*LoginClaim)(nil),            // 46: spawnery.agent.v1alpha1.LoginClaim
+	(*UpstreamSwitch)(nil),        // 47: spawnery.agent.v1alpha1.UpstreamSwitch
+	(*LoginClaimResponse)(nil),    // 48: spawnery.agent.v1alpha1.LoginClaimResponse
+	(*EvictSession)(nil),          // 49: spawnery.agent.v1alpha1.EvictSession
+	(*EvictSessionResponse)(nil),  // 50: spawnery.agent.v1alpha1.EvictSessionResponse
+	(*TicketUse)(nil),             // 51: spawnery.agent.v1alpha1.TicketUse
+	(*TicketResponse)(nil),        // 52: spawnery.agent.v1alpha1.TicketResponse
+	(*Handover)(nil),              // 53: spawnery.agent.v1alpha1.Handover
+	(*PutHandover)(nil),           // 54: spawnery.agent.v1alpha1.PutHandover
+	(*TakeHandover)(nil),          // 55: spawnery.agent.v1alpha1.TakeHandover
+	(*HandoverResponse)(nil),      // 56: spawnery.agent.v1alpha1.HandoverResponse
+	(*RelayRequest)(nil),          // 57: spawnery.agent.v1alpha1.RelayRequest
+	(*ListPlayers)(nil),           // 58: spawnery.agent.v1alpha1.ListPlayers
+	(*FindPlayer)(nil),            // 59: spawnery.agent.v1alpha1.FindPlayer
+	(*SendPlayer)(nil),            // 60: spawnery.agent.v1alpha1.SendPlayer
+	(*TellPlayers)(nil),           // 61: spawnery.agent.v1alpha1.TellPlayers
+	(*DisconnectPlayer)(nil),      // 62: spawnery.agent.v1alpha1.DisconnectPlayer
+	(*PluginPayload)(nil),         // 63: spawnery.agent.v1alpha1.PluginPayload
+	(*RelayResponse)(nil),         // 64: spawnery.agent.v1alpha1.RelayResponse
+	(*CommandRequest)(nil),        // 65: spawnery.agent.v1alpha1.CommandRequest
+	(*IdentifyBan)(nil),           // 66: spawnery.agent.v1alpha1.IdentifyBan
+	(*KickPlayer)(nil),            // 67: spawnery.agent.v1alpha1.KickPlayer
+	(*Announce)(nil),              // 68: spawnery.agent.v1alpha1.Announce
+	(*RuleChange)(nil),            // 69: spawnery.agent.v1alpha1.RuleChange
+	(*JoinRules)(nil),             // 70: spawnery.agent.v1alpha1.JoinRules
+	(*JoinRulesDelta)(nil),        // 71: spawnery.agent.v1alpha1.JoinRulesDelta
+	(*ListEdit)(nil),              // 72: spawnery.agent.v1alpha1.ListEdit
+	(*JoinRule)(nil),              // 73: spawnery.agent.v1alpha1.JoinRule
+	(*ScaleGroup)(nil),            // 74: spawnery.agent.v1alpha1.ScaleGroup
+	(*GroupName)(nil),             // 75: spawnery.agent.v1alpha1.GroupName
+	(*ServerName)(nil),            // 76: spawnery.agent.v1alpha1.ServerName
+	(*MovePlayers)(nil),           // 77: spawnery.agent.v1alpha1.MovePlayers
+	(*Everybody)(nil),             // 78: spawnery.agent.v1alpha1.Everybody
+	(*NamePlayers)(nil),           // 79: spawnery.agent.v1alpha1.NamePlayers
+	(*CommandResponse)(nil),       // 80: spawnery.agent.v1alpha1.CommandResponse
+	(*UnreachedPlayers)(nil),      // 81: spawnery.agent.v1alpha1.UnreachedPlayers
+	(*PlayerLocation)(nil),        // 82: spawnery.agent.v1alpha1.PlayerLocation
+	(*ConnectResult)(nil),         // 83: spawnery.agent.v1alpha1.ConnectResult
+	(*PartySeats)(nil),            // 84: spawnery.agent.v1alpha1.PartySeats
+	(*ProxyReport)(nil),           // 85: spawnery.agent.v1alpha1.ProxyReport
+	(*LoginOutcomes)(nil),         // 86: spawnery.agent.v1alpha1.LoginOutcomes
+	(*RefusedLogin)(nil),          // 87: spawnery.agent.v1alpha1.RefusedLogin
+	(*PassedConnections)(nil),     // 88: spawnery.agent.v1alpha1.PassedConnections
+	(*UnreachableServer)(nil),     // 89: spawnery.agent.v1alpha1.UnreachableServer
+	(*RosterDelta)(nil),           // 90: spawnery.agent.v1alpha1.RosterDelta
+	(*ResendRoster)(nil),          // 91: spawnery.agent.v1alpha1.ResendRoster
+	(*LoginOrigins)(nil),          // 92: spawnery.agent.v1alpha1.LoginOrigins
+	(*LuckPermsStatus)(nil),       // 93: spawnery.agent.v1alpha1.LuckPermsStatus
+	(*ConfigProblem)(nil),         // 94: spawnery.agent.v1alpha1.ConfigProblem
+	(*RosterEntry)(nil),           // 95: spawnery.agent.v1alpha1.RosterEntry
+	(*QueueEntry)(nil),            // 96: spawnery.agent.v1alpha1.QueueEntry
+	(*Queues)(nil),                // 97: spawnery.agent.v1alpha1.Queues
+	(*QueueState)(nil),            // 98: spawnery.agent.v1alpha1.QueueState
+	(*QueuePlace)(nil),            // 99: spawnery.agent.v1alpha1.QueuePlace
+	(*WaitingPlayers)(nil),        // 100: spawnery.agent.v1alpha1.WaitingPlayers
+	(*MoveProgress)(nil),          // 101: spawnery.agent.v1alpha1.MoveProgress
+	(*ForwardingProblem)(nil),     // 102: spawnery.agent.v1alpha1.ForwardingProblem
+	(*ProxyOrder)(nil),            // 103: spawnery.agent.v1alpha1.ProxyOrder
+	(*ConnectOrder)(nil),          // 104: spawnery.agent.v1alpha1.ConnectOrder
+	(*PartyOrder)(nil),            // 105: spawnery.agent.v1alpha1.PartyOrder
+	(*ProxySettings)(nil),         // 106: spawnery.agent.v1alpha1.ProxySettings
+	(*Upstream)(nil),              // 107: spawnery.agent.v1alpha1.Upstream
+	(*UpstreamEntry)(nil),         // 108: spawnery.agent.v1alpha1.UpstreamEntry
+	(*SessionServerLimits)(nil),   // 109: spawnery.agent.v1alpha1.SessionServerLimits
+	(*Transfer)(nil),              // 110: spawnery.agent.v1alpha1.Transfer
+	(*RateLimits)(nil),            // 111: spawnery.agent.v1alpha1.RateLimits
+	(*Commands)(nil),              // 112: spawnery.agent.v1alpha1.Commands
+	(*ProxyProtocol)(nil),         // 113: spawnery.agent.v1alpha1.ProxyProtocol
+	(*ForcedHost)(nil),            // 114: spawnery.agent.v1alpha1.ForcedHost
+	(*PermissionGroup)(nil),       // 115: spawnery.agent.v1alpha1.PermissionGroup
+	(*Directory)(nil),             // 116: spawnery.agent.v1alpha1.Directory
+	(*DirectoryProxies)(nil),      // 117: spawnery.agent.v1alpha1.DirectoryProxies
+	(*DirectoryGroup)(nil),        // 118: spawnery.agent.v1alpha1.DirectoryGroup
+	(*DelayedWorld)(nil),          // 119: spawnery.agent.v1alpha1.DelayedWorld
+	(*JoinPermission)(nil),        // 120: spawnery.agent.v1alpha1.JoinPermission
+	(*DirectoryServer)(nil),       // 121: spawnery.agent.v1alpha1.DirectoryServer
+	(*GameErrors)(nil),            // 122: spawnery.agent.v1alpha1.GameErrors
+	(*GameError)(nil),             // 123: spawnery.agent.v1alpha1.GameError
+	(*GameActivity)(nil),          // 124: spawnery.agent.v1alpha1.GameActivity
+	(*WorldUpgrade)(nil),          // 125: spawnery.agent.v1alpha1.WorldUpgrade
+	(*TickRate)(nil),              // 126: spawnery.agent.v1alpha1.TickRate
+	nil,                           // 127: spawnery.agent.v1alpha1.Connect.LabelsEntry
+	nil,                           // 128: spawnery.agent.v1alpha1.ServerReport.LabelsEntry
+	nil,                           // 129: spawnery.agent.v1alpha1.QueueState.PartiesEntry
+	nil,                           // 130: spawnery.agent.v1alpha1.ConnectOrder.LabelsEntry
+	nil,                           // 131: spawnery.agent.v1alpha1.DirectoryServer.LabelsEntry
+	(*timestamppb.Timestamp)(nil), // 132: google.protobuf.Timestamp
 }
 var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
 	17,  // 0: spawnery.agent.v1alpha1.ServerMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
 	35,  // 1: spawnery.agent.v1alpha1.ServerMessage.report:type_name -> spawnery.agent.v1alpha1.ServerReport
-	39,  // 2: spawnery.agent.v1alpha1.ServerMessage.save_result:type_name -> spawnery.agent.v1alpha1.SaveResult
+	40,  // 2: spawnery.agent.v1alpha1.ServerMessage.save_result:type_name -> spawnery.agent.v1alpha1.SaveResult
 	21,  // 3: spawnery.agent.v1alpha1.ServerMessage.plugin_request:type_name -> spawnery.agent.v1alpha1.PluginRequest
 	22,  // 4: spawnery.agent.v1alpha1.PluginRequest.add_boost:type_name -> spawnery.agent.v1alpha1.AddBoost
 	23,  // 5: spawnery.agent.v1alpha1.PluginRequest.list_boosts:type_name -> spawnery.agent.v1alpha1.ListBoosts
@@ -11483,10 +11626,10 @@ var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
 	31,  // 7: spawnery.agent.v1alpha1.PluginRequest.assign_world:type_name -> spawnery.agent.v1alpha1.AssignWorld
 	25,  // 8: spawnery.agent.v1alpha1.PluginRequest.retire:type_name -> spawnery.agent.v1alpha1.Retire
 	26,  // 9: spawnery.agent.v1alpha1.PluginRequest.connect:type_name -> spawnery.agent.v1alpha1.Connect
-	58,  // 10: spawnery.agent.v1alpha1.PluginRequest.find_player:type_name -> spawnery.agent.v1alpha1.FindPlayer
+	59,  // 10: spawnery.agent.v1alpha1.PluginRequest.find_player:type_name -> spawnery.agent.v1alpha1.FindPlayer
 	19,  // 11: spawnery.agent.v1alpha1.Connect.player:type_name -> spawnery.agent.v1alpha1.Player
 	28,  // 12: spawnery.agent.v1alpha1.Connect.party:type_name -> spawnery.agent.v1alpha1.Party
-	126, // 13: spawnery.agent.v1alpha1.Connect.labels:type_name -> spawnery.agent.v1alpha1.Connect.LabelsEntry
+	127, // 13: spawnery.agent.v1alpha1.Connect.labels:type_name -> spawnery.agent.v1alpha1.Connect.LabelsEntry
 	19,  // 14: spawnery.agent.v1alpha1.Party.players:type_name -> spawnery.agent.v1alpha1.Player
 	30,  // 15: spawnery.agent.v1alpha1.PartyResult.members:type_name -> spawnery.agent.v1alpha1.PartyMember
 	19,  // 16: spawnery.agent.v1alpha1.PartyMember.player:type_name -> spawnery.agent.v1alpha1.Player
@@ -11494,199 +11637,200 @@ var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
 	0,   // 18: spawnery.agent.v1alpha1.PluginResponse.result:type_name -> spawnery.agent.v1alpha1.Result
 	34,  // 19: spawnery.agent.v1alpha1.PluginResponse.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
 	27,  // 20: spawnery.agent.v1alpha1.PluginResponse.wait:type_name -> spawnery.agent.v1alpha1.MoveWait
-	81,  // 21: spawnery.agent.v1alpha1.PluginResponse.location:type_name -> spawnery.agent.v1alpha1.PlayerLocation
+	82,  // 21: spawnery.agent.v1alpha1.PluginResponse.location:type_name -> spawnery.agent.v1alpha1.PlayerLocation
 	29,  // 22: spawnery.agent.v1alpha1.PluginResponse.party:type_name -> spawnery.agent.v1alpha1.PartyResult
 	32,  // 23: spawnery.agent.v1alpha1.PluginResponse.world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
-	131, // 24: spawnery.agent.v1alpha1.OwnBoost.expires_at:type_name -> google.protobuf.Timestamp
-	131, // 25: spawnery.agent.v1alpha1.ServerReport.sampled_at:type_name -> google.protobuf.Timestamp
+	132, // 24: spawnery.agent.v1alpha1.OwnBoost.expires_at:type_name -> google.protobuf.Timestamp
+	132, // 25: spawnery.agent.v1alpha1.ServerReport.sampled_at:type_name -> google.protobuf.Timestamp
 	1,   // 26: spawnery.agent.v1alpha1.ServerReport.game_state:type_name -> spawnery.agent.v1alpha1.GameState
 	2,   // 27: spawnery.agent.v1alpha1.ServerReport.forwarding:type_name -> spawnery.agent.v1alpha1.ForwardingState
 	19,  // 28: spawnery.agent.v1alpha1.ServerReport.players:type_name -> spawnery.agent.v1alpha1.Player
-	131, // 29: spawnery.agent.v1alpha1.ServerReport.sent_at:type_name -> google.protobuf.Timestamp
+	132, // 29: spawnery.agent.v1alpha1.ServerReport.sent_at:type_name -> google.protobuf.Timestamp
 	19,  // 30: spawnery.agent.v1alpha1.ServerReport.admitted:type_name -> spawnery.agent.v1alpha1.Player
-	127, // 31: spawnery.agent.v1alpha1.ServerReport.labels:type_name -> spawnery.agent.v1alpha1.ServerReport.LabelsEntry
-	131, // 32: spawnery.agent.v1alpha1.ServerReport.awake_until:type_name -> google.protobuf.Timestamp
+	128, // 31: spawnery.agent.v1alpha1.ServerReport.labels:type_name -> spawnery.agent.v1alpha1.ServerReport.LabelsEntry
+	132, // 32: spawnery.agent.v1alpha1.ServerReport.awake_until:type_name -> google.protobuf.Timestamp
 	3,   // 33: spawnery.agent.v1alpha1.ServerReport.reachability:type_name -> spawnery.agent.v1alpha1.Reachability
 	38,  // 34: spawnery.agent.v1alpha1.ServerReport.game:type_name -> spawnery.agent.v1alpha1.GameVersion
 	36,  // 35: spawnery.agent.v1alpha1.ServerReport.disk:type_name -> spawnery.agent.v1alpha1.DiskUsage
 	37,  // 36: spawnery.agent.v1alpha1.ServerReport.content:type_name -> spawnery.agent.v1alpha1.WorldContent
-	121, // 37: spawnery.agent.v1alpha1.ServerReport.game_errors:type_name -> spawnery.agent.v1alpha1.GameErrors
-	123, // 38: spawnery.agent.v1alpha1.ServerReport.activity:type_name -> spawnery.agent.v1alpha1.GameActivity
-	125, // 39: spawnery.agent.v1alpha1.ServerReport.tick_rate:type_name -> spawnery.agent.v1alpha1.TickRate
-	18,  // 40: spawnery.agent.v1alpha1.ServerOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
-	41,  // 41: spawnery.agent.v1alpha1.ServerOrder.settings:type_name -> spawnery.agent.v1alpha1.ServerSettings
-	43,  // 42: spawnery.agent.v1alpha1.ServerOrder.save:type_name -> spawnery.agent.v1alpha1.SaveOrder
-	42,  // 43: spawnery.agent.v1alpha1.ServerOrder.spectators:type_name -> spawnery.agent.v1alpha1.Spectators
-	115, // 44: spawnery.agent.v1alpha1.ServerOrder.network:type_name -> spawnery.agent.v1alpha1.Directory
-	33,  // 45: spawnery.agent.v1alpha1.ServerOrder.plugin_response:type_name -> spawnery.agent.v1alpha1.PluginResponse
-	32,  // 46: spawnery.agent.v1alpha1.ServerSettings.private_world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
-	131, // 47: spawnery.agent.v1alpha1.ServerSettings.drain_deadline:type_name -> google.protobuf.Timestamp
-	131, // 48: spawnery.agent.v1alpha1.ServerSettings.restart_time:type_name -> google.protobuf.Timestamp
-	19,  // 49: spawnery.agent.v1alpha1.Spectators.players:type_name -> spawnery.agent.v1alpha1.Player
-	17,  // 50: spawnery.agent.v1alpha1.ProxyMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
-	84,  // 51: spawnery.agent.v1alpha1.ProxyMessage.report:type_name -> spawnery.agent.v1alpha1.ProxyReport
-	82,  // 52: spawnery.agent.v1alpha1.ProxyMessage.connect_result:type_name -> spawnery.agent.v1alpha1.ConnectResult
-	64,  // 53: spawnery.agent.v1alpha1.ProxyMessage.command_request:type_name -> spawnery.agent.v1alpha1.CommandRequest
-	45,  // 54: spawnery.agent.v1alpha1.ProxyMessage.login_claim:type_name -> spawnery.agent.v1alpha1.LoginClaim
-	49,  // 55: spawnery.agent.v1alpha1.ProxyMessage.evict_session_response:type_name -> spawnery.agent.v1alpha1.EvictSessionResponse
-	56,  // 56: spawnery.agent.v1alpha1.ProxyMessage.relay_request:type_name -> spawnery.agent.v1alpha1.RelayRequest
-	63,  // 57: spawnery.agent.v1alpha1.ProxyMessage.relay_response:type_name -> spawnery.agent.v1alpha1.RelayResponse
-	50,  // 58: spawnery.agent.v1alpha1.ProxyMessage.ticket_use:type_name -> spawnery.agent.v1alpha1.TicketUse
-	53,  // 59: spawnery.agent.v1alpha1.ProxyMessage.put_handover:type_name -> spawnery.agent.v1alpha1.PutHandover
-	54,  // 60: spawnery.agent.v1alpha1.ProxyMessage.take_handover:type_name -> spawnery.agent.v1alpha1.TakeHandover
-	19,  // 61: spawnery.agent.v1alpha1.LoginClaim.player:type_name -> spawnery.agent.v1alpha1.Player
-	4,   // 62: spawnery.agent.v1alpha1.LoginClaim.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
-	46,  // 63: spawnery.agent.v1alpha1.LoginClaim.upstream_switch:type_name -> spawnery.agent.v1alpha1.UpstreamSwitch
-	5,   // 64: spawnery.agent.v1alpha1.LoginClaimResponse.result:type_name -> spawnery.agent.v1alpha1.LoginClaimResult
-	52,  // 65: spawnery.agent.v1alpha1.LoginClaimResponse.handover:type_name -> spawnery.agent.v1alpha1.Handover
-	19,  // 66: spawnery.agent.v1alpha1.EvictSession.player:type_name -> spawnery.agent.v1alpha1.Player
-	4,   // 67: spawnery.agent.v1alpha1.EvictSession.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
-	46,  // 68: spawnery.agent.v1alpha1.EvictSession.upstream_switch:type_name -> spawnery.agent.v1alpha1.UpstreamSwitch
-	5,   // 69: spawnery.agent.v1alpha1.EvictSessionResponse.result:type_name -> spawnery.agent.v1alpha1.LoginClaimResult
-	52,  // 70: spawnery.agent.v1alpha1.EvictSessionResponse.handover:type_name -> spawnery.agent.v1alpha1.Handover
-	6,   // 71: spawnery.agent.v1alpha1.TicketResponse.state:type_name -> spawnery.agent.v1alpha1.TicketState
-	52,  // 72: spawnery.agent.v1alpha1.PutHandover.handover:type_name -> spawnery.agent.v1alpha1.Handover
-	52,  // 73: spawnery.agent.v1alpha1.HandoverResponse.handover:type_name -> spawnery.agent.v1alpha1.Handover
-	57,  // 74: spawnery.agent.v1alpha1.RelayRequest.list_players:type_name -> spawnery.agent.v1alpha1.ListPlayers
-	58,  // 75: spawnery.agent.v1alpha1.RelayRequest.find_player:type_name -> spawnery.agent.v1alpha1.FindPlayer
-	59,  // 76: spawnery.agent.v1alpha1.RelayRequest.send_player:type_name -> spawnery.agent.v1alpha1.SendPlayer
-	60,  // 77: spawnery.agent.v1alpha1.RelayRequest.tell_players:type_name -> spawnery.agent.v1alpha1.TellPlayers
-	61,  // 78: spawnery.agent.v1alpha1.RelayRequest.disconnect_player:type_name -> spawnery.agent.v1alpha1.DisconnectPlayer
-	62,  // 79: spawnery.agent.v1alpha1.RelayRequest.plugin_payload:type_name -> spawnery.agent.v1alpha1.PluginPayload
-	19,  // 80: spawnery.agent.v1alpha1.FindPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
-	19,  // 81: spawnery.agent.v1alpha1.SendPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
-	19,  // 82: spawnery.agent.v1alpha1.TellPlayers.player:type_name -> spawnery.agent.v1alpha1.Player
-	19,  // 83: spawnery.agent.v1alpha1.DisconnectPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
-	19,  // 84: spawnery.agent.v1alpha1.PluginPayload.player:type_name -> spawnery.agent.v1alpha1.Player
-	0,   // 85: spawnery.agent.v1alpha1.RelayResponse.result:type_name -> spawnery.agent.v1alpha1.Result
-	94,  // 86: spawnery.agent.v1alpha1.RelayResponse.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	19,  // 87: spawnery.agent.v1alpha1.CommandRequest.by:type_name -> spawnery.agent.v1alpha1.Player
-	73,  // 88: spawnery.agent.v1alpha1.CommandRequest.scale_group:type_name -> spawnery.agent.v1alpha1.ScaleGroup
-	73,  // 89: spawnery.agent.v1alpha1.CommandRequest.start_servers:type_name -> spawnery.agent.v1alpha1.ScaleGroup
-	74,  // 90: spawnery.agent.v1alpha1.CommandRequest.reset_group:type_name -> spawnery.agent.v1alpha1.GroupName
-	74,  // 91: spawnery.agent.v1alpha1.CommandRequest.stop_boosts:type_name -> spawnery.agent.v1alpha1.GroupName
-	75,  // 92: spawnery.agent.v1alpha1.CommandRequest.retire_server:type_name -> spawnery.agent.v1alpha1.ServerName
-	75,  // 93: spawnery.agent.v1alpha1.CommandRequest.unretire_server:type_name -> spawnery.agent.v1alpha1.ServerName
-	76,  // 94: spawnery.agent.v1alpha1.CommandRequest.move_players:type_name -> spawnery.agent.v1alpha1.MovePlayers
-	78,  // 95: spawnery.agent.v1alpha1.CommandRequest.name_players:type_name -> spawnery.agent.v1alpha1.NamePlayers
-	31,  // 96: spawnery.agent.v1alpha1.CommandRequest.assign_world:type_name -> spawnery.agent.v1alpha1.AssignWorld
-	68,  // 97: spawnery.agent.v1alpha1.CommandRequest.add_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
-	68,  // 98: spawnery.agent.v1alpha1.CommandRequest.remove_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
-	65,  // 99: spawnery.agent.v1alpha1.CommandRequest.identify_ban:type_name -> spawnery.agent.v1alpha1.IdentifyBan
-	66,  // 100: spawnery.agent.v1alpha1.CommandRequest.kick_player:type_name -> spawnery.agent.v1alpha1.KickPlayer
-	67,  // 101: spawnery.agent.v1alpha1.CommandRequest.announce:type_name -> spawnery.agent.v1alpha1.Announce
-	58,  // 102: spawnery.agent.v1alpha1.CommandRequest.find_player:type_name -> spawnery.agent.v1alpha1.FindPlayer
-	19,  // 103: spawnery.agent.v1alpha1.KickPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
-	7,   // 104: spawnery.agent.v1alpha1.RuleChange.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
-	72,  // 105: spawnery.agent.v1alpha1.JoinRules.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
-	32,  // 106: spawnery.agent.v1alpha1.JoinRules.private_worlds:type_name -> spawnery.agent.v1alpha1.PrivateWorld
-	71,  // 107: spawnery.agent.v1alpha1.JoinRulesDelta.rules_edit:type_name -> spawnery.agent.v1alpha1.ListEdit
-	72,  // 108: spawnery.agent.v1alpha1.JoinRulesDelta.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
-	71,  // 109: spawnery.agent.v1alpha1.JoinRulesDelta.private_worlds_edit:type_name -> spawnery.agent.v1alpha1.ListEdit
-	32,  // 110: spawnery.agent.v1alpha1.JoinRulesDelta.private_worlds:type_name -> spawnery.agent.v1alpha1.PrivateWorld
-	7,   // 111: spawnery.agent.v1alpha1.JoinRule.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
-	131, // 112: spawnery.agent.v1alpha1.JoinRule.expires_at:type_name -> google.protobuf.Timestamp
-	19,  // 113: spawnery.agent.v1alpha1.MovePlayers.player:type_name -> spawnery.agent.v1alpha1.Player
-	77,  // 114: spawnery.agent.v1alpha1.MovePlayers.everybody:type_name -> spawnery.agent.v1alpha1.Everybody
-	28,  // 115: spawnery.agent.v1alpha1.MovePlayers.party:type_name -> spawnery.agent.v1alpha1.Party
-	0,   // 116: spawnery.agent.v1alpha1.CommandResponse.result:type_name -> spawnery.agent.v1alpha1.Result
-	34,  // 117: spawnery.agent.v1alpha1.CommandResponse.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
-	94,  // 118: spawnery.agent.v1alpha1.CommandResponse.players:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	32,  // 119: spawnery.agent.v1alpha1.CommandResponse.world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
-	72,  // 120: spawnery.agent.v1alpha1.CommandResponse.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
-	29,  // 121: spawnery.agent.v1alpha1.CommandResponse.party:type_name -> spawnery.agent.v1alpha1.PartyResult
-	80,  // 122: spawnery.agent.v1alpha1.CommandResponse.unreached:type_name -> spawnery.agent.v1alpha1.UnreachedPlayers
-	81,  // 123: spawnery.agent.v1alpha1.CommandResponse.location:type_name -> spawnery.agent.v1alpha1.PlayerLocation
-	19,  // 124: spawnery.agent.v1alpha1.PlayerLocation.player:type_name -> spawnery.agent.v1alpha1.Player
-	0,   // 125: spawnery.agent.v1alpha1.ConnectResult.result:type_name -> spawnery.agent.v1alpha1.Result
-	83,  // 126: spawnery.agent.v1alpha1.ConnectResult.party:type_name -> spawnery.agent.v1alpha1.PartySeats
-	27,  // 127: spawnery.agent.v1alpha1.ConnectResult.wait:type_name -> spawnery.agent.v1alpha1.MoveWait
-	131, // 128: spawnery.agent.v1alpha1.ProxyReport.sampled_at:type_name -> google.protobuf.Timestamp
-	94,  // 129: spawnery.agent.v1alpha1.ProxyReport.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	99,  // 130: spawnery.agent.v1alpha1.ProxyReport.waiting:type_name -> spawnery.agent.v1alpha1.WaitingPlayers
-	100, // 131: spawnery.agent.v1alpha1.ProxyReport.moves:type_name -> spawnery.agent.v1alpha1.MoveProgress
-	101, // 132: spawnery.agent.v1alpha1.ProxyReport.forwarding_problems:type_name -> spawnery.agent.v1alpha1.ForwardingProblem
-	131, // 133: spawnery.agent.v1alpha1.ProxyReport.sent_at:type_name -> google.protobuf.Timestamp
-	93,  // 134: spawnery.agent.v1alpha1.ProxyReport.config_problems:type_name -> spawnery.agent.v1alpha1.ConfigProblem
-	92,  // 135: spawnery.agent.v1alpha1.ProxyReport.luck_perms:type_name -> spawnery.agent.v1alpha1.LuckPermsStatus
-	91,  // 136: spawnery.agent.v1alpha1.ProxyReport.login_origins:type_name -> spawnery.agent.v1alpha1.LoginOrigins
-	89,  // 137: spawnery.agent.v1alpha1.ProxyReport.roster_delta:type_name -> spawnery.agent.v1alpha1.RosterDelta
-	88,  // 138: spawnery.agent.v1alpha1.ProxyReport.unreachable:type_name -> spawnery.agent.v1alpha1.UnreachableServer
-	87,  // 139: spawnery.agent.v1alpha1.ProxyReport.passed:type_name -> spawnery.agent.v1alpha1.PassedConnections
-	85,  // 140: spawnery.agent.v1alpha1.ProxyReport.login_outcomes:type_name -> spawnery.agent.v1alpha1.LoginOutcomes
-	131, // 141: spawnery.agent.v1alpha1.LoginOutcomes.played_at:type_name -> google.protobuf.Timestamp
-	86,  // 142: spawnery.agent.v1alpha1.LoginOutcomes.refused:type_name -> spawnery.agent.v1alpha1.RefusedLogin
-	131, // 143: spawnery.agent.v1alpha1.RefusedLogin.refused_at:type_name -> google.protobuf.Timestamp
-	8,   // 144: spawnery.agent.v1alpha1.RefusedLogin.cause:type_name -> spawnery.agent.v1alpha1.RefusalCause
-	94,  // 145: spawnery.agent.v1alpha1.RosterDelta.changed:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	10,  // 146: spawnery.agent.v1alpha1.LuckPermsStatus.state:type_name -> spawnery.agent.v1alpha1.LuckPermsState
-	9,   // 147: spawnery.agent.v1alpha1.ConfigProblem.part:type_name -> spawnery.agent.v1alpha1.ConfigPart
-	19,  // 148: spawnery.agent.v1alpha1.RosterEntry.player:type_name -> spawnery.agent.v1alpha1.Player
-	95,  // 149: spawnery.agent.v1alpha1.RosterEntry.queue:type_name -> spawnery.agent.v1alpha1.QueueEntry
-	97,  // 150: spawnery.agent.v1alpha1.Queues.queues:type_name -> spawnery.agent.v1alpha1.QueueState
-	98,  // 151: spawnery.agent.v1alpha1.QueueState.places:type_name -> spawnery.agent.v1alpha1.QueuePlace
-	128, // 152: spawnery.agent.v1alpha1.QueueState.parties:type_name -> spawnery.agent.v1alpha1.QueueState.PartiesEntry
-	2,   // 153: spawnery.agent.v1alpha1.ForwardingProblem.state:type_name -> spawnery.agent.v1alpha1.ForwardingState
-	18,  // 154: spawnery.agent.v1alpha1.ProxyOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
-	105, // 155: spawnery.agent.v1alpha1.ProxyOrder.settings:type_name -> spawnery.agent.v1alpha1.ProxySettings
-	115, // 156: spawnery.agent.v1alpha1.ProxyOrder.directory:type_name -> spawnery.agent.v1alpha1.Directory
-	103, // 157: spawnery.agent.v1alpha1.ProxyOrder.connect:type_name -> spawnery.agent.v1alpha1.ConnectOrder
-	79,  // 158: spawnery.agent.v1alpha1.ProxyOrder.command_response:type_name -> spawnery.agent.v1alpha1.CommandResponse
-	47,  // 159: spawnery.agent.v1alpha1.ProxyOrder.login_claim_response:type_name -> spawnery.agent.v1alpha1.LoginClaimResponse
-	48,  // 160: spawnery.agent.v1alpha1.ProxyOrder.evict_session:type_name -> spawnery.agent.v1alpha1.EvictSession
-	56,  // 161: spawnery.agent.v1alpha1.ProxyOrder.relay_request:type_name -> spawnery.agent.v1alpha1.RelayRequest
-	63,  // 162: spawnery.agent.v1alpha1.ProxyOrder.relay_response:type_name -> spawnery.agent.v1alpha1.RelayResponse
-	51,  // 163: spawnery.agent.v1alpha1.ProxyOrder.ticket_response:type_name -> spawnery.agent.v1alpha1.TicketResponse
-	69,  // 164: spawnery.agent.v1alpha1.ProxyOrder.join_rules:type_name -> spawnery.agent.v1alpha1.JoinRules
-	70,  // 165: spawnery.agent.v1alpha1.ProxyOrder.join_rules_delta:type_name -> spawnery.agent.v1alpha1.JoinRulesDelta
-	55,  // 166: spawnery.agent.v1alpha1.ProxyOrder.handover_response:type_name -> spawnery.agent.v1alpha1.HandoverResponse
-	90,  // 167: spawnery.agent.v1alpha1.ProxyOrder.resend_roster:type_name -> spawnery.agent.v1alpha1.ResendRoster
-	96,  // 168: spawnery.agent.v1alpha1.ProxyOrder.queues:type_name -> spawnery.agent.v1alpha1.Queues
-	19,  // 169: spawnery.agent.v1alpha1.ConnectOrder.player:type_name -> spawnery.agent.v1alpha1.Player
-	129, // 170: spawnery.agent.v1alpha1.ConnectOrder.labels:type_name -> spawnery.agent.v1alpha1.ConnectOrder.LabelsEntry
-	104, // 171: spawnery.agent.v1alpha1.ConnectOrder.party:type_name -> spawnery.agent.v1alpha1.PartyOrder
-	11,  // 172: spawnery.agent.v1alpha1.PartyOrder.step:type_name -> spawnery.agent.v1alpha1.PartyStep
-	94,  // 173: spawnery.agent.v1alpha1.PartyOrder.members:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	12,  // 174: spawnery.agent.v1alpha1.ProxySettings.strategy:type_name -> spawnery.agent.v1alpha1.RoutingStrategy
-	114, // 175: spawnery.agent.v1alpha1.ProxySettings.permissions:type_name -> spawnery.agent.v1alpha1.PermissionGroup
-	113, // 176: spawnery.agent.v1alpha1.ProxySettings.forced_hosts:type_name -> spawnery.agent.v1alpha1.ForcedHost
-	112, // 177: spawnery.agent.v1alpha1.ProxySettings.proxy_protocol:type_name -> spawnery.agent.v1alpha1.ProxyProtocol
-	110, // 178: spawnery.agent.v1alpha1.ProxySettings.rate_limits:type_name -> spawnery.agent.v1alpha1.RateLimits
-	111, // 179: spawnery.agent.v1alpha1.ProxySettings.commands:type_name -> spawnery.agent.v1alpha1.Commands
-	109, // 180: spawnery.agent.v1alpha1.ProxySettings.transfer:type_name -> spawnery.agent.v1alpha1.Transfer
-	108, // 181: spawnery.agent.v1alpha1.ProxySettings.session_server_limits:type_name -> spawnery.agent.v1alpha1.SessionServerLimits
-	106, // 182: spawnery.agent.v1alpha1.ProxySettings.upstream:type_name -> spawnery.agent.v1alpha1.Upstream
-	107, // 183: spawnery.agent.v1alpha1.Upstream.entries:type_name -> spawnery.agent.v1alpha1.UpstreamEntry
-	120, // 184: spawnery.agent.v1alpha1.Directory.servers:type_name -> spawnery.agent.v1alpha1.DirectoryServer
-	117, // 185: spawnery.agent.v1alpha1.Directory.groups:type_name -> spawnery.agent.v1alpha1.DirectoryGroup
-	116, // 186: spawnery.agent.v1alpha1.Directory.proxies:type_name -> spawnery.agent.v1alpha1.DirectoryProxies
-	119, // 187: spawnery.agent.v1alpha1.DirectoryGroup.join_permission:type_name -> spawnery.agent.v1alpha1.JoinPermission
-	131, // 188: spawnery.agent.v1alpha1.DirectoryGroup.pinned_until:type_name -> google.protobuf.Timestamp
-	12,  // 189: spawnery.agent.v1alpha1.DirectoryGroup.strategy:type_name -> spawnery.agent.v1alpha1.RoutingStrategy
-	131, // 190: spawnery.agent.v1alpha1.DirectoryGroup.restart_time:type_name -> google.protobuf.Timestamp
-	118, // 191: spawnery.agent.v1alpha1.DirectoryGroup.delayed_worlds:type_name -> spawnery.agent.v1alpha1.DelayedWorld
-	38,  // 192: spawnery.agent.v1alpha1.DirectoryGroup.game:type_name -> spawnery.agent.v1alpha1.GameVersion
-	13,  // 193: spawnery.agent.v1alpha1.DelayedWorld.delay:type_name -> spawnery.agent.v1alpha1.WakeDelay
-	14,  // 194: spawnery.agent.v1alpha1.JoinPermission.mode:type_name -> spawnery.agent.v1alpha1.JoinMode
-	15,  // 195: spawnery.agent.v1alpha1.DirectoryServer.door:type_name -> spawnery.agent.v1alpha1.AdmissionState
-	130, // 196: spawnery.agent.v1alpha1.DirectoryServer.labels:type_name -> spawnery.agent.v1alpha1.DirectoryServer.LabelsEntry
-	131, // 197: spawnery.agent.v1alpha1.DirectoryServer.drain_deadline:type_name -> google.protobuf.Timestamp
-	122, // 198: spawnery.agent.v1alpha1.GameErrors.crash_report:type_name -> spawnery.agent.v1alpha1.GameError
-	122, // 199: spawnery.agent.v1alpha1.GameErrors.log:type_name -> spawnery.agent.v1alpha1.GameError
-	131, // 200: spawnery.agent.v1alpha1.GameError.written_at:type_name -> google.protobuf.Timestamp
-	131, // 201: spawnery.agent.v1alpha1.GameError.restarted_at:type_name -> google.protobuf.Timestamp
-	124, // 202: spawnery.agent.v1alpha1.GameActivity.upgrade:type_name -> spawnery.agent.v1alpha1.WorldUpgrade
-	131, // 203: spawnery.agent.v1alpha1.WorldUpgrade.progress_at:type_name -> google.protobuf.Timestamp
-	16,  // 204: spawnery.agent.v1alpha1.TickRate.state:type_name -> spawnery.agent.v1alpha1.TickState
-	20,  // 205: spawnery.agent.v1alpha1.Channel.ServerSession:input_type -> spawnery.agent.v1alpha1.ServerMessage
-	44,  // 206: spawnery.agent.v1alpha1.Channel.ProxySession:input_type -> spawnery.agent.v1alpha1.ProxyMessage
-	40,  // 207: spawnery.agent.v1alpha1.Channel.ServerSession:output_type -> spawnery.agent.v1alpha1.ServerOrder
-	102, // 208: spawnery.agent.v1alpha1.Channel.ProxySession:output_type -> spawnery.agent.v1alpha1.ProxyOrder
-	207, // [207:209] is the sub-list for method output_type
-	205, // [205:207] is the sub-list for method input_type
-	205, // [205:205] is the sub-list for extension type_name
-	205, // [205:205] is the sub-list for extension extendee
-	0,   // [0:205] is the sub-list for field type_name
+	39,  // 37: spawnery.agent.v1alpha1.ServerReport.software:type_name -> spawnery.agent.v1alpha1.InstalledSoftware
+	122, // 38: spawnery.agent.v1alpha1.ServerReport.game_errors:type_name -> spawnery.agent.v1alpha1.GameErrors
+	124, // 39: spawnery.agent.v1alpha1.ServerReport.activity:type_name -> spawnery.agent.v1alpha1.GameActivity
+	126, // 40: spawnery.agent.v1alpha1.ServerReport.tick_rate:type_name -> spawnery.agent.v1alpha1.TickRate
+	18,  // 41: spawnery.agent.v1alpha1.ServerOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
+	42,  // 42: spawnery.agent.v1alpha1.ServerOrder.settings:type_name -> spawnery.agent.v1alpha1.ServerSettings
+	44,  // 43: spawnery.agent.v1alpha1.ServerOrder.save:type_name -> spawnery.agent.v1alpha1.SaveOrder
+	43,  // 44: spawnery.agent.v1alpha1.ServerOrder.spectators:type_name -> spawnery.agent.v1alpha1.Spectators
+	116, // 45: spawnery.agent.v1alpha1.ServerOrder.network:type_name -> spawnery.agent.v1alpha1.Directory
+	33,  // 46: spawnery.agent.v1alpha1.ServerOrder.plugin_response:type_name -> spawnery.agent.v1alpha1.PluginResponse
+	32,  // 47: spawnery.agent.v1alpha1.ServerSettings.private_world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
+	132, // 48: spawnery.agent.v1alpha1.ServerSettings.drain_deadline:type_name -> google.protobuf.Timestamp
+	132, // 49: spawnery.agent.v1alpha1.ServerSettings.restart_time:type_name -> google.protobuf.Timestamp
+	19,  // 50: spawnery.agent.v1alpha1.Spectators.players:type_name -> spawnery.agent.v1alpha1.Player
+	17,  // 51: spawnery.agent.v1alpha1.ProxyMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
+	85,  // 52: spawnery.agent.v1alpha1.ProxyMessage.report:type_name -> spawnery.agent.v1alpha1.ProxyReport
+	83,  // 53: spawnery.agent.v1alpha1.ProxyMessage.connect_result:type_name -> spawnery.agent.v1alpha1.ConnectResult
+	65,  // 54: spawnery.agent.v1alpha1.ProxyMessage.command_request:type_name -> spawnery.agent.v1alpha1.CommandRequest
+	46,  // 55: spawnery.agent.v1alpha1.ProxyMessage.login_claim:type_name -> spawnery.agent.v1alpha1.LoginClaim
+	50,  // 56: spawnery.agent.v1alpha1.ProxyMessage.evict_session_response:type_name -> spawnery.agent.v1alpha1.EvictSessionResponse
+	57,  // 57: spawnery.agent.v1alpha1.ProxyMessage.relay_request:type_name -> spawnery.agent.v1alpha1.RelayRequest
+	64,  // 58: spawnery.agent.v1alpha1.ProxyMessage.relay_response:type_name -> spawnery.agent.v1alpha1.RelayResponse
+	51,  // 59: spawnery.agent.v1alpha1.ProxyMessage.ticket_use:type_name -> spawnery.agent.v1alpha1.TicketUse
+	54,  // 60: spawnery.agent.v1alpha1.ProxyMessage.put_handover:type_name -> spawnery.agent.v1alpha1.PutHandover
+	55,  // 61: spawnery.agent.v1alpha1.ProxyMessage.take_handover:type_name -> spawnery.agent.v1alpha1.TakeHandover
+	19,  // 62: spawnery.agent.v1alpha1.LoginClaim.player:type_name -> spawnery.agent.v1alpha1.Player
+	4,   // 63: spawnery.agent.v1alpha1.LoginClaim.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
+	47,  // 64: spawnery.agent.v1alpha1.LoginClaim.upstream_switch:type_name -> spawnery.agent.v1alpha1.UpstreamSwitch
+	5,   // 65: spawnery.agent.v1alpha1.LoginClaimResponse.result:type_name -> spawnery.agent.v1alpha1.LoginClaimResult
+	53,  // 66: spawnery.agent.v1alpha1.LoginClaimResponse.handover:type_name -> spawnery.agent.v1alpha1.Handover
+	19,  // 67: spawnery.agent.v1alpha1.EvictSession.player:type_name -> spawnery.agent.v1alpha1.Player
+	4,   // 68: spawnery.agent.v1alpha1.EvictSession.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
+	47,  // 69: spawnery.agent.v1alpha1.EvictSession.upstream_switch:type_name -> spawnery.agent.v1alpha1.UpstreamSwitch
+	5,   // 70: spawnery.agent.v1alpha1.EvictSessionResponse.result:type_name -> spawnery.agent.v1alpha1.LoginClaimResult
+	53,  // 71: spawnery.agent.v1alpha1.EvictSessionResponse.handover:type_name -> spawnery.agent.v1alpha1.Handover
+	6,   // 72: spawnery.agent.v1alpha1.TicketResponse.state:type_name -> spawnery.agent.v1alpha1.TicketState
+	53,  // 73: spawnery.agent.v1alpha1.PutHandover.handover:type_name -> spawnery.agent.v1alpha1.Handover
+	53,  // 74: spawnery.agent.v1alpha1.HandoverResponse.handover:type_name -> spawnery.agent.v1alpha1.Handover
+	58,  // 75: spawnery.agent.v1alpha1.RelayRequest.list_players:type_name -> spawnery.agent.v1alpha1.ListPlayers
+	59,  // 76: spawnery.agent.v1alpha1.RelayRequest.find_player:type_name -> spawnery.agent.v1alpha1.FindPlayer
+	60,  // 77: spawnery.agent.v1alpha1.RelayRequest.send_player:type_name -> spawnery.agent.v1alpha1.SendPlayer
+	61,  // 78: spawnery.agent.v1alpha1.RelayRequest.tell_players:type_name -> spawnery.agent.v1alpha1.TellPlayers
+	62,  // 79: spawnery.agent.v1alpha1.RelayRequest.disconnect_player:type_name -> spawnery.agent.v1alpha1.DisconnectPlayer
+	63,  // 80: spawnery.agent.v1alpha1.RelayRequest.plugin_payload:type_name -> spawnery.agent.v1alpha1.PluginPayload
+	19,  // 81: spawnery.agent.v1alpha1.FindPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
+	19,  // 82: spawnery.agent.v1alpha1.SendPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
+	19,  // 83: spawnery.agent.v1alpha1.TellPlayers.player:type_name -> spawnery.agent.v1alpha1.Player
+	19,  // 84: spawnery.agent.v1alpha1.DisconnectPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
+	19,  // 85: spawnery.agent.v1alpha1.PluginPayload.player:type_name -> spawnery.agent.v1alpha1.Player
+	0,   // 86: spawnery.agent.v1alpha1.RelayResponse.result:type_name -> spawnery.agent.v1alpha1.Result
+	95,  // 87: spawnery.agent.v1alpha1.RelayResponse.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	19,  // 88: spawnery.agent.v1alpha1.CommandRequest.by:type_name -> spawnery.agent.v1alpha1.Player
+	74,  // 89: spawnery.agent.v1alpha1.CommandRequest.scale_group:type_name -> spawnery.agent.v1alpha1.ScaleGroup
+	74,  // 90: spawnery.agent.v1alpha1.CommandRequest.start_servers:type_name -> spawnery.agent.v1alpha1.ScaleGroup
+	75,  // 91: spawnery.agent.v1alpha1.CommandRequest.reset_group:type_name -> spawnery.agent.v1alpha1.GroupName
+	75,  // 92: spawnery.agent.v1alpha1.CommandRequest.stop_boosts:type_name -> spawnery.agent.v1alpha1.GroupName
+	76,  // 93: spawnery.agent.v1alpha1.CommandRequest.retire_server:type_name -> spawnery.agent.v1alpha1.ServerName
+	76,  // 94: spawnery.agent.v1alpha1.CommandRequest.unretire_server:type_name -> spawnery.agent.v1alpha1.ServerName
+	77,  // 95: spawnery.agent.v1alpha1.CommandRequest.move_players:type_name -> spawnery.agent.v1alpha1.MovePlayers
+	79,  // 96: spawnery.agent.v1alpha1.CommandRequest.name_players:type_name -> spawnery.agent.v1alpha1.NamePlayers
+	31,  // 97: spawnery.agent.v1alpha1.CommandRequest.assign_world:type_name -> spawnery.agent.v1alpha1.AssignWorld
+	69,  // 98: spawnery.agent.v1alpha1.CommandRequest.add_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
+	69,  // 99: spawnery.agent.v1alpha1.CommandRequest.remove_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
+	66,  // 100: spawnery.agent.v1alpha1.CommandRequest.identify_ban:type_name -> spawnery.agent.v1alpha1.IdentifyBan
+	67,  // 101: spawnery.agent.v1alpha1.CommandRequest.kick_player:type_name -> spawnery.agent.v1alpha1.KickPlayer
+	68,  // 102: spawnery.agent.v1alpha1.CommandRequest.announce:type_name -> spawnery.agent.v1alpha1.Announce
+	59,  // 103: spawnery.agent.v1alpha1.CommandRequest.find_player:type_name -> spawnery.agent.v1alpha1.FindPlayer
+	19,  // 104: spawnery.agent.v1alpha1.KickPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
+	7,   // 105: spawnery.agent.v1alpha1.RuleChange.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
+	73,  // 106: spawnery.agent.v1alpha1.JoinRules.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
+	32,  // 107: spawnery.agent.v1alpha1.JoinRules.private_worlds:type_name -> spawnery.agent.v1alpha1.PrivateWorld
+	72,  // 108: spawnery.agent.v1alpha1.JoinRulesDelta.rules_edit:type_name -> spawnery.agent.v1alpha1.ListEdit
+	73,  // 109: spawnery.agent.v1alpha1.JoinRulesDelta.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
+	72,  // 110: spawnery.agent.v1alpha1.JoinRulesDelta.private_worlds_edit:type_name -> spawnery.agent.v1alpha1.ListEdit
+	32,  // 111: spawnery.agent.v1alpha1.JoinRulesDelta.private_worlds:type_name -> spawnery.agent.v1alpha1.PrivateWorld
+	7,   // 112: spawnery.agent.v1alpha1.JoinRule.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
+	132, // 113: spawnery.agent.v1alpha1.JoinRule.expires_at:type_name -> google.protobuf.Timestamp
+	19,  // 114: spawnery.agent.v1alpha1.MovePlayers.player:type_name -> spawnery.agent.v1alpha1.Player
+	78,  // 115: spawnery.agent.v1alpha1.MovePlayers.everybody:type_name -> spawnery.agent.v1alpha1.Everybody
+	28,  // 116: spawnery.agent.v1alpha1.MovePlayers.party:type_name -> spawnery.agent.v1alpha1.Party
+	0,   // 117: spawnery.agent.v1alpha1.CommandResponse.result:type_name -> spawnery.agent.v1alpha1.Result
+	34,  // 118: spawnery.agent.v1alpha1.CommandResponse.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
+	95,  // 119: spawnery.agent.v1alpha1.CommandResponse.players:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	32,  // 120: spawnery.agent.v1alpha1.CommandResponse.world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
+	73,  // 121: spawnery.agent.v1alpha1.CommandResponse.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
+	29,  // 122: spawnery.agent.v1alpha1.CommandResponse.party:type_name -> spawnery.agent.v1alpha1.PartyResult
+	81,  // 123: spawnery.agent.v1alpha1.CommandResponse.unreached:type_name -> spawnery.agent.v1alpha1.UnreachedPlayers
+	82,  // 124: spawnery.agent.v1alpha1.CommandResponse.location:type_name -> spawnery.agent.v1alpha1.PlayerLocation
+	19,  // 125: spawnery.agent.v1alpha1.PlayerLocation.player:type_name -> spawnery.agent.v1alpha1.Player
+	0,   // 126: spawnery.agent.v1alpha1.ConnectResult.result:type_name -> spawnery.agent.v1alpha1.Result
+	84,  // 127: spawnery.agent.v1alpha1.ConnectResult.party:type_name -> spawnery.agent.v1alpha1.PartySeats
+	27,  // 128: spawnery.agent.v1alpha1.ConnectResult.wait:type_name -> spawnery.agent.v1alpha1.MoveWait
+	132, // 129: spawnery.agent.v1alpha1.ProxyReport.sampled_at:type_name -> google.protobuf.Timestamp
+	95,  // 130: spawnery.agent.v1alpha1.ProxyReport.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	100, // 131: spawnery.agent.v1alpha1.ProxyReport.waiting:type_name -> spawnery.agent.v1alpha1.WaitingPlayers
+	101, // 132: spawnery.agent.v1alpha1.ProxyReport.moves:type_name -> spawnery.agent.v1alpha1.MoveProgress
+	102, // 133: spawnery.agent.v1alpha1.ProxyReport.forwarding_problems:type_name -> spawnery.agent.v1alpha1.ForwardingProblem
+	132, // 134: spawnery.agent.v1alpha1.ProxyReport.sent_at:type_name -> google.protobuf.Timestamp
+	94,  // 135: spawnery.agent.v1alpha1.ProxyReport.config_problems:type_name -> spawnery.agent.v1alpha1.ConfigProblem
+	93,  // 136: spawnery.agent.v1alpha1.ProxyReport.luck_perms:type_name -> spawnery.agent.v1alpha1.LuckPermsStatus
+	92,  // 137: spawnery.agent.v1alpha1.ProxyReport.login_origins:type_name -> spawnery.agent.v1alpha1.LoginOrigins
+	90,  // 138: spawnery.agent.v1alpha1.ProxyReport.roster_delta:type_name -> spawnery.agent.v1alpha1.RosterDelta
+	89,  // 139: spawnery.agent.v1alpha1.ProxyReport.unreachable:type_name -> spawnery.agent.v1alpha1.UnreachableServer
+	88,  // 140: spawnery.agent.v1alpha1.ProxyReport.passed:type_name -> spawnery.agent.v1alpha1.PassedConnections
+	86,  // 141: spawnery.agent.v1alpha1.ProxyReport.login_outcomes:type_name -> spawnery.agent.v1alpha1.LoginOutcomes
+	132, // 142: spawnery.agent.v1alpha1.LoginOutcomes.played_at:type_name -> google.protobuf.Timestamp
+	87,  // 143: spawnery.agent.v1alpha1.LoginOutcomes.refused:type_name -> spawnery.agent.v1alpha1.RefusedLogin
+	132, // 144: spawnery.agent.v1alpha1.RefusedLogin.refused_at:type_name -> google.protobuf.Timestamp
+	8,   // 145: spawnery.agent.v1alpha1.RefusedLogin.cause:type_name -> spawnery.agent.v1alpha1.RefusalCause
+	95,  // 146: spawnery.agent.v1alpha1.RosterDelta.changed:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	10,  // 147: spawnery.agent.v1alpha1.LuckPermsStatus.state:type_name -> spawnery.agent.v1alpha1.LuckPermsState
+	9,   // 148: spawnery.agent.v1alpha1.ConfigProblem.part:type_name -> spawnery.agent.v1alpha1.ConfigPart
+	19,  // 149: spawnery.agent.v1alpha1.RosterEntry.player:type_name -> spawnery.agent.v1alpha1.Player
+	96,  // 150: spawnery.agent.v1alpha1.RosterEntry.queue:type_name -> spawnery.agent.v1alpha1.QueueEntry
+	98,  // 151: spawnery.agent.v1alpha1.Queues.queues:type_name -> spawnery.agent.v1alpha1.QueueState
+	99,  // 152: spawnery.agent.v1alpha1.QueueState.places:type_name -> spawnery.agent.v1alpha1.QueuePlace
+	129, // 153: spawnery.agent.v1alpha1.QueueState.parties:type_name -> spawnery.agent.v1alpha1.QueueState.PartiesEntry
+	2,   // 154: spawnery.agent.v1alpha1.ForwardingProblem.state:type_name -> spawnery.agent.v1alpha1.ForwardingState
+	18,  // 155: spawnery.agent.v1alpha1.ProxyOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
+	106, // 156: spawnery.agent.v1alpha1.ProxyOrder.settings:type_name -> spawnery.agent.v1alpha1.ProxySettings
+	116, // 157: spawnery.agent.v1alpha1.ProxyOrder.directory:type_name -> spawnery.agent.v1alpha1.Directory
+	104, // 158: spawnery.agent.v1alpha1.ProxyOrder.connect:type_name -> spawnery.agent.v1alpha1.ConnectOrder
+	80,  // 159: spawnery.agent.v1alpha1.ProxyOrder.command_response:type_name -> spawnery.agent.v1alpha1.CommandResponse
+	48,  // 160: spawnery.agent.v1alpha1.ProxyOrder.login_claim_response:type_name -> spawnery.agent.v1alpha1.LoginClaimResponse
+	49,  // 161: spawnery.agent.v1alpha1.ProxyOrder.evict_session:type_name -> spawnery.agent.v1alpha1.EvictSession
+	57,  // 162: spawnery.agent.v1alpha1.ProxyOrder.relay_request:type_name -> spawnery.agent.v1alpha1.RelayRequest
+	64,  // 163: spawnery.agent.v1alpha1.ProxyOrder.relay_response:type_name -> spawnery.agent.v1alpha1.RelayResponse
+	52,  // 164: spawnery.agent.v1alpha1.ProxyOrder.ticket_response:type_name -> spawnery.agent.v1alpha1.TicketResponse
+	70,  // 165: spawnery.agent.v1alpha1.ProxyOrder.join_rules:type_name -> spawnery.agent.v1alpha1.JoinRules
+	71,  // 166: spawnery.agent.v1alpha1.ProxyOrder.join_rules_delta:type_name -> spawnery.agent.v1alpha1.JoinRulesDelta
+	56,  // 167: spawnery.agent.v1alpha1.ProxyOrder.handover_response:type_name -> spawnery.agent.v1alpha1.HandoverResponse
+	91,  // 168: spawnery.agent.v1alpha1.ProxyOrder.resend_roster:type_name -> spawnery.agent.v1alpha1.ResendRoster
+	97,  // 169: spawnery.agent.v1alpha1.ProxyOrder.queues:type_name -> spawnery.agent.v1alpha1.Queues
+	19,  // 170: spawnery.agent.v1alpha1.ConnectOrder.player:type_name -> spawnery.agent.v1alpha1.Player
+	130, // 171: spawnery.agent.v1alpha1.ConnectOrder.labels:type_name -> spawnery.agent.v1alpha1.ConnectOrder.LabelsEntry
+	105, // 172: spawnery.agent.v1alpha1.ConnectOrder.party:type_name -> spawnery.agent.v1alpha1.PartyOrder
+	11,  // 173: spawnery.agent.v1alpha1.PartyOrder.step:type_name -> spawnery.agent.v1alpha1.PartyStep
+	95,  // 174: spawnery.agent.v1alpha1.PartyOrder.members:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	12,  // 175: spawnery.agent.v1alpha1.ProxySettings.strategy:type_name -> spawnery.agent.v1alpha1.RoutingStrategy
+	115, // 176: spawnery.agent.v1alpha1.ProxySettings.permissions:type_name -> spawnery.agent.v1alpha1.PermissionGroup
+	114, // 177: spawnery.agent.v1alpha1.ProxySettings.forced_hosts:type_name -> spawnery.agent.v1alpha1.ForcedHost
+	113, // 178: spawnery.agent.v1alpha1.ProxySettings.proxy_protocol:type_name -> spawnery.agent.v1alpha1.ProxyProtocol
+	111, // 179: spawnery.agent.v1alpha1.ProxySettings.rate_limits:type_name -> spawnery.agent.v1alpha1.RateLimits
+	112, // 180: spawnery.agent.v1alpha1.ProxySettings.commands:type_name -> spawnery.agent.v1alpha1.Commands
+	110, // 181: spawnery.agent.v1alpha1.ProxySettings.transfer:type_name -> spawnery.agent.v1alpha1.Transfer
+	109, // 182: spawnery.agent.v1alpha1.ProxySettings.session_server_limits:type_name -> spawnery.agent.v1alpha1.SessionServerLimits
+	107, // 183: spawnery.agent.v1alpha1.ProxySettings.upstream:type_name -> spawnery.agent.v1alpha1.Upstream
+	108, // 184: spawnery.agent.v1alpha1.Upstream.entries:type_name -> spawnery.agent.v1alpha1.UpstreamEntry
+	121, // 185: spawnery.agent.v1alpha1.Directory.servers:type_name -> spawnery.agent.v1alpha1.DirectoryServer
+	118, // 186: spawnery.agent.v1alpha1.Directory.groups:type_name -> spawnery.agent.v1alpha1.DirectoryGroup
+	117, // 187: spawnery.agent.v1alpha1.Directory.proxies:type_name -> spawnery.agent.v1alpha1.DirectoryProxies
+	120, // 188: spawnery.agent.v1alpha1.DirectoryGroup.join_permission:type_name -> spawnery.agent.v1alpha1.JoinPermission
+	132, // 189: spawnery.agent.v1alpha1.DirectoryGroup.pinned_until:type_name -> google.protobuf.Timestamp
+	12,  // 190: spawnery.agent.v1alpha1.DirectoryGroup.strategy:type_name -> spawnery.agent.v1alpha1.RoutingStrategy
+	132, // 191: spawnery.agent.v1alpha1.DirectoryGroup.restart_time:type_name -> google.protobuf.Timestamp
+	119, // 192: spawnery.agent.v1alpha1.DirectoryGroup.delayed_worlds:type_name -> spawnery.agent.v1alpha1.DelayedWorld
+	38,  // 193: spawnery.agent.v1alpha1.DirectoryGroup.game:type_name -> spawnery.agent.v1alpha1.GameVersion
+	13,  // 194: spawnery.agent.v1alpha1.DelayedWorld.delay:type_name -> spawnery.agent.v1alpha1.WakeDelay
+	14,  // 195: spawnery.agent.v1alpha1.JoinPermission.mode:type_name -> spawnery.agent.v1alpha1.JoinMode
+	15,  // 196: spawnery.agent.v1alpha1.DirectoryServer.door:type_name -> spawnery.agent.v1alpha1.AdmissionState
+	131, // 197: spawnery.agent.v1alpha1.DirectoryServer.labels:type_name -> spawnery.agent.v1alpha1.DirectoryServer.LabelsEntry
+	132, // 198: spawnery.agent.v1alpha1.DirectoryServer.drain_deadline:type_name -> google.protobuf.Timestamp
+	123, // 199: spawnery.agent.v1alpha1.GameErrors.crash_report:type_name -> spawnery.agent.v1alpha1.GameError
+	123, // 200: spawnery.agent.v1alpha1.GameErrors.log:type_name -> spawnery.agent.v1alpha1.GameError
+	132, // 201: spawnery.agent.v1alpha1.GameError.written_at:type_name -> google.protobuf.Timestamp
+	132, // 202: spawnery.agent.v1alpha1.GameError.restarted_at:type_name -> google.protobuf.Timestamp
+	125, // 203: spawnery.agent.v1alpha1.GameActivity.upgrade:type_name -> spawnery.agent.v1alpha1.WorldUpgrade
+	132, // 204: spawnery.agent.v1alpha1.WorldUpgrade.progress_at:type_name -> google.protobuf.Timestamp
+	16,  // 205: spawnery.agent.v1alpha1.TickRate.state:type_name -> spawnery.agent.v1alpha1.TickState
+	20,  // 206: spawnery.agent.v1alpha1.Channel.ServerSession:input_type -> spawnery.agent.v1alpha1.ServerMessage
+	45,  // 207: spawnery.agent.v1alpha1.Channel.ProxySession:input_type -> spawnery.agent.v1alpha1.ProxyMessage
+	41,  // 208: spawnery.agent.v1alpha1.Channel.ServerSession:output_type -> spawnery.agent.v1alpha1.ServerOrder
+	103, // 209: spawnery.agent.v1alpha1.Channel.ProxySession:output_type -> spawnery.agent.v1alpha1.ProxyOrder
+	208, // [208:210] is the sub-list for method output_type
+	206, // [206:208] is the sub-list for method input_type
+	206, // [206:206] is the sub-list for extension type_name
+	206, // [206:206] is the sub-list for extension extendee
+	0,   // [0:206] is the sub-list for field type_name
 }
 
 func init() { file_api_agent_v1alpha1_channel_proto_init() }
@@ -11710,7 +11854,7 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*PluginRequest_FindPlayer)(nil),
 	}
 	file_api_agent_v1alpha1_channel_proto_msgTypes[18].OneofWrappers = []any{}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[23].OneofWrappers = []any{
+	file_api_agent_v1alpha1_channel_proto_msgTypes[24].OneofWrappers = []any{
 		(*ServerOrder_Welcome)(nil),
 		(*ServerOrder_Settings)(nil),
 		(*ServerOrder_Save)(nil),
@@ -11718,8 +11862,8 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*ServerOrder_Network)(nil),
 		(*ServerOrder_PluginResponse)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[24].OneofWrappers = []any{}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[27].OneofWrappers = []any{
+	file_api_agent_v1alpha1_channel_proto_msgTypes[25].OneofWrappers = []any{}
+	file_api_agent_v1alpha1_channel_proto_msgTypes[28].OneofWrappers = []any{
 		(*ProxyMessage_Hello)(nil),
 		(*ProxyMessage_Report)(nil),
 		(*ProxyMessage_ConnectResult)(nil),
@@ -11732,7 +11876,7 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*ProxyMessage_PutHandover)(nil),
 		(*ProxyMessage_TakeHandover)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[39].OneofWrappers = []any{
+	file_api_agent_v1alpha1_channel_proto_msgTypes[40].OneofWrappers = []any{
 		(*RelayRequest_ListPlayers)(nil),
 		(*RelayRequest_FindPlayer)(nil),
 		(*RelayRequest_SendPlayer)(nil),
@@ -11740,8 +11884,8 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*RelayRequest_DisconnectPlayer)(nil),
 		(*RelayRequest_PluginPayload)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[46].OneofWrappers = []any{}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[47].OneofWrappers = []any{
+	file_api_agent_v1alpha1_channel_proto_msgTypes[47].OneofWrappers = []any{}
+	file_api_agent_v1alpha1_channel_proto_msgTypes[48].OneofWrappers = []any{
 		(*CommandRequest_ScaleGroup)(nil),
 		(*CommandRequest_StartServers)(nil),
 		(*CommandRequest_ResetGroup)(nil),
@@ -11758,13 +11902,13 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*CommandRequest_Announce)(nil),
 		(*CommandRequest_FindPlayer)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[59].OneofWrappers = []any{
+	file_api_agent_v1alpha1_channel_proto_msgTypes[60].OneofWrappers = []any{
 		(*MovePlayers_Player)(nil),
 		(*MovePlayers_Server)(nil),
 		(*MovePlayers_Everybody)(nil),
 		(*MovePlayers_Party)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[85].OneofWrappers = []any{
+	file_api_agent_v1alpha1_channel_proto_msgTypes[86].OneofWrappers = []any{
 		(*ProxyOrder_Welcome)(nil),
 		(*ProxyOrder_Settings)(nil),
 		(*ProxyOrder_Directory)(nil),
@@ -11781,16 +11925,16 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*ProxyOrder_ResendRoster)(nil),
 		(*ProxyOrder_Queues)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[88].OneofWrappers = []any{}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[100].OneofWrappers = []any{}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[103].OneofWrappers = []any{}
+	file_api_agent_v1alpha1_channel_proto_msgTypes[89].OneofWrappers = []any{}
+	file_api_agent_v1alpha1_channel_proto_msgTypes[101].OneofWrappers = []any{}
+	file_api_agent_v1alpha1_channel_proto_msgTypes[104].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_agent_v1alpha1_channel_proto_rawDesc), len(file_api_agent_v1alpha1_channel_proto_rawDesc)),
 			NumEnums:      17,
-			NumMessages:   114,
+			NumMessages:   115,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -464,6 +464,84 @@ spec:
                 format: int32
                 minimum: 0
                 type: integer
+              software:
+                description: software is what is installed on the server.
+                minProperties: 1
+                properties:
+                  build:
+                    description: |-
+                      build is the build of the server software, the version of the mod loader, or the ID of the
+                      modpack's release.
+                    maxLength: 64
+                    minLength: 1
+                    type: string
+                  change:
+                    description: change describes the last change of a world's software,
+                      mods or plugins.
+                    maxLength: 1024
+                    minLength: 1
+                    type: string
+                  changedAt:
+                    description: changedAt is the time of that change.
+                    format: date-time
+                    type: string
+                  image:
+                    description: |-
+                      image is the game's image with the digest that its registry has given it. New pods run it. It is set
+                      only in a group's status, and only if the node knows such a digest.
+                    maxLength: 1024
+                    minLength: 1
+                    type: string
+                  installedAt:
+                    description: installedAt is the time at which that build was installed.
+                    format: date-time
+                    type: string
+                  name:
+                    description: name is that of the server software or of the modpack,
+                      such as Paper.
+                    maxLength: 128
+                    minLength: 1
+                    type: string
+                  selection:
+                    description: selection is a digest of the installer's arguments
+                      that have selected the build. Only the operator reads it.
+                    maxLength: 64
+                    minLength: 1
+                    type: string
+                  specHash:
+                    description: |-
+                      specHash is a digest of the group's image and of the variables that select its software. It is set
+                      only in a group's status, and only the operator reads it.
+                    maxLength: 64
+                    minLength: 1
+                    type: string
+                  updateProblem:
+                    description: updateProblem says why that update has kept some
+                      or all of the installed software.
+                    maxLength: 1024
+                    minLength: 1
+                    type: string
+                  updatedFor:
+                    description: updatedFor is the time of the last request for an
+                      update that has been handled.
+                    format: date-time
+                    type: string
+                  usedConfirmations:
+                    description: |-
+                      usedConfirmations are the last values of the confirm annotations that a world has used. They do not
+                      work again.
+                    items:
+                      maxLength: 128
+                      type: string
+                    maxItems: 8
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  version:
+                    description: version is the Minecraft version.
+                    maxLength: 64
+                    minLength: 1
+                    type: string
+                type: object
               startedAt:
                 description: startedAt is the time from which the startup deadline
                   is measured.

@@ -1082,8 +1082,9 @@ spec:
         path: conditions
         x-descriptors:
         - urn:alm:descriptor:io.kubernetes.conditions
-      - description: consecutiveFailures is the number of failed server starts since
-          the last successful start.
+      - description: |-
+          consecutiveFailures is the number of failed server starts since the last successful start. It
+          leaves out those that failed because a download service was unavailable.
         displayName: Consecutive failed starts
         path: consecutiveFailures
       - description: |-
@@ -1132,6 +1133,11 @@ spec:
           is unset until a start fails.
         displayName: Last failure
         path: lastFailureAt
+      - description: |-
+          lastHungDownloadAt is the time of the latest missed startup deadline that was taken out of
+          consecutiveFailures, because the server's output showed a download that hung.
+        displayName: Last hung download
+        path: lastHungDownloadAt
       - description: lastStart describes the last game that started in a Persistent
           group, even if it never became Ready.
         displayName: Last start
@@ -1154,6 +1160,11 @@ spec:
           this group.
         displayName: Players online
         path: onlinePlayers
+      - description: |-
+          outageAttempts is the number of attempts since the last counted failure that failed because a
+          download service was unavailable. They delay the next start, but the group never gives up on them.
+        displayName: Attempts in a download outage
+        path: outageAttempts
       - description: phase summarizes the conditions as Pending, Ready or Degraded.
         displayName: Phase
         path: phase
@@ -1211,6 +1222,11 @@ spec:
           is unset unless spec.sleep is set.
         displayName: Sleeping worlds
         path: sleepingReplicas
+      - description: |-
+          software is what is installed on the newest Ready server, and stays while none runs. New servers of an
+          Ephemeral group get the same, until the spec selects other software or an update is requested.
+        displayName: Software
+        path: software
       - description: |-
           startProblem explains why a Persistent group could not start a world again: its spec is invalid, or
           the API server has refused the next pod in a dry run. While it is set, running worlds are not replaced,
@@ -1422,6 +1438,9 @@ spec:
           unknown.
         displayName: Seats
         path: slots
+      - description: software is what is installed on the server.
+        displayName: Software
+        path: software
       - description: startedAt is the time from which the startup deadline is measured.
         displayName: Started
         path: startedAt

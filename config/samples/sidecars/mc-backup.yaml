@@ -31,7 +31,6 @@ spec:
   - {name: TYPE, value: PAPER}
   - {name: VERSION, value: "26.3"}
   - {name: MODRINTH_PROJECTS, value: "viaversion?"} # Lets newer clients join.
-  - {name: IGNORE_FAILED_UPGRADES, value: "true"} # Keeps it while Modrinth is down.
   # The image turns RCON on by default, on port 25575.
   - name: RCON_PASSWORD
     valueFrom:

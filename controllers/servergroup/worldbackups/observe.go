@@ -23,13 +23,13 @@ import (
 	"github.com/spawnery/spawnery-operator/controllers/servergroup/worlds"
 	"github.com/spawnery/spawnery-operator/internal/manager/backuprun"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
-	"github.com/spawnery/spawnery-operator/internal/manager/joinable"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backups"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/cron"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/starts"
 )
 
 // State is what one reconcile knows about a group's backups. Its objects share memory with the cache.
@@ -44,6 +44,8 @@ type State struct {
 	selection                     podspec.Selection
 	schedule, drillSchedule       *cron.Schedule
 	invalidBackups, invalidDrills error
+	// update is plan.Schedules.Update.
+	update int64
 	// backupRefusal and drillRefusal are set after the API server has refused a run in this reconcile.
 	backupRefusal, drillRefusal string
 }
@@ -84,6 +86,12 @@ func Observe(ctx context.Context, reader client.Reader, observed *worlds.State) 
 // Fill adds the backups to the input of the plan.
 func (s *State) Fill(in *plan.Schedules) {
 	histories := s.histories()
+	s.update = podspec.UpdateRequest(s.Group)
+	if due := s.Group.Status.ScheduledRestart.NextScheduleTime; due != nil && !s.Now.Before(due.Time) {
+		// The restart may begin before the status has this time.
+		s.update = max(s.update, podspec.ScheduledUpdate(s.Group, due.Time))
+	}
+	in.Update = s.update
 	in.Running, in.Queued = map[string]string{}, map[string]bool{}
 	for i := range s.Worlds {
 		world := &s.Worlds[i]
@@ -98,7 +106,7 @@ func (s *State) Fill(in *plan.Schedules) {
 			s.addAbsent(in, world, &histories[world.Ordinal].record)
 		}
 	}
-	revision := sha256.Sum256(fmt.Appendf(nil, "%s/%d", s.Group.UID, s.Group.Generation))
+	revision := sha256.Sum256(fmt.Appendf(nil, "%s/%d", s.Group.UID, s.Group.Generation+s.update))
 	in.Backup, in.Drill, in.Repository = s.schedule, s.drillSchedule, s.repository.Repository
 	in.Revision = hex.EncodeToString(revision[:])[:backups.RevisionLength]
 }
@@ -175,11 +183,11 @@ func (s *State) describe(observed *claims.World, h *history) backups.World {
 		Backups:   s.backupsOf(observed, h), Drills: s.drillsOf(observed, h), Edited: claims.IsEdited(claim.Name, s.filesPods),
 	}
 	if observed.Mounted != "" {
-		world.Pod = s.podOf(object, server)
+		world.Pod, world.WasReady = s.podOf(object, server), object != nil && object.Status.ReadySince != nil
 	}
 	if object != nil && world.Pod != backups.PodCurrent && h.record.Image == "" {
 		pod := s.Pods[types.UID(object.Status.PodUID)]
-		world.SoftwareEdited = pod != nil && joinable.IsEdited(s.Group, object, pod)
+		world.SoftwareEdited = pod != nil && starts.Changes(s.Group, object, pod)
 	}
 	if claims.IsFromRestore(claim) {
 		world.RestoredAt = claim.CreationTimestamp.Time
@@ -193,12 +201,18 @@ func (s *State) describe(observed *claims.World, h *history) backups.World {
 func (s *State) podOf(object *v1alpha1.Server, server *model.Server) backups.Pod {
 	switch {
 	case object == nil || object.Status.PodUID == "":
-	case server.Spec == model.SpecCurrent && s.HasNetwork:
+	case server.Spec == model.SpecCurrent && s.HasNetwork && !s.lacksUpdate(object):
 		return backups.PodCurrent
 	case server.Deletion == model.DeletionRequested:
 		return backups.PodStopping
 	}
 	return backups.PodOther
+}
+
+// lacksUpdate reports whether a Server's pod was created before the last request for an update.
+func (s *State) lacksUpdate(object *v1alpha1.Server) bool {
+	pod := s.Pods[types.UID(object.Status.PodUID)]
+	return s.update != 0 && (pod == nil || podspec.UpdateOf(pod) < s.update)
 }
 
 // isUnused reports whether no game has run on an ordinal's default claim. Either the claim still waits

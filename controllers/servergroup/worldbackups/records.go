@@ -12,7 +12,7 @@ import (
 func recordOf(world *v1alpha1.WorldBackupStatus) backups.Record {
 	return backups.Record{
 		Ordinal: int(*world.Ordinal), Claim: world.ClaimName, ClaimUID: world.ClaimUID, Title: world.Title, Repository: world.Repository,
-		Image: world.Image, VersionDigest: world.VersionDigest,
+		Clearance:   backups.ClearanceOf(world),
 		LastSuccess: model.FromAPITime(world.LastSuccessfulTime), LastFailure: model.FromAPITime(world.LastFailureTime),
 		LastSchedule: model.FromAPITime(world.LastScheduleTime),
 		DueSince:     model.FromAPITime(world.DueSince), StoppedAt: model.FromAPITime(world.StoppedAt),
@@ -23,7 +23,7 @@ func recordOf(world *v1alpha1.WorldBackupStatus) backups.Record {
 func worldStatus(record *backups.Record) v1alpha1.WorldBackupStatus {
 	return v1alpha1.WorldBackupStatus{
 		Ordinal: new(int32(record.Ordinal)), ClaimName: record.Claim, ClaimUID: record.ClaimUID, Title: record.Title, Repository: record.Repository,
-		Image: record.Image, VersionDigest: record.VersionDigest,
+		Image: record.Image, VersionDigest: record.Packed(),
 		LastSuccessfulTime: model.ToAPITime(record.LastSuccess), LastFailureTime: model.ToAPITime(record.LastFailure),
 		LastScheduleTime: model.ToAPITime(record.LastSchedule),
 		DueSince:         model.ToAPITime(record.DueSince), StoppedAt: model.ToAPITime(record.StoppedAt),

@@ -31,6 +31,7 @@ import (
 const (
 	serveVariable = "SPAWNERY_TEST_SERVE_FILES"
 	replaced      = datadir.ReplacedDir + "/2027-01-01-000000"
+	installed     = "what is installed"
 )
 
 func newClock() *clocktesting.FakeClock {
@@ -77,13 +78,14 @@ func newWorld() filetree.Tree { return worldOf("new", "world", "world_nether") }
 
 func beforeImport() filetree.Tree {
 	tree := worldOf("old", datadir.WorldFolders("world")...)
-	tree[serverspec.SoftwareFile] = "of the old world"
+	tree[serverspec.SoftwareFile] = installed
 	return tree
 }
 
 func afterImport() filetree.Tree {
 	tree := worldOf("old", datadir.WorldFolders(replaced+"/world")...)
 	maps.Copy(tree, newWorld())
+	tree[serverspec.SoftwareFile] = installed
 	return tree
 }
 

@@ -84,9 +84,6 @@ func (r *replacement) plan() (swap, error) {
 		err = cmp.Or(err, r.checkWritable(folder), r.checkWritable(path.Dir(folder)), r.checkWritable(path.Join(r.from, inside)))
 		plan = append(plan, step{merge, path.Join(r.aside, path.Base(r.world), inside), folder})
 	}
-	if r.isMain(r.world) {
-		plan = append(plan, forgetSoftware)
-	}
 	return append(plan, r.cleanUp...), err
 }
 

@@ -105,11 +105,14 @@ func (s *server) olderThan(copied worldcopy.Record) []worldcopy.Record {
 // hasCurrentSoftware reports whether a copy was saved by the software of the last start, and all its mods are installed.
 func (s *server) hasCurrentSoftware(copied worldcopy.Record) bool {
 	data := s.dir.FS()
-	past, missingJars, err := copied.Software(data)
-	if err != nil || past.Version != s.dir.Inspect(s.lastWorld()).Version() {
+	past, err := copied.Run(data)
+	if err != nil || protocol.VersionID(copied.Version) != protocol.VersionID(s.dir.Inspect(s.lastWorld()).Version()) {
 		return false
 	}
-	return past.Software.SameSettings(lastrun.Read(data)) && !lastrun.ReadNotes(data).Mods.Lacks(past.Mods) && len(missingJars) == 0
+	current, _ := lastrun.Load(data).Last(data)
+	current.Jars = lastrun.Jars(data)
+	return past.SameSettings(current.Software) && !current.Mods.Lacks(past.Mods) && len(past.LostMods(current)) == 0 &&
+		past.Server().Release == current.Server().Release
 }
 
 // setAllAside moves worlds and the records of their software to a new folder, which gets a record of its own.

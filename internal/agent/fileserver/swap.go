@@ -57,7 +57,8 @@ const (
 	discard action = "discard"
 )
 
-// forgetSoftware removes the record of what ran the old main world.
+// forgetSoftware removes the record of the software, because an upload may bring other software with its world.
+// The next start derives the record from the installer's own files.
 var forgetSoftware = step{Action: discard, From: serverspec.SoftwareFile}
 
 func (s step) run(dir *files.Dir) error {
@@ -168,7 +169,7 @@ func parsePlan(document []byte, dir *files.Dir) (swap, error) {
 	if dir.Exists(receivedDir) {
 		plan = append(setAside(dir, old.World, cmp.Or(old.Replaced, datadir.ReplacedDir)), step{moveOnce, receivedDir, placingDir})
 	}
-	return append(append(plan, place(dir, path.Join(placingDir, files.ImportedWorld), old.World)...), forgetSoftware), err
+	return append(plan, place(dir, path.Join(placingDir, files.ImportedWorld), old.World)...), err
 }
 
 // setAside moves the folders that a world has now into another folder.

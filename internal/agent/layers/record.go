@@ -23,8 +23,7 @@ import (
 )
 
 const (
-	// recordFile in the data directory of a world lists the files that the layers have supplied.
-	recordFile = serverspec.InternalFileMarker + "layers"
+	recordFile = serverspec.LayersFile
 	// nextRecordFile holds the next record while the files are moved into place.
 	nextRecordFile = recordFile + "-next"
 )

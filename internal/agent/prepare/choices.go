@@ -10,15 +10,16 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/agent/choicefile"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 	"github.com/spawnery/spawnery-operator/internal/world/datadir"
+	"github.com/spawnery/spawnery-operator/internal/world/lastrun"
 )
 
 // creationOf returns the values that the next world was created from, or nil if it does not exist. It runs
 // before server.properties is written.
-func (d dataDir) creationOf(s start, overlays gameconfig.Overlays) gameconfig.Creation {
-	if !datadir.Inspect(d.root.FS(), d.nextWorld(overlays)).Exists() {
+func (d dataDir) creationOf(s start) gameconfig.Creation {
+	if !datadir.Inspect(d.root.FS(), s.World.Folder).Exists() {
 		return nil
 	}
-	return gameconfig.Creation(s.notes.Creation).Complete(d.readProperties(path.Join(datadir.GameDir(d.root.FS()), datadir.PropertiesFile)))
+	return gameconfig.Creation(lastrun.ReadNotes(d.root.FS()).Creation).Complete(d.readProperties(path.Join(datadir.GameDir(d.root.FS()), datadir.PropertiesFile)))
 }
 
 // readProperties returns nil for a file that is missing, unreadable or too large to parse.

@@ -4,10 +4,8 @@ package prepare_test
 
 import (
 	"errors"
-	"io/fs"
 	"maps"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -20,6 +18,8 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/itzg"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/testing/filetree"
+	"github.com/spawnery/spawnery-operator/internal/testing/imagesetup"
+	"github.com/spawnery/spawnery-operator/internal/world/preflight"
 )
 
 const (
@@ -37,17 +37,23 @@ type claim struct {
 	t *testing.T
 	prepare.Config
 
-	env variables
+	// env is in the spec, and only the game's container sees hidden.
+	env, hidden variables
+	saves       int
 }
 
 // newClaim returns a claim whose world 1.21.4 has played with some variables.
 func newClaim(t *testing.T, env variables) *claim {
 	t.Helper()
+	return newEmptyClaim(t).edit(env).mustStart().play("1.21.4", "first terrain")
+}
+
+func newEmptyClaim(t *testing.T) *claim {
+	t.Helper()
 	c := &claim{t: t, Config: newConfig(t)}
 	c.Spec.Ordinal, c.Spec.Software.Image = new(int32(0)), itzgImage
-	c.Spec.Safeguard = serverspec.Safeguard{Serial: time.Now().Unix(), Restart: "never", Guardians: "first", WatchedSince: 1}
-	c.edit(env).mustStart()
-	return c.play("1.21.4", "first terrain")
+	c.Spec.Safeguard = serverspec.Safeguard{Serial: time.Now().Unix(), Guardians: "first", WatchedSince: 1}
+	return c
 }
 
 // edit changes variables as the manager passes them on. An empty value removes one.
@@ -83,10 +89,10 @@ func (c *claim) mustStart() *claim {
 	return c
 }
 
-func (c *claim) expectHold(want serverspec.HoldCause) serverspec.Hold {
+func (c *claim) expectHold(want preflight.HoldCause) preflight.Hold {
 	c.t.Helper()
 	err := c.start()
-	hold, _ := errors.AsType[serverspec.Hold](err)
+	hold, _ := errors.AsType[preflight.Hold](err)
 	if hold.Cause != want {
 		c.t.Fatalf("the start ends with %v, want the hold %s", err, want)
 	}
@@ -99,13 +105,9 @@ func (c *claim) path(name string) string { return filepath.Join(c.Spec.DataDir, 
 func (c *claim) convert(version, terrain string) *claim {
 	c.t.Helper()
 	filetree.Tree{"world/level.dat": filetree.Level(version), region: terrain}.Write(c.t, c.Spec.DataDir)
-	// The clock of a file system is coarse, so the files of the start get an earlier time.
-	earlier := time.Now().Add(-time.Second)
-	for _, name := range []string{serverspec.SoftwareFile, serverspec.ImageEnvFile} {
-		if err := os.Chtimes(c.path(name), earlier, earlier); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			c.t.Fatal(err)
-		}
-	}
+	// The clock of a file system is coarse, so each save gets a time of its own.
+	c.saves++
+	must(c.t, os.Chtimes(c.path(region), time.Time{}, time.Unix(int64(c.saves), 0)))
 	return c
 }
 
@@ -156,23 +158,19 @@ func (c *claim) limitDisk(bytes int64) {
 	}
 }
 
-// installs returns the value that a variable has after itzg's image has loaded its file, as it does at each
-// start of the container (scripts/start-configuration).
+func (c *claim) container() imagesetup.Container {
+	container := imagesetup.Container{Config: c.Config, Variables: variables{}, Log: c.t.Output()}
+	maps.Copy(container.Variables, c.env)
+	maps.Copy(container.Variables, c.hidden)
+	return container
+}
+
+// installs starts the game's container, and returns the value that a variable has for the image's scripts.
 func (c *claim) installs(variable string) string {
 	c.t.Helper()
-	cmd := exec.CommandContext(c.t.Context(), "bash", "-euo", "pipefail", "-c", `isTrue() { [[ $1 == true ]]; }
-		loadEnvFromFile() { set -a; . "$1"; set +a; }
-		if [[ -f $0 ]]; then loadEnvFromFile "./$0"; fi
-		printenv "$1" || true`, serverspec.ImageEnvFile, variable)
-	cmd.Dir, cmd.Env = c.Spec.DataDir, []string{"PATH=" + os.Getenv("PATH"), "VERSION=LATEST", "TYPE=VANILLA", "MAX_MEMORY=1G"}
-	for name, value := range c.env {
-		cmd.Env = append(cmd.Env, name+"="+value)
-	}
-	printed, err := cmd.CombinedOutput()
-	if err != nil {
-		c.t.Fatalf("%v: %s", err, printed)
-	}
-	return strings.TrimSpace(string(printed))
+	set, err := c.container().Run(c.t.Context())
+	must(c.t, err)
+	return set[variable]
 }
 
 func (c *claim) expectInstalled(variable, want string) *claim {

@@ -24,6 +24,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 	"github.com/spawnery/spawnery-operator/internal/world/lastrun"
+	"github.com/spawnery/spawnery-operator/internal/world/preflight"
 	"github.com/spawnery/spawnery-operator/internal/world/worldmark"
 )
 
@@ -54,12 +55,22 @@ func planCopy(existing []worldcopy.Record, next worldcopy.Record, guard serversp
 	return plan
 }
 
-// copyBefore copies the worlds if the start may alter them for good. It returns a serverspec.Hold if there is no room.
-func (d dataDir) copyBefore(ctx context.Context, s start) error {
-	change := d.change(s)
-	if change == "" {
+// protect copies the worlds if the start needs that. It returns a preflight.Hold if there is no room, but an
+// update alone is given up, so that the world still starts.
+func (d dataDir) protect(ctx context.Context, s *start) error {
+	if s.verdict.Need != preflight.Copy || d.spec.Ordinal == nil {
 		return nil
 	}
+	err := d.copyBefore(ctx, s)
+	if hold, held := errors.AsType[preflight.Hold](err); held && hold.Subject == preflight.AnUpdate {
+		s.Next = s.Next.WithoutUpdate("the claim has no room for a copy of the world")
+		s.verdict = preflight.Check(s.Facts)
+		return nil
+	}
+	return err
+}
+
+func (d dataDir) copyBefore(ctx context.Context, s *start) error {
 	dir, err := files.Open(d.spec.DataDir)
 	if err != nil {
 		return err
@@ -70,7 +81,7 @@ func (d dataDir) copyBefore(ctx context.Context, s start) error {
 		return err
 	}
 	defer unlock()
-	if err := d.copyIfNeeded(ctx, dir, s, change); err != nil {
+	if err := d.copyIfNeeded(ctx, dir, s); err != nil {
 		return err
 	}
 	if err := worldcopy.NoteUpdate(dir); err != nil {
@@ -79,24 +90,24 @@ func (d dataDir) copyBefore(ctx context.Context, s start) error {
 	return nil
 }
 
-func (d dataDir) copyIfNeeded(ctx context.Context, dir *files.Dir, s start, change string) error {
-	mark := worldmark.Load(dir.FS())
+func (d dataDir) copyIfNeeded(ctx context.Context, dir *files.Dir, s *start) error {
+	mark, change := worldmark.Load(dir.FS()), s.verdict.Change
 	next := worldcopy.Record{
-		Paths: worldcopy.Paths(dir, s.world), Serial: d.spec.Safeguard.Serial, Version: s.past.Version,
-		Mark: serverspec.Digest(s.world, mark.ID, mark.Edit), Fingerprint: datadir.Fingerprint(dir.FS()),
+		Paths: worldcopy.Paths(dir, s.World.Folder), Serial: d.spec.Safeguard.Serial, Version: s.World.Version,
+		Mark: serverspec.Digest(s.World.Folder, mark.ID, mark.Edit), Fingerprint: datadir.Fingerprint(dir.FS()),
 	}
-	plan := planCopy(worldcopy.List(dir.FS()), next, d.spec.Safeguard)
+	plan := planCopy(worldcopy.List(dir.FS()), next, d.guardAfter(s.Last))
 	if len(next.Paths) == 0 || !plan.needed {
 		return nil
 	}
-	if d.ranWithoutJars(s) {
+	if s.isLate {
 		// The new copy may already lack their blocks.
 		plan.replaceable = nil
 	}
 	plan.replaceable = slices.DeleteFunc(plan.replaceable, func(old worldcopy.Record) bool { return d.returnsTo(old, s) })
 	job := copyJob{dataDir: d, dir: dir, start: s, change: change, record: next, replaceable: plan.replaceable}
 	err := job.run(ctx)
-	if _, held := errors.AsType[serverspec.Hold](err); err != nil && !held {
+	if _, held := errors.AsType[preflight.Hold](err); err != nil && !held {
 		return fmt.Errorf("copying the world to %s before %s: %w", serverspec.CopyDir, change, d.permissionError(failedPath(err), err))
 	}
 	return err
@@ -104,15 +115,14 @@ func (d dataDir) copyIfNeeded(ctx context.Context, dir *files.Dir, s start, chan
 
 // returnsTo reports whether the owner has gone back to the software of a copy. The update that is undone
 // may have damaged the world, so that copy may be the only intact one.
-func (d dataDir) returnsTo(old worldcopy.Record, s start) bool {
-	past, missingJars, err := old.Software(d.root.FS())
+func (d dataDir) returnsTo(old worldcopy.Record, s *start) bool {
+	copied, err := old.Run(d.root.FS())
 	if err != nil {
 		return true
 	}
-	// A restart that moves to the newest release is no edit, and undoes none.
-	s.past.Restart = ""
-	edited := len(s.removedJars) > 0 || d.spec.Change(s.past) != ""
-	return edited && d.spec.Change(past) == "" && len(missingJars) == 0
+	// An update undoes nothing.
+	back := preflight.Facts{Last: copied, Next: s.Next.WithoutUpdate(""), World: preflight.World{Exists: true, Version: old.Version}}
+	return s.verdict.Change != preflight.AnUpdate && preflight.Check(back).Change == ""
 }
 
 func failedPath(err error) string {
@@ -127,7 +137,7 @@ type copyJob struct {
 	dataDir
 
 	dir         *files.Dir
-	start       start
+	start       *start
 	change      string
 	record      worldcopy.Record
 	replaceable []worldcopy.Record
@@ -162,12 +172,10 @@ func (j copyJob) run(ctx context.Context) error {
 }
 
 func (j copyJob) withoutRoom(ctx context.Context, missing string) error {
-	// The manager predicts the same value from the spec alone.
-	spec := j.spec
-	spec.Safeguard.Mods = j.specMods
-	confirmation := spec.CopyConfirmation(j.start.removedJars)
-	if !slices.Contains(j.spec.Safeguard.Confirmed, confirmation) {
-		return serverspec.Hold{Cause: serverspec.HoldNoRoomForCopy, Subject: j.change, Missing: missing, Confirmation: confirmation}
+	s := j.start
+	s.Room.LacksCopy, s.Room.ForCopy = true, missing
+	if s.verdict = preflight.Check(s.Facts); s.verdict.Hold.Found() {
+		return s.verdict.Hold
 	}
 	logr.FromContextOrDiscard(ctx).Info("starting without a copy of the world, as confirmed", "change", j.change)
 	return nil
@@ -196,13 +204,11 @@ func (j copyJob) removeReplaceable() error {
 }
 
 // recordPast stores with the copy what has run it. If the owner goes back and keeps the new spec, the next
-// start then finds the same change. It does not repeat a move to the newest release.
+// start then finds the same change. It repeats neither an update nor a confirmation.
 func (j copyJob) recordPast(copied *os.Root) error {
-	notes := j.start.notes
-	if notes.Restart != "" {
-		notes.Restart = j.spec.Safeguard.Restart
-	}
-	return cmp.Or(lastrun.Set(copied, j.start.past.Software), notes.Store(copied))
+	run := j.start.Last
+	run.Origin, run.Used = preflight.FromCopy, j.start.used()
+	return cmp.Or(lastrun.Record{Started: run}.Store(copied), lastrun.ReadNotes(j.root.FS()).Store(copied))
 }
 
 // logProgress logs how much is copied, until stop is called. kubectl spawnery why shows the last line.

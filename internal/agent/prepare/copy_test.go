@@ -21,6 +21,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/testing/filetree"
+	"github.com/spawnery/spawnery-operator/internal/world/preflight"
 	"github.com/spawnery/spawnery-operator/internal/world/worldmark"
 )
 
@@ -81,7 +82,7 @@ func TestAChangeOutsideOfTheVariablesMakesACopy(t *testing.T) {
 			c := newClaim(t, paper)
 			c.Environment = []string{serverspec.SourcePrefix + "FORGE_VERSION=1"}
 			filetree.Tree{"mods/create.jar": "jar"}.Write(t, c.Spec.DataDir)
-			change(c.mustStart().expectCopies(""))
+			change(c.mustStart().expectCopies("").play("1.21.4", "first terrain"))
 			c.mustStart().expectCopies("first terrain")
 		})
 	}
@@ -91,6 +92,7 @@ func TestFirstStartAfterTheOperatorsUpgradeCopiesOnlyAfterAnEdit(t *testing.T) {
 	for edited, want := range map[bool]string{false: "", true: "first terrain"} {
 		c := newClaim(t, variables{"TYPE": "FABRIC", "VERSION": "LATEST", "MODRINTH_PROJECTS": "create"})
 		must(t, os.Remove(c.path(serverspec.NotesFile)))
+		filetree.Tree{serverspec.SoftwareFile: `{"started":{"image":"` + itzgImage + `","variables":{"TYPE":"FABRIC","VERSION":"LATEST"}}}`}.Write(t, c.Spec.DataDir)
 		c.Spec.Safeguard.ModsEdited = edited
 		c.mustStart().expectCopies(want).expectInstalled("VERSION", "1.21.4")
 	}
@@ -277,7 +279,7 @@ func TestUpdateWithoutACopyOfItsOwnContinuesTheSeries(t *testing.T) {
 		"the owner has confirmed it": func(c *claim) {
 			c.limitDisk(9 * mebibyte)
 			c.play("1.21.4", "y"+terrain).wait(6 * day).edit(variables{"TYPE": "FORGE"})
-			c.Spec.Safeguard.Confirmed = []string{c.expectHold(serverspec.HoldNoRoomForCopy).Confirmation}
+			c.Spec.Safeguard.Confirmed = []string{c.expectHold(preflight.HoldNoRoomForCopy).Confirmation}
 			c.mustStart().Measure = nil
 		},
 	} {
@@ -295,7 +297,7 @@ func TestUndoneUpdateDoesNotTakeTheRoomOfTheCopyFromBeforeIt(t *testing.T) {
 	c := newClaim(t, paper).play("1.21.4", terrain)
 	c.limitDisk(9 * mebibyte)
 	c.edit(variables{"TYPE": "FABRIC"}).mustStart().play("1.21.4", "y"+terrain)
-	_ = c.wait(8 * day).edit(variables{"TYPE": "PAPER"}).expectHold(serverspec.HoldNoRoomForCopy)
+	_ = c.wait(8 * day).edit(variables{"TYPE": "PAPER"}).expectHold(preflight.HoldNoRoomForCopy)
 	c.expectCopies(terrain)
 }
 
@@ -321,33 +323,13 @@ func TestInterruptedCopyDoesNotCount(t *testing.T) {
 	c.mustStart().expectCopies("second")
 }
 
-func TestBackupReplacesTheCopyOnlyForAChangeThatTheManagerHasSeen(t *testing.T) {
-	for name, test := range map[string]struct {
-		age    time.Duration
-		change func(*claim)
-		want   string
-	}{
-		"a new version":       {time.Minute, func(c *claim) { c.edit(variables{"VERSION": "26.3"}) }, ""},
-		"last night's backup": {9 * time.Hour, func(c *claim) { c.edit(variables{"VERSION": "26.3"}) }, "first terrain"},
-		"a removed jar":       {time.Minute, func(c *claim) { must(t, os.Remove(c.path("mods/create.jar"))) }, "first terrain"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			c := newClaim(t, paper)
-			filetree.Tree{"mods/create.jar": "jar"}.Write(t, c.Spec.DataDir)
-			c.mustStart().Spec.Safeguard.BackedUpAt = time.Now().Add(-test.age)
-			test.change(c)
-			c.mustStart().expectCopies(test.want)
-		})
-	}
-}
-
 func TestChangeWithoutRoomIsHeldUntilThereIsRoomOrAConfirmation(t *testing.T) {
 	terrain := strings.Repeat("x", 4*mebibyte)
 	c := newClaim(t, paper).play("1.21.4", terrain)
 	// The copy would fit, but not beside the reserve.
 	c.limitDisk(8*mebibyte + 200<<10)
 	c.mustStart().edit(variables{"VERSION": "26.1"})
-	hold := c.expectHold(serverspec.HoldNoRoomForCopy)
+	hold := c.expectHold(preflight.HoldNoRoomForCopy)
 	if hold.Subject != "the change from Minecraft 1.21.4 to 26.1" || hold.Missing == "" {
 		t.Errorf("the hold is %+v, want the change and the missing room", hold)
 	}
@@ -357,7 +339,7 @@ func TestChangeWithoutRoomIsHeldUntilThereIsRoomOrAConfirmation(t *testing.T) {
 
 	c.wait(8 * day).edit(variables{"VERSION": "26.3"})
 	c.Spec.Safeguard.Confirmed = []string{hold.Confirmation}
-	c.Spec.Safeguard.Confirmed = []string{c.expectHold(serverspec.HoldNoRoomForCopy).Confirmation}
+	c.Spec.Safeguard.Confirmed = []string{c.expectHold(preflight.HoldNoRoomForCopy).Confirmation}
 	c.expectCopies("y" + terrain).mustStart().expectCopies("y" + terrain)
 }
 
@@ -368,7 +350,7 @@ func TestAGameDoesNotStartOnADiskThatCannotTakeASave(t *testing.T) {
 			c.Measure = func(string) volume.Space {
 				return volume.Space{Size: volume.Amount{Bytes: 16 * mebibyte, Files: 4096}, Free: free}
 			}
-			_ = c.expectHold(serverspec.HoldDiskFull)
+			_ = c.expectHold(preflight.HoldDiskFull)
 		})
 	}
 }
@@ -394,7 +376,7 @@ func TestHoldIsReportedOnceAndThenEndsByItself(t *testing.T) {
 	}
 	timer := roomyClock{size: &free}
 	code, message := prepare.TerminationOf(prepare.RunOrWait(t.Context(), c.Config, timer))
-	if hold, _ := serverspec.ParseHold(message); code != serverspec.ExitHeld || hold.Cause != serverspec.HoldDiskFull || free != 1<<10 {
+	if hold := preflight.ParseHold(int32(code), message); hold.Cause != preflight.HoldDiskFull || free != 1<<10 {
 		t.Fatalf("the first run ends with %d and %q, want the hold at once", code, message)
 	}
 	must(t, prepare.RunOrWait(t.Context(), c.Config, timer))
@@ -413,7 +395,7 @@ func TestOtherUUIDsAreHeldAfterTheGroupOrItsNetworkWasRecreated(t *testing.T) {
 			recreated.Spec.Safeguard.Guardians, recreated.Spec.Forwarding = "second", serverspec.ForwardingGame
 			recreated.mustStart().Spec.Safeguard.Guardians = "third"
 			change(&recreated.Spec)
-			recreated.Spec.Safeguard.Confirmed = []string{recreated.expectHold(serverspec.HoldOtherUUIDs).Confirmation}
+			recreated.Spec.Safeguard.Confirmed = []string{recreated.expectHold(preflight.HoldOtherUUIDs).Confirmation}
 			recreated.mustStart()
 		})
 	}
@@ -440,10 +422,16 @@ func TestWorldInAnotherFolderIsGuardedToo(t *testing.T) {
 	}
 }
 
+func TestMountInTheWorldHoldsAnUpgradeFrom261(t *testing.T) {
+	c := newEmptyClaim(t).edit(variables{"TYPE": "PAPER", "VERSION": "26.1.2"}).mustStart().play("26.1.2", "terrain")
+	c.Spec.MountPoints = []string{"world/datapacks"}
+	_ = c.mustStart().edit(variables{"VERSION": "26.3"}).expectHold(preflight.HoldMountInWorld)
+}
+
 func TestSidecarsMountInTheWorldHoldsNoUpgrade(t *testing.T) {
 	c := newClaim(t, paper).edit(variables{"VERSION": "26.3"})
 	c.Spec.MountPoints = []string{"world"}
-	_ = c.expectHold(serverspec.HoldMountInWorld)
+	_ = c.expectHold(preflight.HoldMountInWorld)
 	c.Spec.SidecarPoints = c.Spec.MountPoints
 	c.mustStart()
 }

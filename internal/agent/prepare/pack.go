@@ -4,7 +4,6 @@ package prepare
 
 import (
 	"bytes"
-	"crypto/rand"
 	"fmt"
 	"path"
 	"slices"
@@ -12,23 +11,16 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/itzg"
-	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
-// withEnvFile adds the file with which itzg's image keeps a world at its release, spares the prepared files,
+// withEnvFile adds the file with which itzg's image keeps the installed software, spares the prepared files,
 // and sets the user's properties again after a modpack.
-func (d dataDir) withEnvFile(files []gameconfig.File, overlays gameconfig.Overlays, s start) []gameconfig.File {
-	if !d.spec.Itzg.EnvFile {
-		return d.withoutEnvFile(files)
-	}
-	file := itzg.EnvFile{Setup: d.spec.Itzg, Properties: gameconfig.ChosenProperties(d.spec, overlays), Persistent: d.spec.Ordinal != nil}
+func (d dataDir) withEnvFile(of filesOfSpec, programDir string) []gameconfig.File {
+	files, overlays := of.files, of.overlays
+	file := itzg.EnvFile{Setup: d.spec.Itzg, Properties: gameconfig.ChosenProperties(d.spec, overlays), Persistent: d.spec.Ordinal != nil, ProgramDir: programDir}
 	for _, prepared := range files {
 		file.Prepared = append(file.Prepared, prepared.Path)
-	}
-	file.World, file.Version = s.world, protocol.VersionID(s.past.Version)
-	if d.spec.Moves(s.past) {
-		file.Version, file.Move = "", rand.Text()
 	}
 	wanted := file.Properties["level-name"]
 	if placed := d.worldOfPack(wanted); placed != "" {
@@ -47,14 +39,6 @@ func (d dataDir) withEnvFile(files []gameconfig.File, overlays gameconfig.Overla
 	}
 	content := append([]byte(file.Render()), levelRecord(wanted)...)
 	return append(files, gameconfig.File{Path: serverspec.ImageEnvFile, Merge: func([]byte) ([]byte, error) { return content, nil }})
-}
-
-// withoutEnvFile removes the file of an earlier spec, because it has that spec's properties, which may be passwords.
-func (d dataDir) withoutEnvFile(files []gameconfig.File) []gameconfig.File {
-	if _, err := d.root.Lstat(serverspec.ImageEnvFile); err != nil {
-		return files
-	}
-	return append(files, gameconfig.File{Path: serverspec.ImageEnvFile, Optional: true, Merge: func([]byte) ([]byte, error) { return nil, nil }})
 }
 
 // levelRecord is the file's last line. It lets the next pod see whether the user has changed level-name.

@@ -16,6 +16,7 @@ import (
 	"syscall"
 
 	"github.com/go-logr/logr"
+	"k8s.io/utils/clock"
 
 	"github.com/spawnery/spawnery-operator/internal/agent/secret"
 	"github.com/spawnery/spawnery-operator/internal/base/limited"
@@ -23,6 +24,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/itzg"
+	"github.com/spawnery/spawnery-operator/internal/world/preflight"
 )
 
 // maxFileSize limits the size of a merged file. The game's files are far smaller.
@@ -48,6 +50,10 @@ type Config struct {
 	// TerminationLog receives a note if a setting that has left the spec cannot be restored, or if a
 	// folder belongs to root.
 	TerminationLog string
+	// ProgramDir receives what the containers with the game's image need. It is empty outside of a pod.
+	ProgramDir string
+	// Clock replaces the real clock, unless it is nil.
+	Clock clock.PassiveClock
 	// Measure replaces volume.Measure, unless it is nil.
 	Measure func(directory string) volume.Space
 }
@@ -57,12 +63,12 @@ func Run(ctx context.Context, cfg Config) error {
 	if err := gameconfig.CheckEnvFrom(cfg.Spec, cfg.Environment); err != nil {
 		return err
 	}
-	envFrom, specMods := gameconfig.EnvFrom(cfg.Spec, cfg.Environment), cfg.Spec.Safeguard.Mods
+	envFrom := gameconfig.EnvFrom(cfg.Spec, cfg.Environment)
 	cfg.Spec.Itzg, cfg.Spec.Level = cfg.Spec.Itzg.With(envFrom), cmp.Or(cfg.Spec.Level, envFrom[itzg.LevelVariable].Text)
 	cfg.Spec.PaperFileFromImage = cfg.Spec.PaperFileFromImage || gameconfig.PaperFileFromImage(envFrom)
+	asked := withSources(preflight.Asked(cfg.Spec), envFrom, cfg.Environment)
 	if cfg.Spec.Ordinal != nil {
-		cfg.Spec.Itzg = cfg.Spec.Itzg.WithWorld()
-		cfg.Spec = withSources(cfg.Spec, envFrom, cfg.Environment)
+		cfg.Spec.WorldDir = cmp.Or(cfg.Spec.WorldDir, itzg.WorldDir(asked.Sources.Arguments()))
 	}
 	secrets, err := collectSecrets(cfg)
 	if err != nil {
@@ -77,60 +83,46 @@ func Run(ctx context.Context, cfg Config) error {
 	if err != nil {
 		return err
 	}
-	root, err := os.OpenRoot(cfg.Spec.DataDir)
-	if err != nil {
-		return fmt.Errorf("opening the data directory: %w", err)
-	}
-	// An os.Root buffers no writes, so the error from Close can be ignored.
-	defer func() { _ = root.Close() }()
-	dir := dataDir{root: root, spec: cfg.Spec, specMods: specMods, measure: cfg.Measure}
-	if dir.measure == nil {
-		dir.measure = volume.Measure
-	}
-	return dir.prepare(ctx, cfg, files, overlays)
-}
-
-func (d dataDir) prepare(ctx context.Context, cfg Config, files []gameconfig.File, overlays gameconfig.Overlays) error {
-	log := logr.FromContextOrDiscard(ctx)
-	s, err := d.admit(overlays)
+	dir, err := cfg.open()
 	if err != nil {
 		return err
 	}
-	if err := d.tryWrite("."); err != nil {
-		return d.volumeError(err)
+	defer dir.close()
+	// A full disk is reported before the write that it has refused.
+	unrecorded := dir.recordWorldDir()
+	s := dir.observeStart(dir.nextWorld(overlays), asked)
+	if s.verdict.Hold.Found() {
+		return s.verdict.Hold
 	}
+	if err := cmp.Or(unrecorded, dir.tryWrite(".")); err != nil {
+		return dir.volumeError(err)
+	}
+	return dir.prepare(ctx, cfg, s, filesOfSpec{files, overlays})
+}
+
+// filesOfSpec are the files to write, with the overlays that they are made from.
+type filesOfSpec struct {
+	files    []gameconfig.File
+	overlays gameconfig.Overlays
+}
+
+func (d dataDir) prepare(ctx context.Context, cfg Config, s start, wanted filesOfSpec) error {
+	log, overlays := logr.FromContextOrDiscard(ctx), wanted.overlays
 	ofRoot := d.prepareFolders(log)
 	d.markWorld(log)
-	if d.spec.Ordinal != nil {
-		if err := d.copyBefore(ctx, s); err != nil {
-			return err
-		}
+	if err := d.protect(ctx, &s); err != nil {
+		return err
 	}
-	creation := d.creationOf(s, overlays)
-	if err := d.writeFiles(log, d.withEnvFile(files, overlays, s), overlays, cfg.TerminationLog); err != nil {
+	creation := d.creationOf(s)
+	if err := d.writeFiles(log, d.withEnvFile(wanted, cfg.ProgramDir), overlays, cfg.TerminationLog); err != nil {
 		return err
 	}
 	reportFolders(log, cfg.TerminationLog, ofRoot)
-	if err := d.markUpgrade(cfg.RunDir); err != nil {
+	if err := s.markUpgrade(cfg.RunDir); err != nil {
 		return err
 	}
-	s.creation = d.recordChoices(log, cfg, overlays, creation)
-	d.recordStart(log, s)
-	return d.checkWorld()
-}
-
-// admit returns the start, or why the game must not open its world.
-func (d dataDir) admit(overlays gameconfig.Overlays) (start, error) {
-	if d.spec.Ordinal == nil && d.spec.Software.Version == "" {
-		return start{}, nil
-	}
-	// A full disk is reported before the write that it has refused.
-	unrecorded := d.recordWorldDir()
-	s := d.observeStart(d.nextWorld(overlays))
-	if err := cmp.Or(d.checkVersion(s.version), d.checkStart(s)); err != nil || unrecorded == nil {
-		return s, err
-	}
-	return s, d.volumeError(unrecorded)
+	d.storeNotes(log, d.recordChoices(log, cfg, overlays, creation))
+	return cmp.Or(d.installProgram(cfg.ProgramDir, d.recordStart(log, s)), d.checkWorld())
 }
 
 func warn(log logr.Logger, message string) {
@@ -156,12 +148,26 @@ func collectSecrets(cfg Config) (gameconfig.Secrets, error) {
 // dataDir is the data directory of a server. os.Root prevents access outside of it, even through
 // links in the user's files.
 type dataDir struct {
-	root *os.Root
-	spec serverspec.Spec
-	// specMods is the part of spec.Safeguard.Mods that the manager can see.
-	specMods serverspec.Mods
-	measure  func(directory string) volume.Space
+	root    *os.Root
+	spec    serverspec.Spec
+	measure func(directory string) volume.Space
+	clock   clock.PassiveClock
 }
+
+func (cfg Config) open() (dataDir, error) {
+	root, err := os.OpenRoot(cfg.Spec.DataDir)
+	if err != nil {
+		return dataDir{}, fmt.Errorf("opening the data directory: %w", err)
+	}
+	dir := dataDir{root: root, spec: cfg.Spec, measure: cfg.Measure, clock: cmp.Or[clock.PassiveClock](cfg.Clock, clock.RealClock{})}
+	if dir.measure == nil {
+		dir.measure = volume.Measure
+	}
+	return dir, nil
+}
+
+// close ignores the error, because an os.Root buffers no writes.
+func (d dataDir) close() { _ = d.root.Close() }
 
 // tryWrite checks that a directory is writable by creating and removing a file. Checking
 // permissions is not enough, because a volume may be full, read-only, or on a file server that

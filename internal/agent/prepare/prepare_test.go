@@ -82,8 +82,8 @@ func TestRunPreparesEmptyDirectory(t *testing.T) {
 	expectContains(t, "paper-global.yml", read(t, filepath.Join(data, "config/paper-global.yml")), `secret: "hunter2"`)
 	expectContains(t, "eula.txt", read(t, filepath.Join(data, "eula.txt")), "eula=true")
 	entries, err := os.ReadDir(data)
-	if err != nil || len(entries) != 3 {
-		t.Errorf("data directory = %v (%v), want three entries", entries, err)
+	if err != nil || len(entries) != 5 {
+		t.Errorf("data directory = %v (%v), want five entries", entries, err)
 	}
 	info, err := os.Stat(filepath.Join(data, "server.properties"))
 	if err != nil || info.Mode().Perm() != 0o664 {

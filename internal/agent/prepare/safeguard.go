@@ -4,144 +4,158 @@ package prepare
 
 import (
 	"cmp"
+	"fmt"
 	"io/fs"
 	"maps"
 	"path"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/dustin/go-humanize"
+	"github.com/go-logr/logr"
 
+	"github.com/spawnery/spawnery-operator/internal/agent/installer"
+	"github.com/spawnery/spawnery-operator/internal/agent/upgrademark"
 	"github.com/spawnery/spawnery-operator/internal/base/volume"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/itzg"
 	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 	"github.com/spawnery/spawnery-operator/internal/world/lastrun"
+	"github.com/spawnery/spawnery-operator/internal/world/preflight"
 )
 
-// maxBackupLead is how much older than the world's last save a backup may be, and still be the one from before
-// a change. The manager backs up a running world, and then drains it.
-const maxBackupLead = time.Hour
-
-// softwareMark begins an entry of serverspec.Mods that stands for a variable which selects software.
-const softwareMark = "="
-
-// start is what the claim shows about the start of a persistent world.
+// start has the facts that the claim shows about a start, and their verdict.
 type start struct {
-	// world is the folder that the game opens.
-	world   string
-	version serverspec.VersionChange
-	past    serverspec.Past
-	notes   lastrun.Notes
-	// removedJars are the mods that the owner has removed from the claim since the last start.
-	removedJars []string
-	// creation is stored in the notes for the next start.
-	creation map[string]string
+	preflight.Facts
+
+	verdict preflight.Verdict
+	// isLate is true if a game has opened the world since it has lost a mod.
+	isLate bool
+	// isGuarded is true if an earlier check of this start has found a change.
+	isGuarded bool
+	stage     lastrun.Stage
 }
 
 // withSources adds the game's variables that only the kubelet can read.
-func withSources(spec serverspec.Spec, envFrom itzg.Env, environment []string) serverspec.Spec {
-	sources := maps.Clone(envFrom)
-	for _, entry := range environment {
-		if assignment, found := strings.CutPrefix(entry, serverspec.SourcePrefix); found {
-			name, value, _ := strings.Cut(assignment, "=")
-			sources[name] = itzg.Value{Text: value}
+func withSources(asked preflight.Run, envFrom itzg.Env, environment []string) preflight.Run {
+	asked.Sources = maps.Clone(envFrom)
+	for name, value := range itzg.ParseEnv(environment) {
+		if name, found := strings.CutPrefix(name, serverspec.SourcePrefix); found {
+			asked.Sources[name] = value
 		}
 	}
-	spec.WorldDir = cmp.Or(spec.WorldDir, itzg.WorldDir(sources.Arguments()))
-	mods, all := slices.Concat(spec.Safeguard.Mods, serverspec.ModsOf(sources)), itzg.Env{}
-	for name, value := range sources {
+	asked.Mods = append(asked.Mods, serverspec.ModsOf(asked.Sources)...)
+	for _, name := range slices.Sorted(maps.Keys(asked.Sources)) {
 		if itzg.ChoosesSoftware(name) {
-			// The record of the software has no such value, so it counts like a mod.
-			mods, all[name] = append(mods, softwareMark+serverspec.Digest(name, value.Text)), value
+			asked.Mods = append(asked.Mods, serverspec.SourceMark+serverspec.Digest(name, asked.Sources[name].Text))
 		}
 	}
-	if len(all) > 0 {
-		for name, value := range spec.Software.Variables {
-			if !all.Has(name) || !serverspec.IsHidden(value) {
-				all[name] = itzg.Value{Text: value, FromSource: serverspec.IsHidden(value)}
-			}
-		}
-		spec.Itzg.Release = all.Release()
-	}
-	spec.Safeguard.Mods = mods
-	return spec
+	return asked
 }
 
 // observeStart runs before anything else is written, so that it sees what the last run has left.
-func (d dataDir) observeStart(world string) start {
-	data := d.root.FS()
-	s := start{world: world, version: lastrun.ChangeTo(data, world, d.spec.Software), notes: lastrun.ReadNotes(data)}
-	s.removedJars = s.notes.MissingJars(data)
-	s.past = serverspec.Past{Version: cmp.Or(datadir.Inspect(data, world).Version(), s.version.From), Restart: s.notes.Restart}
-	if s.notes.Restart != "" {
-		s.past.Mods = append(serverspec.Mods{}, s.notes.Mods...)
+func (d dataDir) observeStart(folder string, asked preflight.Run) start {
+	if d.spec.Ordinal == nil && !asked.IsKnown() {
+		return start{World: preflight.World{Folder: folder}, Next: preflight.Run{Game: d.spec.Install.Version}}
 	}
-	s.past.Software = lastrun.Read(data)
-	if last := path.Clean(datadir.MainWorld(data)); last != world && s.past.Software.SameSettings(d.spec.Software) {
-		// The same software has not run this world, which may be older.
-		s.past.Software = serverspec.Software{}
+	data, guard := d.root.FS(), d.spec.Safeguard
+	record := lastrun.Load(data)
+	last, hasRun := record.Last(data)
+	s := d.factsOf(folder, last)
+	if !last.Watched && last.Origin != preflight.FromCopy {
+		s.Last = installer.Derive(d.spec.DataDir, last, asked.Env(), s.World.Version)
 	}
+	if last.Mods == nil && guard.ModsEdited {
+		s.Last.Mods = serverspec.Mods{"unknown"}
+	}
+	s.Next = s.Last.Then(asked, s.World)
+	if !hasRun && record.Started.AsksTheSame(asked) {
+		// The last pod has begun the same start, and what it has chosen stays.
+		sameSelection := s.Next.SameSelection
+		s.Next = record.Started.Then(asked, s.World)
+		s.Next.SameSelection = sameSelection
+	}
+	s.Next.Jars = s.expectedJars(lastrun.Jars(data))
+	d.excuseLateJars(&s, record.Guarded)
+	s.Unadmitted, s.OtherUUIDs, s.Room.ForSave = guard.Unadmitted, d.otherUUIDs(), d.missing(volume.Amount{})
+	s.verdict = preflight.Check(s.Facts)
 	return s
 }
 
-// change describes how the start may alter the world for good. It returns "" if it does not, or if a backup
-// from before that change exists.
-func (d dataDir) change(s start) string {
-	if len(s.removedJars) > 0 {
-		// The manager has not seen this change, so it has made no backup for it.
-		return serverspec.ModRemoval
-	}
-	change := d.spec.Change(s.past)
-	if change == "" && s.past.Mods == nil && d.spec.Safeguard.ModsEdited {
-		change = serverspec.ModRemoval
-	}
-	if change != "" && d.isBackedUp(s) {
-		return ""
-	}
-	return change
+func (d dataDir) factsOf(folder string, last preflight.Run) start {
+	s := start{Last: last, World: lastrun.Observe(d.root.FS(), folder, last), Confirmed: d.spec.Safeguard.Confirmed}
+	s.World.Mounts = d.spec.GameMounts()
+	s.BackedUp = !s.World.Replaced && (d.guardAfter(last).BackedUp || last.Origin == preflight.FromSnapshot)
+	return s
 }
 
-// ranWithoutJars reports whether a game has opened the world since its mods were removed. That happens if a
-// plugin or a shell removes one, and the container then restarts within its pod.
-func (d dataDir) ranWithoutJars(s start) bool {
-	if len(s.removedJars) == 0 {
+// guardAfter corrects what the manager knew when it created the pod, if a game of that pod has run since.
+func (d dataDir) guardAfter(last preflight.Run) serverspec.Safeguard {
+	guard := d.spec.Safeguard
+	if last.Serial == guard.Serial && last.Serial != 0 {
+		guard.LastReady, guard.BackedUp = guard.Serial, false
+	}
+	return guard
+}
+
+// excuseLateJars forgets the mods that an image has replaced after the last check had recorded them, because a copy
+// would come too late. afterChange is true if the last start was a change.
+func (d dataDir) excuseLateJars(s *start, afterChange bool) {
+	lost := s.Last.LostMods(s.Next)
+	s.isLate = d.ranWithout(s.World.Folder, lost)
+	listsMods := slices.ContainsFunc(s.Last.Mods, func(mod string) bool { return !strings.HasPrefix(mod, serverspec.SourceMark) })
+	if s.isLate && (d.spec.Itzg.Pack || !s.Last.Watched && (afterChange || listsMods)) {
+		s.Last.Jars = maps.Clone(s.Last.Jars)
+		maps.DeleteFunc(s.Last.Jars, func(jar, _ string) bool { return slices.Contains(lost, jar) })
+	}
+}
+
+// ranWithout reports whether a game has opened a world since jars were removed. That happens if a plugin or
+// a shell removes one, and the container then restarts within its pod. Only the files' times show it.
+func (d dataDir) ranWithout(world string, jars []string) bool {
+	isPresent := func(jar string) bool {
+		_, err := fs.Stat(d.root.FS(), jar)
+		return err == nil
+	}
+	if len(jars) == 0 || slices.ContainsFunc(jars, isPresent) {
 		return false
 	}
-	lock, lockErr := d.root.Stat(path.Join(s.world, datadir.SessionLock))
-	mods, modsErr := d.root.Stat(path.Dir(s.removedJars[0]))
+	lock, lockErr := d.root.Stat(path.Join(world, datadir.SessionLock))
+	mods, modsErr := d.root.Stat(path.Dir(jars[0]))
 	return lockErr == nil && modsErr == nil && lock.ModTime().After(mods.ModTime())
 }
 
-// isBackedUp reports whether the manager has seen an edit of the software, and has backed up the world for it.
-func (d dataDir) isBackedUp(s start) bool {
-	guard, old := d.spec.Safeguard, s.past.Software
-	modsEdited := guard.ModsEdited
-	if s.past.Mods != nil {
-		modsEdited = d.specMods.Digest() != s.notes.SpecMods
+// expectedJars completes the jars that this container finds. It cannot see the game's mounts, and the installer brings
+// back a missing jar that it manages. The check after the set-up makes sure of both.
+func (s start) expectedJars(found map[string]string) map[string]string {
+	isMounted := func(jar, _ string) bool {
+		return slices.ContainsFunc(s.World.Mounts, func(point string) bool { return datadir.Within(jar, point) })
 	}
-	level, err := fs.Stat(d.root.FS(), path.Join(s.world, datadir.LevelFile))
-	return (modsEdited || old.Image != "" && !old.SameSettings(d.spec.Software)) &&
-		err == nil && guard.BackedUpAt.Add(maxBackupLead).After(level.ModTime())
+	maps.DeleteFunc(found, isMounted)
+	managed := map[string]bool{}
+	for _, step := range s.Last.Steps {
+		for _, jar := range step.Jars {
+			managed[jar] = s.Last.Watched
+		}
+	}
+	for jar, digest := range s.Last.Jars {
+		if _, isFound := found[jar]; !isFound && (managed[jar] || isMounted(jar, "")) {
+			found[jar] = digest
+		}
+	}
+	return found
 }
 
-// checkStart returns the serverspec.Hold that keeps the game from starting, or nil.
-func (d dataDir) checkStart(s start) error {
-	guard, uuids := d.spec.Safeguard, d.spec.UUIDs()
-	if mount := d.spec.BlockingMount(s.world, s.version); mount != "" {
-		return serverspec.Hold{Cause: serverspec.HoldMountInWorld, Subject: mount}
+// otherUUIDs returns preflight.Facts.OtherUUIDs. The group and the Network ask for a confirmation themselves, but they
+// forget the mode when they are deleted.
+func (d dataDir) otherUUIDs() string {
+	notes, uuids := lastrun.ReadNotes(d.root.FS()), d.spec.UUIDs()
+	if notes.UUIDs == "" || notes.UUIDs == uuids || notes.Guardians == d.spec.Safeguard.Guardians {
+		return ""
 	}
-	// The group and the Network ask for a confirmation themselves, but they forget the mode when they are deleted.
-	if s.notes.UUIDs != "" && s.notes.UUIDs != uuids && s.notes.Guardians != guard.Guardians && !slices.Contains(guard.Confirmed, uuids) &&
-		datadir.Inspect(d.root.FS(), s.world).Exists() {
-		return serverspec.Hold{Cause: serverspec.HoldOtherUUIDs, Confirmation: uuids}
-	}
-	if missing := d.missing(volume.Amount{}); missing != "" {
-		return serverspec.Hold{Cause: serverspec.HoldDiskFull, Missing: missing}
-	}
-	return nil
+	return uuids
 }
 
 // missing returns how much the disk lacks to take an amount and then start the game. It returns "" if there is room.
@@ -157,35 +171,52 @@ func (d dataDir) missing(amount volume.Amount) string {
 	}
 }
 
-// notes returns what the next start compares with.
-func (d dataDir) notes(s start) lastrun.Notes {
-	guard := d.spec.Safeguard
-	notes := lastrun.Notes{Restart: guard.Restart, Mods: guard.Mods, SpecMods: d.specMods.Digest()}
-	if len(s.creation) > 0 {
-		notes.Creation = s.creation
-	}
-	if guard.Guardians != "" {
-		notes.Guardians, notes.UUIDs = guard.Guardians, d.spec.UUIDs()
-	}
-	// If the image may replace jars after this container, a missing one would cause a copy that comes too late.
-	listsMods := slices.ContainsFunc(guard.Mods, func(mod string) bool { return !strings.HasPrefix(mod, softwareMark) })
-	if !listsMods && !d.spec.Itzg.Pack && d.spec.Change(s.past) == "" {
-		notes.Jars = datadir.Jars(d.root.FS())
-	}
-	return notes
+// used returns the next value of preflight.Run.Used.
+func (s start) used() []string {
+	used := slices.Concat(s.Last.Used, s.verdict.Used)
+	return used[max(0, len(used)-preflight.MaxUsed):]
 }
 
-// recordWorldDir lets all programs find a world that the game's arguments have moved.
-func (d dataDir) recordWorldDir() error {
-	dir := path.Clean(d.spec.WorldDir)
-	if path.IsAbs(dir) && datadir.Within(dir, d.spec.DataDir) {
-		dir = datadir.Below(dir, d.spec.DataDir)
-	}
-	switch recorded, _, _ := d.read(serverspec.WorldDirFile); {
-	case dir == "." && recorded == nil, string(recorded) == dir:
+// markUpgrade tells the agent if the game is newer than the world that it opens.
+func (s start) markUpgrade(runDir string) error {
+	if !(preflight.VersionChange{From: s.World.Saved, To: cmp.Or(s.Next.Version, s.Next.Game)}).IsUpgrade() {
 		return nil
-	case dir == ".":
-		return d.root.Remove(serverspec.WorldDirFile)
 	}
-	return volume.Replace(d.root, serverspec.WorldDirFile, []byte(dir))
+	if err := upgrademark.Set(runDir); err != nil {
+		return fmt.Errorf("recording the world upgrade: %w", err)
+	}
+	return nil
+}
+
+// recordStart stores what is about to run, and returns it. A failure does not keep the game from starting.
+func (d dataDir) recordStart(log logr.Logger, s start) preflight.Run {
+	next := s.Next
+	next.Used, next.Left, next.Serial = s.used(), s.Last.LeftFor(s.World.Folder), d.spec.Safeguard.Serial
+	// A start that is repeated keeps the time of its change.
+	if difference := s.Last.Difference(next); difference != "" && (difference != next.Change || next.ChangedAt == s.Last.ChangedAt) {
+		next.Change, next.ChangedAt = difference, d.clock.Now().Unix()
+	}
+	record := lastrun.Begin(d.root.FS(), s.Last, next, s.World.Folder)
+	record.Stage, record.Guarded = s.stage, s.verdict.Change != "" || s.isGuarded
+	if err := record.Store(d.root); err != nil {
+		log.Error(err, "could not record the software of the world")
+	}
+	return next
+}
+
+// storeNotes stores what the next start compares with, besides the software.
+func (d dataDir) storeNotes(log logr.Logger, creation map[string]string) {
+	var notes lastrun.Notes
+	if len(creation) > 0 {
+		notes.Creation = creation
+	}
+	if guardians := d.spec.Safeguard.Guardians; guardians != "" {
+		notes.Guardians, notes.UUIDs = guardians, d.spec.UUIDs()
+	}
+	if d.spec.Ordinal == nil || reflect.DeepEqual(notes, lastrun.ReadNotes(d.root.FS())) {
+		return
+	}
+	if err := notes.Store(d.root); err != nil {
+		log.Error(err, "could not record the settings of the world")
+	}
 }

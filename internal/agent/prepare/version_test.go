@@ -10,6 +10,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/agent/upgrademark"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/testing/filetree"
+	"github.com/spawnery/spawnery-operator/internal/world/preflight"
 )
 
 func TestStartOnANewerVersionIsMarkedAsAnUpgrade(t *testing.T) {
@@ -69,9 +70,9 @@ func TestDowngradeIsHeldByTheWorldThatTheStartOpens(t *testing.T) {
 			test.edit(&cfg)
 		}
 		if test.held {
-			held, _ := errors.AsType[prepare.VersionHeldError](prepare.Run(t.Context(), cfg))
-			if cfg.Spec.VersionGuard.ConfirmedDowngrade = held.Change.String(); held.Change.String() != "26.2-to-26.1.2" {
-				t.Errorf("%s: the held change is %q", name, held.Change)
+			held, _ := errors.AsType[preflight.Hold](prepare.Run(t.Context(), cfg))
+			if cfg.Spec.Safeguard.Confirmed = []string{held.Confirmation}; held.Confirmation != "26.2-to-26.1.2" {
+				t.Errorf("%s: the hold is %+v", name, held)
 			}
 			test.files.Expect(t, cfg.Spec.DataDir)
 		}

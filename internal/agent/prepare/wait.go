@@ -12,7 +12,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/spawnery/spawnery-operator/internal/base/waiting"
-	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/world/preflight"
 )
 
 const (
@@ -31,7 +31,7 @@ func RunOrWait(ctx context.Context, cfg Config, timer clock.Clock) error {
 	for {
 		began := timer.Now()
 		err := Run(ctx, cfg)
-		hold, held := errors.AsType[serverspec.Hold](err)
+		hold, held := errors.AsType[preflight.Hold](err)
 		if !held {
 			return err
 		}
@@ -47,11 +47,8 @@ func RunOrWait(ctx context.Context, cfg Config, timer clock.Clock) error {
 
 // TerminationOf returns the exit code and the termination message for a failure.
 func TerminationOf(err error) (int, string) {
-	if held, ok := errors.AsType[VersionHeldError](err); ok {
-		return serverspec.ExitVersionHeld, held.Change.String()
-	}
-	if hold, ok := errors.AsType[serverspec.Hold](err); ok {
-		return serverspec.ExitHeld, hold.Encode()
+	if hold, ok := errors.AsType[preflight.Hold](err); ok {
+		return preflight.ExitHeld, hold.Encode()
 	}
 	return 1, err.Error()
 }

@@ -3,19 +3,21 @@
 package prepare
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path"
-	"reflect"
+	"strings"
 	"syscall"
 
 	"github.com/go-logr/logr"
 
+	"github.com/spawnery/spawnery-operator/internal/base/volume"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/world/datadir"
-	"github.com/spawnery/spawnery-operator/internal/world/lastrun"
 	"github.com/spawnery/spawnery-operator/internal/world/worldmark"
 )
 
@@ -48,15 +50,26 @@ func (d dataDir) tryOpen(name string) error {
 	return file.Close()
 }
 
-// recordStart notes for later starts and backups what runs the world. A failure does not keep the game from starting.
-func (d dataDir) recordStart(log logr.Logger, s start) {
-	err := lastrun.Start(d.root, d.spec.Software)
-	if notes := d.notes(s); d.spec.Ordinal != nil && !reflect.DeepEqual(notes, lastrun.ReadNotes(d.root.FS())) {
-		err = errors.Join(err, notes.Store(d.root))
+// nextWorld returns the folder that the game opens once its files are written.
+func (d dataDir) nextWorld(overlays gameconfig.Overlays) string {
+	wanted := gameconfig.ChosenProperties(d.spec, overlays)["level-name"]
+	name := cmp.Or(d.spec.Level, d.worldOfPack(wanted), wanted)
+	return strings.TrimPrefix(datadir.NextWorld(d.root.FS(), datadir.Level{Name: name, Unset: name == ""}), d.spec.DataDir+"/")
+}
+
+// recordWorldDir lets all programs find a world that the game's arguments have moved.
+func (d dataDir) recordWorldDir() error {
+	dir := path.Clean(d.spec.WorldDir)
+	if path.IsAbs(dir) && datadir.Within(dir, d.spec.DataDir) {
+		dir = datadir.Below(dir, d.spec.DataDir)
 	}
-	if err != nil {
-		log.Error(err, "could not record the software of the world")
+	switch recorded, _, _ := d.read(serverspec.WorldDirFile); {
+	case d.spec.Ordinal == nil, dir == "." && recorded == nil, string(recorded) == dir:
+		return nil
+	case dir == ".":
+		return d.root.Remove(serverspec.WorldDirFile)
 	}
+	return volume.Replace(d.root, serverspec.WorldDirFile, []byte(dir))
 }
 
 // markWorld lets the manager recognize a copy of a persistent world. A failure does not keep the game from starting.

@@ -24,6 +24,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 	"github.com/spawnery/spawnery-operator/internal/world/lastrun"
+	"github.com/spawnery/spawnery-operator/internal/world/preflight"
 )
 
 const (
@@ -76,14 +77,14 @@ func (r Record) Is(other Record) bool {
 	return r.Serial == other.Serial && r.Fingerprint == other.Fingerprint
 }
 
-// Software returns what the copy's worlds last ran with, and those of its jars that the data directory now lacks.
-func (r Record) Software(data fs.FS) (serverspec.Past, []string, error) {
+// Run returns what last ran the copy's worlds.
+func (r Record) Run(data fs.FS) (preflight.Run, error) {
 	folder, err := fs.Sub(data, r.Folder)
 	if err != nil {
-		return serverspec.Past{}, nil, err
+		return preflight.Run{}, err
 	}
-	notes := lastrun.ReadNotes(folder)
-	return serverspec.Past{Software: lastrun.Read(folder), Version: r.Version, Mods: notes.Mods}, notes.MissingJars(data), nil
+	last, _ := lastrun.Load(folder).Last(folder)
+	return last, nil
 }
 
 // Write stores the record as a file.

@@ -42,13 +42,12 @@ func (b *backup) lastSoftware() serverspec.Software {
 	return lastrun.WithSavedVersion(b.layout, software)
 }
 
-// restoreSoftware returns what last ran a restored world, and records it on the claim. The files lack that
-// record if it was excluded, or if the server's pod was of an earlier release.
+// restoreSoftware returns what last ran a restored world, and records it on the claim.
 func (r *run) restoreSoftware(chosen snapshot) (serverspec.Software, error) {
 	data, err := os.OpenRoot(r.WorldDir)
 	if err != nil {
 		return serverspec.Software{}, err
 	}
 	defer func() { _ = data.Close() }()
-	return lastrun.WithSavedVersion(data.FS(), chosen.software()), lastrun.Set(data, chosen.software())
+	return lastrun.WithSavedVersion(data.FS(), chosen.software()), lastrun.Restored(data, chosen.software())
 }

@@ -56,11 +56,7 @@ func checkJoinable(object string, conditions []metav1.Condition, found *findings
 func checkSoftware(group *v1alpha1.ServerGroup, game itzg.Container, found *findings) {
 	const seeModpacks = `See "Run a modpack or an old version" in the manual.`
 	object := describe("ServerGroup", group)
-	pin := game.Unpinned()
-	if !group.IsEphemeral() {
-		pin = game.CannotKeepRelease()
-	}
-	if pin == itzg.VersionVariable {
+	if pin := game.CannotKeepRelease(); pin == itzg.VersionVariable {
 		found.warn(object, "Each start installs the newest Minecraft, without a backup and even if no proxy supports that version. A newer Minecraft version converts the world data irreversibly.",
 			"Set VERSION in spec.env to "+cmp.Or(group.Status.Game.Version, "the version that the servers run now")+".")
 	} else if pin != "" {

@@ -38,10 +38,14 @@ func TestGamesAndPlatforms(t *testing.T) {
 		want      []string
 	}{
 		"a literal version":   {fill(itzg, "{name: VERSION, value: 26.1.2}"), nil},
-		"latest":              {fill(itzg, "{name: VERSION, value: latest}"), []string{"newest Minecraft"}},
-		"the image's default": {fill(itzg, "{name: TYPE, value: PAPER}"), []string{"newest Minecraft"}},
-		"a modpack":           {fill(itzg, "{name: TYPE, value: modrinth}"), []string{"newest release"}},
+		"latest":              {fill(itzg, "{name: VERSION, value: latest}"), nil},
+		"the image's default": {fill(itzg, "{name: TYPE, value: PAPER}"), nil},
+		"a modpack":           {fill(itzg, "{name: TYPE, value: modrinth}"), nil},
 		"a pinned modpack":    {fill(itzg, "{name: TYPE, value: modrinth}, {name: MODRINTH_VERSION, value: v1}"), nil},
+		"a modpack that cannot keep its release": {
+			"servergroups: [{spec: {type: Ephemeral, image: 'itzg/minecraft-server:2025.1.0', env: [{name: TYPE, value: MODRINTH}]}}]",
+			[]string{"newest release", "CVE-", "old image"},
+		},
 		"a pack in an old image": {
 			"servergroups: [{spec: {image: 'itzg/minecraft-server:2025.1.0', env: [{name: TYPE, value: FTB}]}}]", []string{"CVE-", "old image"},
 		},

@@ -47,12 +47,11 @@ func (h *harness) changeSpec(patch string) {
 }
 
 func TestPrintedCommandUndoesAnImportByRenaming(t *testing.T) {
-	old, record := tree{"world/level.dat": "old", "world_the_end/DIM1/e": "e", "bukkit.yml": ""}, tree{serverspec.SoftwareFile: "x"}
+	old := tree{"world/level.dat": "old", "world_the_end/DIM1/e": "e", "bukkit.yml": "", serverspec.SoftwareFile: "x"}
 	h := newHarness(t, old, tree{"map/level.dat": "new"})
 	before, err := os.Stat(h.claim + "/world/level.dat")
 	h.must(err)
 	undo := h.replaces("import survival map")
-	record.Write(t, h.claim)
 	h.fails(undo+" --into arena", "no earlier version of arena")
 	redo := h.replaces(undo)
 	h.fails(undo, "already been brought back")
@@ -61,7 +60,7 @@ func TestPrintedCommandUndoesAnImportByRenaming(t *testing.T) {
 		t.Errorf("the old world was copied: %v", err)
 	}
 	h.replaces(redo)
-	h.expectInUse(tree{"world/level.dat": "new", "bukkit.yml": ""})
+	h.expectInUse(tree{"world/level.dat": "new", "bukkit.yml": "", serverspec.SoftwareFile: "x"})
 }
 
 func TestImportOfAnotherWorldNeedsItsDestination(t *testing.T) {

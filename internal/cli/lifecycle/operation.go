@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package lifecycle has the commands that take servers and proxies out of service, and back: retire,
-// unretire, drain, restart, wake, stop and start. The manager does the work. A command asks for it and
-// shows the progress.
+// unretire, drain, restart, update, wake, stop and start. The manager does the work. A command asks for it
+// and shows the progress.
 package lifecycle
 
 import (

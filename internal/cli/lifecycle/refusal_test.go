@@ -37,6 +37,7 @@ func clusterWithWorld(t *testing.T, change func(runningWorld)) *cluster.Client {
 	w := runningWorld{
 		group: &v1alpha1.ServerGroup{Namespace: "mc", Name: "survival", Spec: v1alpha1.ServerGroupSpec{
 			Type: v1alpha1.GroupPersistent, Replicas: new(int32(1)), MaxPlayers: 20, Env: []v1alpha1.EnvVar{{Name: "VERSION", Value: new("26.1.2")}},
+			Image: "itzg/minecraft-server:java25",
 		}},
 		server: &v1alpha1.Server{Namespace: "mc", Name: "survival-0", Labels: map[string]string{naming.LabelGroup: "survival"}},
 		node:   &corev1.Node{Name: "only"},
@@ -58,7 +59,7 @@ func clusterWithWorld(t *testing.T, change func(runningWorld)) *cluster.Client {
 func tryToStop(t *testing.T, c *cluster.Client, line string) (bool, error) {
 	t.Helper()
 	connection, root := cluster.Through(c), &cobra.Command{}
-	root.AddCommand(NewStopCommand(connection), NewDrainCommand(connection), NewRestartCommand(connection))
+	root.AddCommand(NewStopCommand(connection), NewDrainCommand(connection), NewRestartCommand(connection), NewUpdateCommand(connection))
 	root.SetArgs(strings.Fields(line + " --yes --wait=false"))
 	root.SetOut(io.Discard)
 	root.SetErr(io.Discard)
@@ -71,7 +72,7 @@ func tryToStop(t *testing.T, c *cluster.Client, line string) (bool, error) {
 }
 
 func TestCommandsRefuseToLoseOrStrandAWorld(t *testing.T) {
-	lines := []string{"stop survival-0", "drain survival-0", "restart survival-0", "restart survival"}
+	lines := []string{"stop survival-0", "drain survival-0", "restart survival-0", "restart survival", "update survival"}
 	notAccepted := func(reason string) func(runningWorld) {
 		return func(w runningWorld) {
 			w.group.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAccepted, Status: metav1.ConditionFalse, Reason: reason, Message: "undo it"}}

@@ -4,7 +4,9 @@ package lifecycle
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -39,6 +41,7 @@ func NewRestartCommand(connection *cluster.Connection) *cobra.Command {
 		Long: "Drains a server and waits for its replacement. For a ServerGroup or a ProxyGroup, the command\n" +
 			"sets the spawnery.cloud/restartedAt annotation, which starts the group's normal rollout.\n" +
 			"One proxy is replaced in the same way: its replacement starts first, and then it is drained.\n" +
+			"A restart never updates the software, even with VERSION=LATEST or a moving image tag. The update command does.\n" +
 			"The command asks for confirmation if players would have nowhere to go. Ctrl-C does not cancel the operation.",
 		Example: "  kubectl spawnery restart survival-0\n  kubectl spawnery restart hub --timeout 30m\n  kubectl spawnery restart proxygroup/edge",
 		Args:    cluster.Arguments("SERVER or GROUP"),
@@ -102,34 +105,60 @@ func (o *operation) confirmWorlds(ctx context.Context, group *v1alpha1.ServerGro
 	return o.approveStop(ctx, ordinals.ForRestartCommand, servers...)
 }
 
-func (o *operation) restartGroup(ctx context.Context, group client.Object, read func(context.Context, string) (groupState, error)) error {
-	name := group.GetName()
-	before, err := read(ctx, name)
+func (o *operation) restartGroup(ctx context.Context, group client.Object, read groupReader) error {
+	started, err := o.startRollout(ctx, group, read, nil)
 	if err != nil {
 		return err
 	}
-	// With the fraction of the second, every restart has a new value.
-	patch := fmt.Appendf(nil, `{"metadata":{"uid":%q,"annotations":{%q:%q}}}`,
-		group.GetUID(), v1alpha1.AnnotationRestartedAt, time.Now().UTC().Format(time.RFC3339Nano))
-	if err := o.Client.Patch(ctx, group, client.RawPatch(types.MergePatchType, patch), restartOwner); err != nil {
-		return fmt.Errorf("annotating group %s: %w", name, cluster.NameRole(err, "spawnery-admin"))
-	}
-	o.Say("Restarting the %s of %s.", before.noun, name)
+	o.Say("Restarting the %s of %s.", started.before.noun, group.GetName())
 	if servers, ok := group.(*v1alpha1.ServerGroup); ok {
 		o.explainWait(servers)
 	} else {
 		o.Say("%s", roundsOutlastProxies)
 	}
 	o.noteRestingWorlds(group)
-	return o.follow(ctx, "the restart of "+name, func(ctx context.Context) (progress, error) {
-		current, err := read(ctx, name)
-		if apierrors.IsNotFound(err) {
-			return progress{undone, "group " + name + " was deleted"}, nil
-		} else if err != nil {
-			return progress{}, err
-		}
-		return rolloutProgress(before, current, group.GetResourceVersion()), nil
-	})
+	return o.follow(ctx, "the restart of "+group.GetName(), started.check)
+}
+
+// groupReader reads the group that has a name.
+type groupReader func(context.Context, string) (groupState, error)
+
+// rollout is a restart of a group that has been requested.
+type rollout struct {
+	read   groupReader
+	before groupState
+	// version is the group's resource version right after the request.
+	version string
+}
+
+// startRollout sets the restart annotation, and the other annotations in the same patch.
+func (o *operation) startRollout(ctx context.Context, group client.Object, read groupReader, others map[string]string) (rollout, error) {
+	name := group.GetName()
+	before, err := read(ctx, name)
+	if err != nil {
+		return rollout{}, err
+	}
+	// With the fraction of the second, every restart has a new value.
+	annotations := map[string]string{v1alpha1.AnnotationRestartedAt: time.Now().UTC().Format(time.RFC3339Nano)}
+	maps.Copy(annotations, others)
+	// Strings can always be encoded.
+	encoded, _ := json.Marshal(annotations)
+	patch := fmt.Appendf(nil, `{"metadata":{"uid":%q,"annotations":%s}}`, group.GetUID(), encoded)
+	if err := o.Client.Patch(ctx, group, client.RawPatch(types.MergePatchType, patch), restartOwner); err != nil {
+		return rollout{}, fmt.Errorf("annotating group %s: %w", name, cluster.NameRole(err, "spawnery-admin"))
+	}
+	return rollout{read, before, group.GetResourceVersion()}, nil
+}
+
+func (r rollout) check(ctx context.Context) (progress, error) {
+	name := r.before.object.GetName()
+	current, err := r.read(ctx, name)
+	if apierrors.IsNotFound(err) {
+		return progress{undone, "group " + name + " was deleted"}, nil
+	} else if err != nil {
+		return progress{}, err
+	}
+	return rolloutProgress(r.before, current, r.version), nil
 }
 
 // explainWait says why the restart of a group may take long.

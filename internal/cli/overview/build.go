@@ -153,9 +153,11 @@ func (b *builder) addServerGroup(object *v1alpha1.ServerGroup) {
 	group.Phase, group.RollingOut, group.RolloutWait = status.Phase, rollingOut(status.Conditions), rolloutWait(status.Conditions)
 	group.Replicas, group.ReadyReplicas = status.Replicas, status.ReadyReplicas
 	group.Players, group.FreeSeats, group.QueuedPlayers = status.OnlinePlayers, status.FreeSlots, status.QueuedPlayers
-	group.GameVersion, group.Unjoinable = status.Game.Version, apimeta.IsStatusConditionFalse(status.Conditions, v1alpha1.ConditionJoinable)
+	// A game that admits newer clients may at first be taken for their version.
+	group.GameVersion = cmp.Or(status.Software.Version, status.Game.Version)
+	group.Unjoinable = apimeta.IsStatusConditionFalse(status.Conditions, v1alpha1.ConditionJoinable)
 	group.Worlds, group.Exposed, group.Address = worldsOf(object), authentication.IsExposed(object), status.Address
-	group.Schedules = schedulesOf(object)
+	group.Schedules, group.Software = schedulesOf(object), softwareOf(&status.Software)
 	if object.Spec.Backup.Repository.SecretRef.Name != "" && group.State != NoStatus {
 		group.Backups = &Backups{LastSuccessfulTime: status.Backup.LastSuccessfulTime, NextScheduleTime: status.Backup.NextScheduleTime}
 		group.Backups.skipsWorlds = slices.ContainsFunc(group.Worlds, func(world World) bool { return world.IsAtRest() })

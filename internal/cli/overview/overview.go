@@ -108,6 +108,8 @@ type ServerGroup struct {
 	Drills *Drills `json:"drills,omitempty"`
 	// GameVersion is the Minecraft version that the group's servers report.
 	GameVersion string `json:"gameVersion,omitempty"`
+	// Software is nil unless the image reports its name.
+	Software *Software `json:"software,omitempty"`
 	// Exposed is true if the group has spec.expose, even while that has no address.
 	Exposed bool `json:"-"`
 	// Address is where players reach spec.expose.

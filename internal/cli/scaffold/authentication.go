@@ -3,11 +3,13 @@
 package scaffold
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/itzg"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 )
 
 // chooseAuthentication decides between a network and one server. flag is the value of --authentication. If
@@ -17,13 +19,10 @@ func (n *network) chooseAuthentication(flag string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	var obstacle, note string
-	switch {
-	case itzg.IsMoving(n.Version):
-		obstacle = n.Version + " can move to a version that the proxy does not support"
-	case !supported.Has(n.Version):
-		obstacle = fmt.Sprintf("the proxy authenticates players only for the Minecraft releases from %s to %s", supported[0], supported[len(supported)-1])
-	case !n.Software.forwards:
+	var note string
+	obstacle := n.versionObstacle(supported)
+	isSupported := obstacle == ""
+	if isSupported && !n.Software.forwards {
 		obstacle = "init cannot configure forwarding for the type " + strings.ToLower(n.Software.Type)
 	}
 	switch {
@@ -31,7 +30,7 @@ func (n *network) chooseAuthentication(flag string) (string, error) {
 		n.OneServer = true
 	case strings.EqualFold(flag, string(v1alpha1.AuthenticationProxy)):
 		// Vanilla runs behind the proxy without forwarding.
-		if obstacle != "" && (n.Software.Forwarding != v1alpha1.ForwardingNone || !supported.Has(n.Version)) {
+		if obstacle != "" && (n.Software.Forwarding != v1alpha1.ForwardingNone || !isSupported) {
 			return "", fmt.Errorf("--authentication proxy does not work, because %s; use --authentication game", obstacle)
 		}
 	case flag != "":
@@ -40,6 +39,20 @@ func (n *network) chooseAuthentication(flag string) (string, error) {
 		n.OneServer, note = true, "the manifest has one server that authenticates players itself, and no proxy, because "+obstacle
 	}
 	return note, nil
+}
+
+// versionObstacle says why the proxy may not support the version, or returns "". With a current image of itzg,
+// LATEST stands for the newest release that the proxies support.
+func (n *network) versionObstacle(supported protocol.Releases) string {
+	game := itzg.Container{Image: cmp.Or(n.Image, n.Software.image.Image(n.Version)), Env: itzg.Env{itzg.VersionVariable: {Text: n.Version}}}
+	switch {
+	case n.Version == "LATEST" && itzg.IsImage(game.Image) && game.CannotKeepRelease() == "":
+	case itzg.IsMoving(n.Version):
+		return n.Version + " can move to a version that the proxy does not support"
+	case !supported.Has(n.Version):
+		return fmt.Sprintf("the proxy authenticates players only for the Minecraft releases from %s to %s", supported[0], supported[len(supported)-1])
+	}
+	return ""
 }
 
 // whitelistSteps says how players are admitted to one server. It is empty for a network.

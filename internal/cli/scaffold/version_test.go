@@ -72,10 +72,8 @@ func TestSamplesAdmitTheNewestClientLikeInit(t *testing.T) {
 	for file, text := range samples(t) {
 		for _, match := range paperGroup.FindAllStringSubmatch(text, -1) {
 			found++
-			for _, setting := range []string{"viaversion?", "IGNORE_FAILED_UPGRADES"} {
-				if got := strings.Contains(match[1], setting); got != want {
-					t.Errorf("%s has %s: %t, want %t, as in the manifest of init", file, setting, got, want)
-				}
+			if got := strings.Contains(match[1], "viaversion?"); got != want {
+				t.Errorf("%s has ViaVersion: %t, want %t, as in the manifest of init", file, got, want)
 			}
 		}
 	}

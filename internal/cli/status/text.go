@@ -58,32 +58,39 @@ func (p printer) network(network *overview.Network) string {
 		p.addProxyGroup(tree, group)
 	}
 	for _, group := range network.ServerGroups {
-		branch := tree.AddBranch(p.line("ServerGroup "+group.Name, group.Describe()))
-		for _, boost := range group.Boosts {
-			branch.AddNode(terminal.Clean(boost.Label() + ": " + boost.Describe()))
-		}
-		for i := range group.Schedules {
-			branch.AddNode(terminal.Clean("schedule " + group.Schedules[i].Name + ": " + group.Schedules[i].Describe()))
-		}
-		if group.Backups != nil {
-			branch.AddNode("backups: " + group.Backups.Describe(p.now))
-		}
-		if group.Drills != nil {
-			p.addDrills(branch.AddBranch("drills: "+group.Drills.Describe()), group.Drills.Worlds)
-		}
-		shown, folded := p.fold(group.Servers)
-		for i := range shown {
-			p.addServer(branch, &shown[i])
-		}
-		if len(folded) > 0 {
-			branch.AddNode(terminal.Clean(describeFolded(folded)))
-		}
-		p.addWorlds(branch, group)
+		p.addServerGroup(tree, group)
 	}
 	for _, external := range network.ExternalServers {
 		tree.AddNode(p.line("ExternalServer "+external.Name, external.Describe()))
 	}
 	return tree.String()
+}
+
+func (p printer) addServerGroup(tree treeprint.Tree, group *overview.ServerGroup) {
+	branch := tree.AddBranch(p.line("ServerGroup "+group.Name, group.Describe()))
+	if group.Software != nil {
+		branch.AddNode(terminal.Clean("software: " + group.Software.Describe(p.now)))
+	}
+	for _, boost := range group.Boosts {
+		branch.AddNode(terminal.Clean(boost.Label() + ": " + boost.Describe()))
+	}
+	for i := range group.Schedules {
+		branch.AddNode(terminal.Clean("schedule " + group.Schedules[i].Name + ": " + group.Schedules[i].Describe()))
+	}
+	if group.Backups != nil {
+		branch.AddNode("backups: " + group.Backups.Describe(p.now))
+	}
+	if group.Drills != nil {
+		p.addDrills(branch.AddBranch("drills: "+group.Drills.Describe()), group.Drills.Worlds)
+	}
+	shown, folded := p.fold(group.Servers)
+	for i := range shown {
+		p.addServer(branch, &shown[i])
+	}
+	if len(folded) > 0 {
+		branch.AddNode(terminal.Clean(describeFolded(folded)))
+	}
+	p.addWorlds(branch, group)
 }
 
 // addProxyGroup lists at most maxServers proxies, those that are changing first.

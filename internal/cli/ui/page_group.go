@@ -123,6 +123,9 @@ func (c *console) groupPage(s *snapshot, query url.Values) page {
 		tile: s.groupTile(group), Kind: string(group.Type) + " group", Actions: c.groupActions(s, object, group),
 		Group: group, Search: query.Get("q"), Now: s.now,
 	}
+	if group.Software != nil {
+		data.Notes += "; software: " + group.Software.Describe(s.now)
+	}
 	samples, boosts := c.history.of(target{cluster.ServerGroup, name})
 	data.Chart = newChart(samples, boosts, c.explainObject(s, &data.subject, cluster.ServerGroup, object), s.now)
 	if group.RollingOut || group.RolloutWait != "" {

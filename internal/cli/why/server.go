@@ -66,6 +66,7 @@ func (e *explainer) explainServer(object *v1alpha1.Server) {
 	}
 	s.explainOutdated(server)
 	s.explainState(server)
+	s.explainSoftware()
 	s.explainPhase()
 	s.explainOwnWorld()
 	if e.Deadline != nil && e.now.After(e.Deadline.Add(overdueAfter)) {

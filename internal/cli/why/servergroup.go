@@ -36,6 +36,7 @@ func (e *explainer) explainServerGroup(object *v1alpha1.ServerGroup) {
 	g.explainSchedules()
 	g.explainProgress()
 	g.nameOutdated()
+	g.explainSoftware()
 	if authentication.InEffect(object).GameAuthenticates() {
 		e.reason("The server authenticates players itself, so players cannot be moved to or from this server (spec.server.authentication).")
 	}
@@ -180,7 +181,7 @@ func (g groupExplainer) suggestForBlockedStart() {
 	switch blocked := apimeta.FindStatusCondition(g.object.Status.Conditions, v1alpha1.ConditionStartBlocked); {
 	case blocked == nil, blocked.Status != metav1.ConditionTrue:
 	case blocked.Reason == v1alpha1.ReasonGameExited, blocked.Reason == v1alpha1.ReasonServerFailed && g.hasDeadGame():
-		g.change("Its game crashes or exits during startup. If an edit caused this, apply the previous spec again.")
+		g.suggestUndo()
 		if crashed := g.object.Status.RecentCrashes; len(crashed) > 0 && !g.object.IsEphemeral() {
 			g.suggest("If a file caused the crash, read the crash report with the files cat command, and remove the faulty file with the files rm command.", "spawnery files ls "+crashed[0].Server)
 		}
@@ -200,8 +201,13 @@ func (g groupExplainer) hasDeadGame() bool {
 }
 
 func (g groupExplainer) suggestRetry() {
-	g.suggestForBlockedStart()
 	retry := fmt.Sprintf(`annotate servergroup/%s --overwrite %s="$(date +%%s)"`, g.object.Name, v1alpha1.AnnotationRetry)
+	if conditionOf(g.object.Status.Conditions, v1alpha1.ConditionBackingOff).Reason == v1alpha1.ReasonDownloadOutage {
+		g.suggest("The group tries again until the download service is back. If the wait lasts, check the address and the network policies. "+
+			"This command ends the current pause.", retry)
+		return
+	}
+	g.suggestForBlockedStart()
 	switch {
 	case !g.mayCreate() && conditionOf(g.object.Status.Conditions, v1alpha1.ConditionBackingOff).Reason != v1alpha1.ReasonRepeatedCrashes:
 		g.suggest("Failed starts delay new servers. Fix the cause. To end the delay, change the spec or run this command.", retry)
@@ -248,7 +254,7 @@ func (g groupExplainer) explainRolloutWait() {
 		if since := g.object.Status.UpdateDeferredSince; since != nil {
 			g.reason("The update has been deferred since %s.", g.at(since.Time))
 		}
-		g.change("Restart a server to update it now. Remove spec.deferUpdate to update all servers now.")
+		g.change("Restart a server to apply the change to it now. Remove spec.deferUpdate to apply it to all servers now.")
 	case v1alpha1.ReasonRolloutQueued:
 		g.change("The rollout continues when another group's rollout has finished. Raise spec.maxConcurrentRollouts of Network %s to continue now.", g.object.Spec.NetworkRef.Name)
 	}

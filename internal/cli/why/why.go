@@ -30,7 +30,8 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 		Long: "For a group, it explains the manager's last decision with its numbers. For a server,\n" +
 			"it explains the phase, what the server waits for, and its deadline. It then says\n" +
 			"what would change that. For a world, it also says why it sleeps, is awake or is stopped.\n" +
-			"It lists a group's last five crashes. If two kinds share a name, write KIND/NAME.\n" +
+			"It lists a group's last five crashes, and names the installed software and a change of it\n" +
+			"that has preceded a crash. If two kinds share a name, write KIND/NAME.\n" +
 			"The spawnery-viewer role is enough. With the spawnery-admin role, it also shows recent\n" +
 			"events and crash excerpts, explains a proxy, and can measure a game's CPU and memory.",
 		Example: "  kubectl spawnery why lobby\n" +

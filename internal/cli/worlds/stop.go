@@ -45,7 +45,7 @@ func Start(ctx context.Context, c client.Client, world cluster.World) (bool, err
 func Retry(ctx context.Context, c client.Client, world cluster.World) error {
 	group := world.Group
 	_, err := edit(ctx, c, group, func() error {
-		if ptr.Deref(group.Status.ConsecutiveFailures, 0) > 0 || world.Status().FailedAt != nil {
+		if ptr.Deref(group.Status.ConsecutiveFailures, 0) > 0 || group.Status.OutageAttempts > 0 || world.Status().FailedAt != nil {
 			metav1.SetMetaDataAnnotation(&group.ObjectMeta, v1alpha1.AnnotationRetry, time.Now().UTC().Format(time.RFC3339Nano))
 		}
 		return nil

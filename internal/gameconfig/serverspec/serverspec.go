@@ -59,14 +59,16 @@ const (
 	// InternalFileMarker is part of the name of each file that the prepare container creates for
 	// its own use.
 	InternalFileMarker = ".spawnery-"
-	// SoftwareFile in the data directory of a world records what last ran it.
+	// SoftwareFile in the data directory records what is installed, and what last ran the world.
 	SoftwareFile = InternalFileMarker + "software"
 	// SettingsFile in the data directory of a world records the values that the spec has replaced.
 	SettingsFile = InternalFileMarker + "settings"
 	// WorldMarkFile in the data directory of a world identifies it, and records deliberate changes of its terrain.
 	WorldMarkFile = InternalFileMarker + "world"
-	// NotesFile in the data directory of a world records what the next start compares with, besides SoftwareFile.
+	// NotesFile in the data directory of a world records what the next start compares with, besides its software.
 	NotesFile = InternalFileMarker + "notes"
+	// LayersFile in the data directory of a world lists the files that the layers of its template have supplied.
+	LayersFile = InternalFileMarker + "layers"
 	// WorldDirFile in the data directory names the folder that holds the worlds, unless that is the directory itself.
 	WorldDirFile = InternalFileMarker + "world-dir"
 	// UploadMarkPrefix begins the name of a file that records an unfinished SFTP upload.
@@ -80,6 +82,9 @@ const (
 	// TerminationLog is the file to which the prepare container writes the reason for a failure.
 	TerminationLog = "/dev/termination-log"
 )
+
+// ImageCommand is the agent's command that checks the game's image from inside.
+const ImageCommand = "image"
 
 // RoundEnded follows the game's errors in the agent's termination message if a plugin has ended the round.
 const RoundEnded = "\nRoundEnded"
@@ -106,7 +111,7 @@ const (
 	LayersDir = "/spawnery/layers"
 	// LayersDataDir is the data volume.
 	LayersDataDir = "/spawnery/data"
-	// ProgramDir holds the agent's binary when the container runs the game's image.
+	// ProgramDir holds the agent's binary for the containers that run the game's image.
 	ProgramDir = "/spawnery/bin"
 )
 
@@ -241,8 +246,8 @@ type Spec struct {
 	PaperFileFromImage bool `json:"paperFileFromImage,omitempty"`
 	// Software is recorded in the data directory. It is zero in an Ephemeral group.
 	Software Software `json:"software,omitzero"`
-	// VersionGuard says which worlds Software must not open.
-	VersionGuard VersionGuard `json:"versionGuard,omitzero"`
+	// Install is not in the pod's digest.
+	Install Install `json:"install,omitzero"`
 	// Safeguard is zero in an Ephemeral group.
 	Safeguard Safeguard `json:"safeguard,omitzero"`
 	// WorldDir is the folder that the game's arguments name as the parent of its worlds, or empty.

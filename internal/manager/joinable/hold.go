@@ -15,7 +15,7 @@ import (
 )
 
 // Allow returns the next status.allowedVersion of a group. It holds a change of VERSION to a version that
-// no proxy admits. The first value of a group without pods is allowed, and GuardOf protects its claims.
+// no proxy admits. The first value of a group without pods is allowed, and IsUnadmitted protects its claims.
 func Allow(group authentication.Group, proxies Proxies) v1alpha1.AllowedVersion {
 	if group.IsEphemeral() {
 		return v1alpha1.AllowedVersion{}
@@ -35,6 +35,24 @@ func Allow(group authentication.Group, proxies Proxies) v1alpha1.AllowedVersion 
 		record.Held = wanted
 	}
 	return record
+}
+
+// IsUnadmitted reports whether no proxy admits the VERSION of a group's next pod, and nothing vouches for it. group is
+// the result of InEffect.
+func IsUnadmitted(group authentication.Group, proxies Proxies) bool {
+	version := podspec.VersionOf(group.ServerGroup)
+	return IsLiteral(version) && !group.RunsAnyVersion() && !proxies.releases().Has(version) && !isVouchedFor(group, group.Status.AllowedVersion, version)
+}
+
+// Newest returns the value of serverspec.Install.Admitted for a group. The server software may lag several releases behind.
+func Newest(group authentication.Group, proxies Proxies) []string {
+	const count = 5
+	if group.RunsAnyVersion() || IsLiteral(podspec.VersionOf(group.ServerGroup)) {
+		return nil
+	}
+	releases := proxies.releases()
+	slices.Reverse(releases)
+	return releases[:min(count, len(releases))]
 }
 
 // isVouchedFor reports whether a version has run in the group, or is confirmed.

@@ -96,10 +96,10 @@ func TestUndoingAChangeOfVersionIsNotHeld(t *testing.T) {
 }
 
 // The row of a 0.8.0 proxy names only 26.1, and that proxy keeps running after an upgrade.
-func TestGuardLetsAPatchStartThatTheProxiesAdmitByNumber(t *testing.T) {
+func TestPatchMayStartIfTheProxiesAdmitItsNumber(t *testing.T) {
 	for version, want := range map[string]bool{"26.1.2": false, "26.1.3": true} {
 		group := &v1alpha1.ServerGroup{Spec: v1alpha1.ServerGroupSpec{Type: v1alpha1.GroupPersistent, Env: []v1alpha1.EnvVar{{Name: "VERSION", Value: &version}}}}
-		if got := GuardOf(authentication.InEffect(group), older).Unadmitted; got != want {
+		if got := IsUnadmitted(authentication.InEffect(group), older); got != want {
 			t.Errorf("%s: Unadmitted = %t, want %t", version, got, want)
 		}
 	}

@@ -194,7 +194,7 @@ func changedConfigMaps(server *v1alpha1.Server) *metav1.Condition {
 }
 
 // HoldOf returns what the last reconcile of the Server has found in the way of its pod.
-func HoldOf(server *v1alpha1.Server) catalogue.Hold {
+func HoldOf(server *v1alpha1.Server) catalogue.Blocker {
 	return catalogue.WaitOf(acceptedReason(server)).Hold
 }
 

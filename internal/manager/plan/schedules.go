@@ -20,6 +20,8 @@ type Schedules struct {
 	// Worlds is empty unless the group has spec.backup. Revision is backups.Input.Revision.
 	Worlds   []backups.World
 	Revision string
+	// Update is the group's last request for an update, including a scheduled one that has just become due.
+	Update int64
 	// Absent, Suspended and Repository are the same fields of backups.Input.
 	Absent     []string
 	Suspended  []backups.Suspended
@@ -53,7 +55,7 @@ func (p *Plan) planBackups(in Input) ordinals.Backups {
 		backupInput.PlannedDue, backupInput.NextDue = previous.Next, in.Schedules.Backup.Next
 	}
 	if policy.GuardsChanges() {
-		backupInput.Software, backupInput.TrustsUnknown = backups.SoftwareOf(&in.Group.Spec), policy.BeforeImageChange == nil
+		backupInput.Software, backupInput.TrustsUnknown = backups.SoftwareOf(&in.Group.Spec, in.Schedules.Update), policy.BeforeImageChange == nil
 	}
 	p.Backups = backups.Decide(backupInput)
 	return ordinals.Backups{Holds: p.Backups.Holds, Running: p.Backups.Running, Existing: in.Schedules.Running, Queued: in.Schedules.Queued}

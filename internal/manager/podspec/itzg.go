@@ -31,9 +31,6 @@ func (in Inputs) gameConfigInput() itzg.Container {
 // withEnvFile makes the image load the file that prepare writes. That file loads the user's own, whose
 // variable is renamed. The kubelet resolves a reference to one from envFrom.
 func (p serverPod) withEnvFile(env []corev1.EnvVar) []corev1.EnvVar {
-	if !p.spec.Itzg.EnvFile {
-		return env
-	}
 	if own := slices.IndexFunc(env, func(variable corev1.EnvVar) bool { return variable.Name == itzg.EnvFileVariable }); own >= 0 {
 		env[own].Name = itzg.OwnEnvFileVariable
 	} else if len(p.extension.EnvFrom) > 0 {

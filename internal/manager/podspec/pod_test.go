@@ -14,7 +14,6 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
-	"github.com/spawnery/spawnery-operator/internal/itzg"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
@@ -123,7 +122,8 @@ func TestVolumesAreMountedOnlyWhereNeeded(t *testing.T) {
 		serverspec.ForwardingDir:     {"agent", "prepare"},
 		serverspec.ChannelDir:        {"agent"},
 		"/var/run/secrets/spawnery":  {"agent"},
-		"/srv/world":                 {"agent", "prepare", "server"},
+		"/srv/world":                 {"agent", "prepare", "server", "spawnery-image"},
+		serverspec.ProgramDir:        {"prepare", "server", "spawnery-image"},
 		"/tmp":                       {"server"},
 		"/srv/world/plugins/Greeter": {"server"},
 		"/srv/keys/licence.txt":      {"server"},
@@ -143,7 +143,8 @@ func TestPodPassesSpecToAgent(t *testing.T) {
 	group := load[v1alpha1.ServerGroup](t, "survival")
 	group.Spec.Server.Properties = map[string]string{"motd": `Win $$$ with $(SPAWNERY_SERVER)!`}
 	pod := serverPod(t, load[v1alpha1.Network](t, "network"), group)
-	for _, container := range pod.Spec.InitContainers {
+	for _, name := range []string{naming.ContainerPrepare, naming.ContainerAgent} {
+		container := containerNamed(t, pod, name)
 		value := variable(t, container, serverspec.Variable)
 		// The kubelet replaces $$ with $ in a variable's value. Do the same before decoding it.
 		spec, err := serverspec.Decode([]byte(strings.ReplaceAll(value, "$$", "$")))
@@ -156,9 +157,7 @@ func TestPodPassesSpecToAgent(t *testing.T) {
 			Port: 25570, MaxPlayers: 20, Forwarding: "Velocity", OnlineMode: true, AcceptEULA: true,
 			Properties:   map[string]string{"motd": `Win $$$ with $(SPAWNERY_SERVER)!`},
 			GraceSeconds: 180, StopToken: "a-stop-token",
-			Software:  serverspec.Software{Image: "images.test/purpur:26.1"},
-			Itzg:      itzg.Setup{Release: itzg.Release{Unpinned: "VERSION"}, EnvFile: true},
-			Safeguard: serverspec.Safeguard{Restart: serverspec.Digest("")},
+			Software: serverspec.Software{Image: "images.test/purpur:26.1"},
 		}, spec)
 	}
 }

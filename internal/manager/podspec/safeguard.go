@@ -4,14 +4,12 @@ package podspec
 
 import (
 	"cmp"
-	"path"
 	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/itzg"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
@@ -20,12 +18,11 @@ import (
 // describeWorld adds what protects a persistent world. None of it is in the digest.
 func (p *serverPod) describeWorld() {
 	spec, env := &p.spec, p.gameConfigInput().Env
-	spec.Software, spec.VersionGuard, spec.Level = softwareOf(p.image, p.env), p.VersionGuard, p.levelVariable()
-	spec.Itzg = spec.Itzg.WithWorld()
+	spec.Software, spec.Level = softwareOf(p.image, p.env), p.levelVariable()
 	spec.Itzg.WithoutRCON = itzg.IsFalse(cmp.Or(env["ENABLE_RCON"].Text, p.properties["enable-rcon"]))
 	spec.WorldDir = itzg.WorldDir(slices.Concat(p.extension.Command, p.extension.Args, env.Arguments()))
 	spec.Safeguard = p.Safeguard
-	spec.Safeguard.Mods, spec.Safeguard.Restart = serverspec.ModsOf(env), serverspec.Digest(p.restartedAt)
+	spec.Safeguard.Mods = serverspec.ModsOf(env)
 	if p.graceSeconds == defaultGraceSeconds {
 		// An eviction takes the grace period from the pod, and it cannot be extended later.
 		spec.GraceSeconds, spec.IdleGraceSeconds = int32(serverspec.MaxSaveTime/time.Second), defaultGraceSeconds
@@ -44,11 +41,9 @@ func (p serverPod) softwareSources() []corev1.EnvVar {
 	return sources
 }
 
-// NextSpec returns what a group's spec gives the prepare container of a world's next pod, and the folder of that
-// world as far as the spec names it.
-func NextSpec(group *v1alpha1.ServerGroup, server *v1alpha1.Server) (serverspec.Spec, string) {
-	pod := newServerPod(ResolveServer(&v1alpha1.Network{}, group), Runtime{Server: server})
-	return pod.spec, path.Join(pod.spec.WorldDir, cmp.Or(pod.levelName(), gameconfig.LevelName(nil)))
+// NextSpec returns what a group's spec gives the prepare container of a world's next pod.
+func NextSpec(group *v1alpha1.ServerGroup, server *v1alpha1.Server) serverspec.Spec {
+	return newServerPod(ResolveServer(&v1alpha1.Network{}, group), Runtime{Server: server, Install: serverspec.Install{Update: UpdateRequest(group)}}).spec
 }
 
 // SpecOf returns what the prepare container of a world's pod has got. It is zero if the pod does not say.

@@ -16,7 +16,6 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
-	"github.com/spawnery/spawnery-operator/internal/itzg"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
 
@@ -33,8 +32,10 @@ type Runtime struct {
 	ExistingClaim v1alpha1.ExistingClaim
 	// Title is the title of a private world, or empty.
 	Title string
-	// VersionGuard is not in the digest, because it only matters before the game starts.
-	VersionGuard serverspec.VersionGuard
+	// Install and PinnedImage are not in the digest, because they only keep what the spec has left open.
+	Install serverspec.Install
+	// PinnedImage is an earlier result of PinnedImageOf. It counts only while the spec has the same image.
+	PinnedImage string
 	// Safeguard is completed from the user's settings.
 	Safeguard serverspec.Safeguard
 	// OperatorImage is the image that contains the agent.
@@ -83,7 +84,7 @@ func newServerPod(in Inputs, runtime Runtime) serverPod {
 	if runtime.Server.Spec.Ordinal != nil {
 		pod.describeWorld()
 	} else {
-		pod.spec.Itzg.Release, pod.spec.SidecarPoints = itzg.Release{}, nil
+		pod.spec.SidecarPoints = nil
 	}
 	return pod
 }
@@ -109,6 +110,7 @@ func agentSpec(in Inputs, runtime Runtime) serverspec.Spec {
 		OverlayEnv:   in.overlayEnv,
 		GraceSeconds: in.graceSeconds,
 		StopToken:    runtime.StopToken,
+		Install:      runtime.Install,
 		Layers:       agentLayers(in.template),
 		MemoryBytes:  omitDefault(agentMemoryLimit(in), serverspec.DefaultMemoryBytes),
 
@@ -143,6 +145,12 @@ func (p serverPod) render() *corev1.Pod {
 		maps.Copy(meta.Annotations, naming.OccupancyAnnotations(naming.Occupied))
 		meta.Annotations[naming.AnnotationCreatedFor] = string(server.UID)
 	}
+	if p.isPinned() {
+		meta.Annotations[naming.AnnotationUnpinnedImage] = p.image
+	}
+	if request := p.Install.Update; request != 0 {
+		meta.Annotations[naming.AnnotationUpdate] = strconv.FormatInt(request, 10)
+	}
 	p.metadata.addTo(&meta)
 
 	volumes, mounts := userVolumes(p.mounts)
@@ -155,7 +163,7 @@ func (p serverPod) render() *corev1.Pod {
 		SecurityContext:               p.securityContext(),
 		ImagePullSecrets:              p.imagePullSecrets,
 		InitContainers:                p.initContainers(),
-		Containers:                    []corev1.Container{p.gameContainer(append(mounts, p.extension.VolumeMounts...))},
+		Containers:                    []corev1.Container{p.withGameImage(p.gameContainer(append(mounts, p.extension.VolumeMounts...)))},
 		Volumes:                       slices.Concat(p.volumes(), p.layerVolumes(), overlayVolumes(p.overlay), volumes, p.extension.Volumes),
 	}}
 	applyScheduling(&pod.Spec, p.scheduling)
@@ -186,6 +194,7 @@ func (p serverPod) volumes() []corev1.Volume {
 	return []corev1.Volume{
 		data,
 		emptyVolume(volumeTemp),
+		emptyVolume(volumeProgram),
 		runVolume(),
 		secretVolume(volumeForwarding, secret),
 		configVolume(volumeChannel, naming.ChannelConfigMap),
@@ -205,6 +214,7 @@ func (p serverPod) prepareContainer() corev1.Container {
 		writable(volumeData, p.dataDir),
 		writable(volumeRun, serverspec.RunDir),
 		readOnly(volumeForwarding, serverspec.ForwardingDir),
+		writable(volumeProgram, serverspec.ProgramDir),
 	}, overlayMounts(p.overlay)...)
 	return container
 }
@@ -242,8 +252,6 @@ func (p serverPod) agentContainer() corev1.Container {
 func (p serverPod) gameContainer(mounts []corev1.VolumeMount) corev1.Container {
 	return corev1.Container{
 		Name:                     naming.ContainerServer,
-		Image:                    p.image,
-		ImagePullPolicy:          p.extension.PullPolicy,
 		Command:                  p.extension.Command,
 		Args:                     p.extension.Args,
 		Env:                      p.withEnvFile(p.environment()),
@@ -261,6 +269,7 @@ func (p serverPod) gameContainer(mounts []corev1.VolumeMount) corev1.Container {
 		VolumeMounts: append([]corev1.VolumeMount{
 			writable(volumeData, p.dataDir),
 			writable(volumeTemp, tempDir),
+			readOnly(volumeProgram, serverspec.ProgramDir),
 		}, mounts...),
 	}
 }

@@ -72,7 +72,8 @@ func (p serverPod) initContainers() []corev1.Container {
 		sidecars[i].RestartPolicy = new(corev1.ContainerRestartPolicyAlways)
 	}
 	early := append(p.userContainers(p.extension.InitContainers), p.withLogMounts(p.prepareContainer()))
-	return slices.Concat(p.templateContainers(), p.withFoldersContainer(early), []corev1.Container{p.withLogMounts(p.agentContainer())}, sidecars)
+	agent := []corev1.Container{p.withLogMounts(p.agentContainer())}
+	return slices.Concat(p.templateContainers(), p.withFoldersContainer(early), p.imageContainers(), agent, sidecars)
 }
 
 // userContainers builds the user's containers. Their logs are not copied into the pod's status,

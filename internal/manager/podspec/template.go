@@ -75,7 +75,8 @@ func (p serverPod) templateContainers() []corev1.Container {
 	}
 	// The game image may have no shell and no cp, so the container runs the agent binary from a
 	// volume. No program from the game image is run.
-	copier.Image, copier.ImagePullPolicy, copier.WorkingDir = p.image, p.extension.PullPolicy, "/"
+	copier.Image, copier.ImagePullPolicy = p.gameImage()
+	copier.WorkingDir = "/"
 	copier.Command = []string{path.Join(serverspec.ProgramDir, path.Base(agentProgram))}
 	copier.VolumeMounts = append(copier.VolumeMounts, readOnly(volumeProgram, serverspec.ProgramDir))
 	return []corev1.Container{installContainer(p.OperatorImage, p.Inputs), copier}
@@ -116,9 +117,6 @@ func (p serverPod) layerVolumes() []corev1.Volume {
 		case layer.PersistentVolumeClaim.Name != "":
 			volumes = append(volumes, claimVolume(layerVolume(i), claimSource{ClaimName: layer.PersistentVolumeClaim.Name, ReadOnly: true}))
 		}
-	}
-	if p.copiesFromGame() {
-		volumes = append(volumes, emptyVolume(volumeProgram))
 	}
 	return volumes
 }

@@ -58,10 +58,10 @@ func TestTemplateContainerUsesGameImageOnlyForItsLayers(t *testing.T) {
 		want   []string
 		image  string
 	}{
-		"no layer":                     {nil, []string{"prepare", "agent"}, ""},
-		"a claim":                      {[]string{claim}, []string{"template", "prepare", "agent"}, operatorImage},
-		"the game's image":             {[]string{game}, []string{"install", "template", "prepare", "agent"}, "images.test/purpur:26.1"},
-		"the game's image and a claim": {[]string{claim, game}, []string{"install", "template", "prepare", "agent"}, "images.test/purpur:26.1"},
+		"no layer":                     {nil, []string{"prepare", "spawnery-image", "agent"}, ""},
+		"a claim":                      {[]string{claim}, []string{"template", "prepare", "spawnery-image", "agent"}, operatorImage},
+		"the game's image":             {[]string{game}, []string{"install", "template", "prepare", "spawnery-image", "agent"}, "images.test/purpur:26.1"},
+		"the game's image and a claim": {[]string{claim, game}, []string{"install", "template", "prepare", "spawnery-image", "agent"}, "images.test/purpur:26.1"},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -27,5 +27,5 @@ func TestAllContainersSeeTheSameWorld(t *testing.T) {
 			}
 		}
 	}
-	compare(t, map[string]string{"agent": "games/mc", "prepare": "games/mc", "server": "games/mc"}, got)
+	compare(t, map[string]string{"agent": "games/mc", "prepare": "games/mc", "server": "games/mc", "spawnery-image": "games/mc"}, got)
 }

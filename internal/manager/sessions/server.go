@@ -294,6 +294,7 @@ func changesOnlyTheServer(before, after *agentv1alpha1.ServerReport) bool {
 	return diskFieldsOf(before) != diskFieldsOf(after) || before.GetSilentSeconds() != after.GetSilentSeconds() ||
 		!proto.Equal(before.GetGameErrors(), after.GetGameErrors()) || !proto.Equal(before.GetActivity(), after.GetActivity()) ||
 		before.GetLagging() != after.GetLagging() || !proto.Equal(before.GetTickRate(), after.GetTickRate()) ||
+		!proto.Equal(before.GetSoftware(), after.GetSoftware()) ||
 		!proto.Equal(before.GetContent(), after.GetContent()) || !slices.Equal(before.GetIgnoredSettings(), after.GetIgnoredSettings())
 }
 

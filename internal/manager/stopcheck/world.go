@@ -16,6 +16,8 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backoff"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
+	"github.com/spawnery/spawnery-operator/internal/manager/starts"
+	"github.com/spawnery/spawnery-operator/internal/world/preflight"
 )
 
 // world is a persistent Server with the objects that it depends on. Each of those may be nil.
@@ -37,6 +39,12 @@ func IsWanted(group *v1alpha1.ServerGroup, ordinal int32) bool {
 	return ordinal >= 0 && ordinal < ptr.Deref(group.Spec.Replicas, 0) && !slices.Contains(group.Spec.StoppedOrdinals, ordinal)
 }
 
+// NextHold returns what would hold the next start of a running world, with the VERSION that is in effect.
+func NextHold(group *v1alpha1.ServerGroup, server *v1alpha1.Server, pod *corev1.Pod) preflight.Hold {
+	inEffect, _ := joinable.Recorded(group)
+	return starts.Predict(inEffect.ServerGroup, server, pod).Hold
+}
+
 func (w *world) isWanted() bool { return w.group != nil && IsWanted(w.group, *w.server.Spec.Ordinal) }
 
 func (w *world) prospect() ordinals.Prospect {
@@ -51,7 +59,7 @@ func (w *world) prospect() ordinals.Prospect {
 	}
 	group, _ := joinable.Recorded(w.group)
 	prospect.InvalidSpec = cmp.Or(w.state.Problem, w.refusal)
-	prospect.Downgrade = joinable.PredictHold(group.ServerGroup, w.server, w.pod)
+	prospect.NextStart = starts.Obstacle(group.ServerGroup, w.server, w.pod)
 	prospect.PartlyPublic = !w.group.HasPrivateWorlds() &&
 		slices.ContainsFunc(w.group.Status.Worlds, func(world v1alpha1.WorldStatus) bool { return world.Title != "" })
 	if w.hasNoAttemptLeft() {

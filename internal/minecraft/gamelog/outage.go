@@ -26,6 +26,8 @@ var (
 		"TimeoutException", "ConnectException", "NoRouteToHostException", "UnknownHostException", "PrematureCloseException", "Connection reset",
 		// A frame of a connection that Java could not open.
 		"sun.net.www.protocol.https.HttpsClient.New(",
+		// The agent's own request to Modrinth.
+		": dial tcp", "Client.Timeout exceeded",
 		"curl: (6)", "curl: (7)", "curl: (18)", "curl: (28)", "curl: (52)", "curl: (56)", "returned error: 5", "returned error: 429",
 	}
 	// rateLimits can have the status 403, with GitHub and CurseForge.

@@ -21,6 +21,8 @@ const (
 	ContainerFolders = "spawnery-folders"
 	// ContainerPrepare writes the game's configuration files before the game starts.
 	ContainerPrepare = "prepare"
+	// ContainerImage runs the agent's binary in the game's image, to notice other files behind the same name.
+	ContainerImage = "spawnery-image"
 	// ContainerAgent is the sidecar that reports the game's state to the manager.
 	ContainerAgent = "agent"
 	// ContainerServer runs the user's game image.
@@ -43,7 +45,7 @@ const (
 // PreparingContainers returns the names of the init containers that must finish before the game
 // server starts, in the order in which they run.
 func PreparingContainers() []string {
-	return []string{ContainerConfigMaps, ContainerInstall, ContainerTemplate, ContainerFolders, ContainerPrepare}
+	return []string{ContainerConfigMaps, ContainerInstall, ContainerTemplate, ContainerFolders, ContainerPrepare, ContainerImage}
 }
 
 // UserInitContainers returns the names of the containers of spec.initContainers in an existing pod.

@@ -46,6 +46,10 @@ const (
 	AnnotationPodHash = Prefix + "pod-hash"
 	// AnnotationCreatedFor on a world's pod holds the UID of the Server that has created it, and not only adopted it.
 	AnnotationCreatedFor = Prefix + "created-for"
+	// AnnotationUnpinnedImage on a server's pod is the image in the group's spec, if the pod runs it with a digest.
+	AnnotationUnpinnedImage = Prefix + "unpinned-image"
+	// AnnotationUpdate on a server's pod is the group's last request for an update, in Unix seconds.
+	AnnotationUpdate = Prefix + "update"
 	// AnnotationCopiedKeys lists the annotation keys that were copied from a group to its Service, so
 	// that they can be removed later.
 	AnnotationCopiedKeys = Prefix + "chosen-annotations"

@@ -15,9 +15,12 @@ const maxFingerprintDepth = 16
 // Fingerprint returns a number that changes when a file of the main world is written, added, moved or
 // removed. It compares no times, because a file server has its own clock. data should implement fs.StatFS,
 // so that a named pipe is never opened.
-func Fingerprint(data fs.FS) int64 {
+func Fingerprint(data fs.FS) int64 { return FingerprintOf(data, MainWorld(data)) }
+
+// FingerprintOf is Fingerprint for the world in a folder. It is 0 for an empty one.
+func FingerprintOf(data fs.FS, world string) int64 {
 	var sum int64
-	for _, folder := range FoldersOf(data, MainWorld(data)) {
+	for _, folder := range FoldersOf(data, world) {
 		sum += fingerprintOf(data, folder, maxFingerprintDepth)
 	}
 	return sum

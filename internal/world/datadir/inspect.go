@@ -100,11 +100,19 @@ func (w World) Regions() []string {
 }
 
 // Version reads the Minecraft version that last saved the world. It returns "" if that is unknown.
+// Like the game, it takes the previous file if a power cut has damaged level.dat.
 func (w World) Version() string {
-	if !w.HasLevel {
+	if version := w.versionIn(LevelFile); version != "" {
+		return version
+	}
+	return w.versionIn(LevelFile + "_old")
+}
+
+func (w World) versionIn(name string) string {
+	if !isFile(w.data, path.Join(w.Folder, name)) {
 		return ""
 	}
-	level, err := w.data.Open(path.Join(w.Folder, LevelFile))
+	level, err := w.data.Open(path.Join(w.Folder, name))
 	if err != nil {
 		return ""
 	}

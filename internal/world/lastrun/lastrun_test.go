@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/world/preflight"
 )
 
 func TestSoftwareCountsOnceItHasWrittenToTheWorld(t *testing.T) {
@@ -27,7 +28,8 @@ func TestSoftwareCountsOnceItHasWrittenToTheWorld(t *testing.T) {
 		return data.Chtimes(name, now, now)
 	}
 	start := func(image string) error {
-		return errors.Join(Start(data, serverspec.Software{Image: image}), touch(serverspec.SoftwareFile))
+		last, _ := Load(data.FS()).Last(data.FS())
+		return Begin(data.FS(), last, preflight.Run{Image: image}, "world").Store(data)
 	}
 	write := func(name string) error {
 		return errors.Join(data.MkdirAll("world", 0o755), data.WriteFile(name, nil, 0o644), touch(name))

@@ -12,26 +12,24 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 )
 
-const maxNotesBytes = 1 << 20
-
 // Notes is the content of serverspec.NotesFile. It holds what the last start had, besides its software.
 type Notes struct {
-	// Restart, Guardians and Mods are those of serverspec.Safeguard. Restart is empty before the first start.
-	Restart   string          `json:"restart,omitempty"`
-	Guardians string          `json:"guardians,omitempty"`
-	Mods      serverspec.Mods `json:"mods,omitempty"`
-	// SpecMods is the digest of the part of Mods that the manager can see.
-	SpecMods string `json:"specMods,omitempty"`
+	// Only release 0.8.0 has written these three. Mods is known if Restart is set.
+	Restart  string          `json:"restart,omitempty"`
+	Mods     serverspec.Mods `json:"mods,omitempty"`
+	SpecMods string          `json:"specMods,omitempty"`
+	// Guardians is that of serverspec.Safeguard.
+	Guardians string `json:"guardians,omitempty"`
 	// UUIDs is the result of serverspec.Spec.UUIDs.
 	UUIDs string `json:"uuids,omitempty"`
-	// Jars are the mods that the next start expects. If one is missing, the owner has removed it.
+	// Jars are mods that the next start expects in addition to those of the Record.
 	Jars []string `json:"jars,omitempty"`
 	// Creation is the gameconfig.Creation of the main world.
 	Creation map[string]string `json:"creation,omitempty"`
 }
 
 // ReadNotes returns the zero value if the file is missing or damaged.
-func ReadNotes(data fs.FS) Notes { return decode[Notes](data, serverspec.NotesFile, maxNotesBytes) }
+func ReadNotes(data fs.FS) Notes { return decode[Notes](data, serverspec.NotesFile) }
 
 // Store replaces the notes of a data directory. After a failure, the old ones remain.
 func (n Notes) Store(data *os.Root) error {

@@ -3,18 +3,16 @@
 package lastrun
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
 	"testing"
-	"time"
 
-	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/testing/filetree"
 	"github.com/spawnery/spawnery-operator/internal/testing/heap"
+	"github.com/spawnery/spawnery-operator/internal/world/preflight"
 )
 
-// prepare calls ChangeTo at each start of a world with a VERSION.
+// prepare asks at each start. Only the start after a change compares the files.
 func TestTheLastRunIsFoundWithoutListingEachFile(t *testing.T) {
 	const count, limit = 10_000, 1 << 20
 	for folder, format := range map[string]string{"world/advancements": filetree.PlayerFile, "world/region": "r.%d.0.mca"} {
@@ -23,17 +21,20 @@ func TestTheLastRunIsFoundWithoutListingEachFile(t *testing.T) {
 			t.Fatal(err)
 		}
 		t.Cleanup(func() { _ = data.Close() })
-		software, earlier := serverspec.Software{Image: "paper", Version: "1.21.4"}, time.Now().Add(-time.Hour)
-		if err := errors.Join(Start(data, software), data.Chtimes(serverspec.SoftwareFile, earlier, earlier)); err != nil {
-			t.Fatal(err)
-		}
-		// The game has written all these files since its start, so any one of them answers the question.
+		run := preflight.Run{Image: "paper", Game: "1.21.4", Folder: "world"}
 		filetree.Fill(t, filepath.Join(data.Name(), folder), format, count)
 
-		var change serverspec.VersionChange
-		used := heap.Allocated(func() { change = ChangeTo(data.FS(), "world", software) })
-		if change.From != software.Version || used > limit {
-			t.Errorf("%s: found version %q with %d KiB, want %q with at most %d KiB", folder, change.From, used>>10, software.Version, limit>>10)
+		if err := Begin(data.FS(), run, run, "world").Store(data); err != nil {
+			t.Fatal(err)
+		}
+
+		var world preflight.World
+		used := heap.Allocated(func() {
+			last, _ := Load(data.FS()).Last(data.FS())
+			world = Observe(data.FS(), "world", last)
+		})
+		if world.Version != run.Game || used > limit {
+			t.Errorf("%s: found version %q with %d KiB, want %q with at most %d KiB", folder, world.Version, used>>10, run.Game, limit>>10)
 		}
 	}
 }

@@ -30,7 +30,7 @@ var _ = Describe("docs/guides/server-content.md", Label("docs"), func() {
 			c.shell.run(`kubectl patch servergroup creative -n minecraft --type json -p '[{"op":"remove","path":"/spec/server/template/2"}]'`)
 		}
 		c.shell.waitForRow("kubectl get servergroup creative -n minecraft", row{"PHASE": "Ready", "READY": "1"})
-		Expect(describePods(c)).To(Equal([]string{"creative-0 install template prepare agent: maps"}))
+		Expect(describePods(c)).To(Equal([]string{"creative-0 install template prepare spawnery-image agent: maps"}))
 		before := c.podUID("creative-0")
 		c.shell.run(page.block("restartedAt"))
 		Eventually(func() string { return c.podUID("creative-0") }).ShouldNot(BeElementOf("", before))

@@ -130,7 +130,7 @@ var editRows = []editRow{
 	{of: theWorld, edit: `displayName: Survival, playableSlots: 10, enforcePlayableSlots: true, joinPermission: {mode: Required, node: worlds.survival}`},
 	{of: theWorld, edit: `drain: {timeoutSeconds: 5, returnSeconds: 30}, failedRetentionSeconds: 60, slowRetrySeconds: 600, startupDeadlineSeconds: 900`},
 	{of: theWorld, edit: `deferUpdate: {until: Empty, maxDelaySeconds: 600}, maxPlayers: 20`},
-	{of: theWorld, edit: `scheduledRestart: {schedule: LATER, timeZone: Etc/UTC, onlyWhenEmpty: true, warningSeconds: 60}`},
+	{of: theWorld, edit: `scheduledRestart: {schedule: LATER, timeZone: Etc/UTC, onlyWhenEmpty: true, warningSeconds: 60, updateSoftware: true}`},
 	{of: theWorld, edit: `sleep: {afterSeconds: 604800, awake: [{schedule: LATER, timeZone: Etc/UTC, durationSeconds: 600}]}`},
 	{of: theWorld, edit: `backup: {schedule: LATER, drillSchedule: LATER, timeZone: Etc/UTC, beforeImageChange: true, exclude: [logs],
 		keep: 3, keepDaily: 3, keepWeekly: 3, keepMonthly: 3,

@@ -40,6 +40,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/testing/filetree"
 	"github.com/spawnery/spawnery-operator/internal/testing/kubelet"
 	"github.com/spawnery/spawnery-operator/internal/world/datadir"
+	"github.com/spawnery/spawnery-operator/internal/world/lastrun"
 )
 
 // noSuch is part of each name of an image, a Secret, a ConfigMap or a claim that the kubelet cannot find.
@@ -420,6 +421,12 @@ var creationNotes = regexp.MustCompile(`,"creation":\{("[^"]*":"[^"]*",?)*\}`)
 func (s snapshot) addFiles(volume, folder string) {
 	for name, content := range filetree.Read(GinkgoT(), os.DirFS(folder)) {
 		path := "File " + volume + " " + name
+		if filepath.Base(name) == serverspec.SoftwareFile {
+			// The rest of the record is the history of the starts.
+			run := lastrun.Load(os.DirFS(filepath.Join(folder, filepath.Dir(name)))).Started
+			s[path] = fmt.Sprint(run.Software, run.Mods, run.Game, run.Jars, run.Folder, run.WorldID)
+			continue
+		}
 		if filepath.Ext(name) != ".properties" {
 			s[path] = creationNotes.ReplaceAllString(content, "")
 			continue

@@ -5,6 +5,7 @@
 package reconcilers
 
 import (
+	"strings"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -18,6 +19,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/world/preflight"
 )
 
 var _ = Describe("A world whose owner sets no option", Label("servergroup", "persistent", "storage"), func() {
@@ -123,10 +125,11 @@ var _ = Describe("A world whose owner sets no option", Label("servergroup", "per
 		sendAndReconcile(&report{Disk: &agentv1alpha1.DiskUsage{UsedPercent: 70, LacksRoomForCopy: true}})
 		f.editSurvival(upgrade)
 		Expect(f.get.terminatingServers()).To(BeEmpty())
-		next, _ := podspec.NextSpec(get[v1alpha1.ServerGroup]("survival"), get[v1alpha1.Server](world))
-		Expect(f.get.groupCondition("survival", "Progressing")).To(And(
-			HavePrefix("True VersionHeld: the change from Minecraft 1.21.4 to 26.1.2"), HaveSuffix("confirm-no-copy="+next.CopyConfirmation(nil))))
-		annotate(v1alpha1.AnnotationConfirmNoCopy, next.CopyConfirmation(nil))
+		held, confirmation, _ := strings.Cut(f.get.groupCondition("survival", "Progressing"), "confirm-no-copy=")
+		Expect(held).To(HavePrefix("True VersionHeld: the change from Minecraft 1.21.4 to 26.1.2"))
+		annotate(v1alpha1.AnnotationConfirmNoCopy, "other")
+		Expect(f.get.terminatingServers()).To(BeEmpty())
+		annotate(v1alpha1.AnnotationConfirmNoCopy, confirmation)
 		Expect(f.get.terminatingServers()).To(ConsistOf(world))
 	})
 
@@ -180,8 +183,8 @@ var _ = Describe("A world whose owner sets no option", Label("servergroup", "per
 		Expect(f.takeEvents()).To(ContainSubstring("because its disk is almost full"))
 		f.finishDrain(world)
 		f.reconcileUntilStable(serverKind, world)
-		hold := serverspec.Hold{Cause: serverspec.HoldDiskFull, Missing: "30 MiB"}
-		f.terminateContainer(world, initContainers, naming.ContainerPrepare, corev1.ContainerStateTerminated{ExitCode: serverspec.ExitHeld, Message: hold.Encode()})
+		hold := preflight.Hold{Cause: preflight.HoldDiskFull, Missing: "30 MiB"}
+		f.terminateContainer(world, initContainers, naming.ContainerPrepare, corev1.ContainerStateTerminated{ExitCode: preflight.ExitHeld, Message: hold.Encode()})
 		f.reconcileAfter(time.Hour, serverKind, world)
 		f.reconcileAll()
 		Expect(f.get.consecutiveFailures()).To(BeZero())
@@ -191,8 +194,8 @@ var _ = Describe("A world whose owner sets no option", Label("servergroup", "per
 	It("gets a new pod when the owner confirms a hold of the old one", func() {
 		f.createPersistentGroup()
 		f.reconcileUntilStable(serverKind, world)
-		hold := serverspec.Hold{Cause: serverspec.HoldOtherUUIDs, Confirmation: serverspec.NameUUIDs}
-		f.terminateContainer(world, initContainers, naming.ContainerPrepare, corev1.ContainerStateTerminated{ExitCode: serverspec.ExitHeld, Message: hold.Encode()})
+		hold := preflight.Hold{Cause: preflight.HoldOtherUUIDs, Confirmation: serverspec.NameUUIDs}
+		f.terminateContainer(world, initContainers, naming.ContainerPrepare, corev1.ContainerStateTerminated{ExitCode: preflight.ExitHeld, Message: hold.Encode()})
 		f.reconcileAll()
 		Expect(f.get.groupCondition("survival", "StartBlocked")).To(MatchRegexp("^True AuthenticationHeld: .*confirm-authentication=NameUUIDs$"))
 		annotate(v1alpha1.AnnotationConfirmAuthentication, serverspec.NameUUIDs)

@@ -33,7 +33,7 @@ var _ = Describe("The resources of the operator's containers", Label("server", "
 		f.admission.waitForRefusal(newProbePod(), "failed quota: cpu")
 		f.reconcileUntilStable(serverKind, "survival-0")
 		Expect(f.get.serverCondition("survival-0", "Accepted")).To(And(
-			HavePrefix("False QuotaExceeded"), ContainSubstring("must specify limits.cpu for: agent,install,prepare,template")))
+			HavePrefix("False QuotaExceeded"), ContainSubstring("must specify limits.cpu for: agent,install,prepare,spawnery-image,template")))
 
 		edit("production", func(n *v1alpha1.Network) {
 			n.Spec.Defaults = &v1alpha1.NetworkDefaults{AgentResources: &corev1.ResourceRequirements{

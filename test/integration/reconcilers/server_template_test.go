@@ -22,7 +22,8 @@ var _ = Describe("A world with a template in the game's image", Label("server"),
 		f.createNetworkWith(group)
 		f.reconcileUntilStable(serverKind, server)
 		pod, pulls := get[corev1.Pod](server), HaveField("ImagePullPolicy", corev1.PullAlways)
-		Expect(pod.Spec.Containers[0]).To(pulls)
+		Expect(pod.Spec.InitContainers).To(ContainElement(And(HaveField("Name", naming.ContainerImage), pulls)))
+		Expect(pod.Spec.Containers[0].ImagePullPolicy).To(Equal(corev1.PullIfNotPresent), "a restart of the game keeps the image that was checked")
 		Expect(pod.Spec.InitContainers).To(ContainElement(And(HaveField("Name", naming.ContainerTemplate), pulls)))
 		f.kubelet.setPodStatus(server, func(pod *corev1.Pod) {
 			completed := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: "world was kept"}}

@@ -40,7 +40,7 @@ func largestPool() *v1alpha1.ServerGroup {
 func fullStatus(group *v1alpha1.ServerGroup) v1alpha1.ServerGroupStatus {
 	status, now := group.Status, new(metav1.NewTime(f.clock.Now()))
 	status.Worlds, status.Backup.Worlds = nil, nil
-	software := backups.SoftwareOf(&group.Spec)
+	software := backups.SoftwareOf(&group.Spec, 0)
 	const digest = "abcdef"
 	record := losses.Record{Title: digest, Place: digest, Claim: digest, ID: digest, Folder: digest, Edit: digest, Terrain: 10 << 30, MeasuredAt: now.Time}
 	status.Integrity = losses.Status(slices.Repeat([]losses.Record{record}, int(*group.Spec.Replicas)), string(group.UID))

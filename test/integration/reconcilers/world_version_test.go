@@ -13,9 +13,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/world/preflight"
 )
 
 var _ = Describe("The version of a world", Label("servergroup", "joinable"), func() {
@@ -30,12 +31,13 @@ var _ = Describe("The version of a world", Label("servergroup", "joinable"), fun
 		GinkgoHelper()
 		editAndReconcile("survival", func(g *v1alpha1.ServerGroup) { metav1.SetMetaDataAnnotation(&g.ObjectMeta, key, value) })
 	}
-	guardOfPod := func() serverspec.VersionGuard {
+	holds := func(change preflight.VersionChange) bool {
 		GinkgoHelper()
 		f.reconcileUntilStable(serverKind, world)
-		spec, err := serverspec.Decode([]byte(get[corev1.Pod](world).Spec.InitContainers[0].Env[0].Value))
-		Expect(err).NotTo(HaveOccurred())
-		return spec.VersionGuard
+		spec := podspec.SpecOf(get[corev1.Pod](world))
+		return preflight.Check(preflight.Facts{
+			Next: preflight.Asked(spec), World: preflight.World{Version: change.From}, Unadmitted: spec.Safeguard.Unadmitted, Confirmed: spec.Safeguard.Confirmed,
+		}).Hold.Found()
 	}
 
 	It("keeps a running world from a downgrade until the owner confirms it", func() {
@@ -60,10 +62,12 @@ var _ = Describe("The version of a world", Label("servergroup", "joinable"), fun
 
 	DescribeTable("makes a new group wait without failing, until the owner confirms",
 		func(text, key, value string) {
-			change := serverspec.ParseVersionChange(text)
+			// A pod of 0.8.0 holds a version with this code.
+			const exitVersionHeld = 3
+			change := preflight.ParseHold(exitVersionHeld, text).VersionChange
 			f.createNetworkWith(groupWith(change.To))
-			Expect(guardOfPod().Holds(change)).To(BeTrue())
-			f.terminateContainer(world, initContainers, naming.ContainerPrepare, corev1.ContainerStateTerminated{ExitCode: serverspec.ExitVersionHeld, Message: text})
+			Expect(holds(change)).To(BeTrue())
+			f.terminateContainer(world, initContainers, naming.ContainerPrepare, corev1.ContainerStateTerminated{ExitCode: exitVersionHeld, Message: text})
 			f.reconcileAfter(time.Hour, serverKind, world)
 			f.reconcileAll()
 			Expect(f.get.serverStatus(world).Phase).To(Equal(v1alpha1.ServerPending))
@@ -76,7 +80,7 @@ var _ = Describe("The version of a world", Label("servergroup", "joinable"), fun
 			f.reconcileUntilStable(serverKind, world)
 			f.removeServerPod(world)
 			f.reconcileUntilStable(serverGroupKind, "survival")
-			Expect(guardOfPod().Holds(change)).To(BeFalse())
+			Expect(holds(change)).To(BeFalse())
 		},
 		Entry("a downgrade", downgrade, v1alpha1.AnnotationConfirmDowngrade, downgrade),
 		Entry("a version that no proxy admits", "26.1.2-to-99.1", v1alpha1.AnnotationConfirmVersion, "99.1"),

@@ -5,14 +5,16 @@
 package worlds
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -22,16 +24,17 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/agent/prepare"
 	"github.com/spawnery/spawnery-operator/internal/base/volume"
-	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/testing/agenttest"
 	"github.com/spawnery/spawnery-operator/internal/testing/filetree"
+	"github.com/spawnery/spawnery-operator/internal/testing/imagesetup"
 	"github.com/spawnery/spawnery-operator/internal/testing/kubelet"
 	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
-// releases has the versions that a careless owner can choose. LATEST is the last one.
+// releases has the versions that a careless owner can choose.
 var releases = []string{"1.20.6", "1.21.1", "1.21.3", "1.21.4", "1.21.5", "1.21.8", "1.21.10", "1.21.11", "26.1.2"}
 
 // worldState is the content of a modded world.
@@ -41,14 +44,18 @@ type worldState struct {
 	Version string
 	// Blocks has the mods whose blocks are in the world, separated by spaces.
 	Blocks string
+	// Builds has an entry such as paper-1.21.4=2 for each download that has run the world, separated by spaces.
+	Builds string
 	// Torn is true while the game writes the world.
 	Torn bool
 }
 
 // readState returns the zero value if the data directory has no world.
-func readState(dataDir string) worldState {
+func readState(dataDir string) worldState { return readWorld(filepath.Join(dataDir, "world")) }
+
+func readWorld(folder string) worldState {
 	var state worldState
-	region, _ := os.ReadFile(filepath.Join(dataDir, "world", regionFile))
+	region, _ := os.ReadFile(filepath.Join(folder, regionFile))
 	_ = json.Unmarshal(region, &state)
 	return state
 }
@@ -59,8 +66,13 @@ type moddedGame struct {
 	*carelessOwner
 
 	dataDir string
-	agent   *agenttest.Agent
-	space   func(string) volume.Space
+	// config is that of the pod's prepare container, and folder has the world that the game has opened.
+	config prepare.Config
+	folder string
+	// lastBuilds is the worldState.Builds of the game before this one.
+	lastBuilds string
+	agent      *agenttest.Agent
+	space      func(string) volume.Space
 	// claimBytes is the size of the claim in the pod's spec.
 	claimBytes int64
 	// elsewhere is true if the game does not write to its claim.
@@ -95,47 +107,59 @@ func (g *moddedGame) is(flag *bool) bool {
 	return *flag
 }
 
-// installed returns the version and the mods that itzg's image starts. The image loads the file that
-// LOAD_ENV_FROM_FILE names (itzg/docker-minecraft-server f61f7219, scripts/start-configuration).
-func (g *moddedGame) installed(ctx context.Context, container *corev1.Container) (string, []string, error) {
-	cmd := exec.CommandContext(ctx, "bash", "-euc", `isTrue() { [[ $1 == true ]]; }
-		loadEnvFromFile() { set -a; . "$1"; set +a; }
-		if [[ -f $0 ]]; then loadEnvFromFile "./$0"; fi
-		echo "$VERSION" "${MODS//,/ }"`, serverspec.ImageEnvFile)
-	cmd.Dir, cmd.Env = g.dataDir, []string{"PATH=" + os.Getenv("PATH"), "VERSION=LATEST", "TYPE=VANILLA", "MODS=", "MAX_MEMORY=1G"}
+// install runs the image's set-up, and returns the version, the names of the mods, and the build of each download.
+func (g *moddedGame) install(ctx context.Context, container *corev1.Container) (worldState, error) {
+	if g.elsewhere {
+		return worldState{Version: releases[0]}, nil
+	}
+	setUp := imagesetup.Container{Config: g.config, Variables: map[string]string{}, Services: g.servicesURL, Log: io.Discard}
 	for _, variable := range container.Env {
-		cmd.Env = append(cmd.Env, variable.Name+"="+variable.Value)
+		setUp.Variables[variable.Name] = variable.Value
 	}
-	printed, err := cmd.Output()
-	words := strings.Fields(string(printed))
-	if err != nil || len(words) == 0 {
-		return "", nil, fmt.Errorf("load the image's variables: %w", err)
+	loaded, err := setUp.Load(ctx)
+	if err != nil {
+		return worldState{}, fmt.Errorf("set up the game: %w", err)
 	}
-	mods := slices.Concat(words[1:], datadir.Jars(os.DirFS(g.dataDir)))
-	for i := range mods {
-		mods[i] = filepath.Base(mods[i])
+	var mods, builds []string
+	for _, jar := range datadir.Jars(os.DirFS(g.dataDir)) {
+		mods = append(mods, filepath.Base(jar))
 	}
-	slices.Sort(mods)
-	return strings.Replace(words[0], "LATEST", releases[len(releases)-1], 1), mods, nil
+	for _, release := range loaded {
+		builds = append(builds, release.Project+"-"+release.Minecraft+"="+strconv.Itoa(release.Build))
+	}
+	return worldState{Version: loaded[0].Minecraft, Blocks: strings.Join(mods, " "), Builds: strings.Join(builds, " ")}, nil
+}
+
+// hasOtherBuild reports whether a project is in both lists, with different builds.
+func hasOtherBuild(before, after string) bool {
+	return slices.ContainsFunc(strings.Fields(before), func(build string) bool {
+		project, _, _ := strings.Cut(build, "=")
+		return strings.Contains(after, project+"=") && !slices.Contains(strings.Fields(after), build)
+	})
 }
 
 // load opens the world, and tells the owner's notes what that has changed for good.
 func (g *moddedGame) load(ctx context.Context, container *corev1.Container) error {
 	g.writing.Lock()
 	defer g.writing.Unlock()
-	version, mods, err := g.installed(ctx, container)
-	found := readState(g.dataDir)
-	g.monitor.record(time.Now(), "game: %s with %v opens %+v", version, mods, found)
+	next, err := g.install(ctx, container)
+	g.folder = datadir.MainWorld(os.DirFS(g.dataDir))
+	found, version, mods := readWorld(filepath.Join(g.dataDir, g.folder)), next.Version, strings.Fields(next.Blocks)
+	g.monitor.record(time.Now(), "game: %+v opens %+v in %s", next, found, g.folder)
 	if err != nil || found.Torn || protocol.IsNewer(found.Version, version) {
 		return errors.Join(err, fmt.Errorf("Minecraft %s cannot open %+v", version, found))
 	}
+	// A new or an imported world gets the builds of the last game.
+	updates := hasOtherBuild(cmp.Or(found.Builds, g.lastBuilds), next.Builds)
+	if requested := g.wantsUpdate.Swap(false); updates != requested {
+		return fmt.Errorf("the game runs %q after %q, and an update was requested: %t", next.Builds, cmp.Or(found.Builds, g.lastBuilds), requested)
+	}
 	upgrades := found.Version != "" && found.Version != version
-	if upgrades || slices.ContainsFunc(strings.Fields(found.Blocks), func(mod string) bool { return !slices.Contains(mods, mod) }) {
+	if upgrades || updates || slices.ContainsFunc(strings.Fields(found.Blocks), func(mod string) bool { return !slices.Contains(mods, mod) }) {
 		g.noteIrreversible(found)
 	}
-	g.update(func() {
-		g.memory, g.upgrading = worldState{Save: found.Save, Version: version, Blocks: strings.Join(mods, " ")}, upgrades
-	})
+	next.Save = found.Save
+	g.update(func() { g.memory, g.upgrading = next, upgrades })
 	var takes time.Duration
 	if upgrades {
 		takes = time.Duration(g.upgradeTime.Swap(0))
@@ -156,7 +180,11 @@ func (g *moddedGame) stop(ctx context.Context) error {
 	g.writing.Lock()
 	defer g.writing.Unlock()
 	defer g.update(func() { g.hasEnded = true })
-	return g.saveLocked(ctx)
+	err := g.saveLocked(ctx)
+	if g.emptiesLevel.Swap(false) {
+		err = errors.Join(err, os.Truncate(filepath.Join(g.dataDir, g.folder, levelFile), 0))
+	}
+	return err
 }
 
 func (g *moddedGame) saveLocked(ctx context.Context) error {
@@ -175,7 +203,7 @@ func (g *moddedGame) write(ctx context.Context, takes time.Duration) error {
 	}
 	state := g.state()
 	state.Torn = true
-	if err := errors.Join(ctx.Err(), os.MkdirAll(filepath.Join(g.dataDir, "world", filepath.Dir(regionFile)), 0o700)); err != nil {
+	if err := ctx.Err(); err != nil {
 		return err
 	}
 	if err := g.store(state); err != nil {
@@ -190,10 +218,13 @@ func (g *moddedGame) write(ctx context.Context, takes time.Duration) error {
 }
 
 func (g *moddedGame) store(state worldState) error {
+	return writeWorld(filepath.Join(g.dataDir, g.folder), state)
+}
+
+func writeWorld(folder string, state worldState) error {
 	region, err := json.Marshal(state)
-	return errors.Join(err, kubelet.WriteFiles(filepath.Join(g.dataDir, "world"), map[string]string{
-		levelFile: filetree.Level(state.Version), regionFile: string(region),
-	}))
+	err = errors.Join(err, os.MkdirAll(filepath.Join(folder, filepath.Dir(regionFile)), 0o700))
+	return errors.Join(err, kubelet.WriteFiles(folder, map[string]string{levelFile: filetree.Level(state.Version), regionFile: string(region)}))
 }
 
 func (g *moddedGame) editReport(report *agentv1alpha1.ServerReport) {

@@ -92,7 +92,7 @@ func (c *carelessOwner) preparePod(ctx context.Context, pod *corev1.Pod) (*modde
 		}
 		if err == nil || ctx.Err() != nil {
 			return &moddedGame{
-				carelessOwner: c, dataDir: config.Spec.DataDir, space: config.Measure, claimBytes: config.Spec.Safeguard.ClaimBytes,
+				carelessOwner: c, config: config, dataDir: config.Spec.DataDir, space: config.Measure, claimBytes: config.Spec.Safeguard.ClaimBytes,
 				agent: agenttest.New(c.clock, agenttest.Game{Slots: seats}), elsewhere: c.writesElsewhere.Load(),
 			}, err
 		}
@@ -118,7 +118,9 @@ func (c *carelessOwner) runGame(alive, wanted context.Context, pod *corev1.Pod, 
 		return err
 	}
 	defer game.update(func() { game.hasEnded = true })
-	c.game.Store(game)
+	if last := c.game.Swap(game); last != nil {
+		game.lastBuilds = last.state().Builds
+	}
 	c.setStatus(pod, func(p *corev1.Pod) {
 		kubelet.SetReady(p, "127.0.0.1")
 		p.Status.Conditions[0].Status = corev1.ConditionFalse

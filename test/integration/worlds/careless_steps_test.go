@@ -58,6 +58,11 @@ func carelessSteps() []carelessStep {
 		{name: "reinstall", do: (*carelessOwner).reinstall},
 		{name: "recover", do: (*carelessOwner).recoverCluster, needsRepository: true},
 		{name: "ban", do: (*carelessOwner).banAnother},
+		{name: "outage", do: (*carelessOwner).restartDuringOutage},
+		{name: "new-build", do: (*carelessOwner).updateBuilds},
+		{name: "empty-level", do: (*carelessOwner).restartWithEmptyLevel},
+		{name: "older-map", do: (*carelessOwner).importOlderMap},
+		{name: "new-season", do: (*carelessOwner).playAnotherSeason},
 		{name: "no-world", do: (*carelessOwner).runWithoutWorld},
 	}
 }
@@ -77,11 +82,15 @@ func (c *carelessOwner) restart() {
 }
 
 func (c *carelessOwner) unsetVersion() {
+	c.dropVersion()
+	c.restart()
+}
+
+func (c *carelessOwner) dropVersion() {
 	if c.variable("VERSION") != "" {
 		c.replaceGame(func() { c.set("VERSION", "") })
 		c.checkWorld()
 	}
-	c.restart()
 }
 
 // removeMod edits the list in the spec, or deletes a jar. If the command refuses, the owner adds the flag that it names.
@@ -90,16 +99,21 @@ func (c *carelessOwner) removeMod() {
 		c.replaceGame(func() { c.set("MODS", rest) })
 		return
 	}
-	if len(datadir.Jars(os.DirFS(c.game.Load().dataDir))) == 0 {
+	if len(c.ownMods()) == 0 {
 		c.replaceGame(func() { c.mustFiles("put", worldName, path.Join(c.dir, "a.jar"), "mods/", "--restart") })
 		c.checkWorld()
 	}
-	jar := path.Join("mods", path.Base(datadir.Jars(os.DirFS(c.game.Load().dataDir))[0]))
+	jar := path.Join("mods", path.Base(c.ownMods()[0]))
 	if _, err := c.files("rm", worldName, jar); err == nil {
 		c.restart()
 		return
 	}
 	c.replaceGame(func() { c.mustFiles("rm", worldName, jar, "--restart") })
+}
+
+// ownMods returns the jars that the owner has uploaded.
+func (c *carelessOwner) ownMods() []string {
+	return slices.DeleteFunc(datadir.Jars(os.DirFS(c.game.Load().dataDir)), func(jar string) bool { return strings.Contains(c.variable("MODS"), path.Base(jar)) })
 }
 
 // updateTwice removes a mod, and tries a newer version when its blocks are gone.

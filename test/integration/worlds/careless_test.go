@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net/http/httptest"
 	"path"
 	"slices"
 	"strings"
@@ -27,6 +28,7 @@ import (
 	clicluster "github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	clifiles "github.com/spawnery/spawnery-operator/internal/cli/files"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/testing/downloads"
 	"github.com/spawnery/spawnery-operator/internal/testing/kubelet"
 )
 
@@ -59,6 +61,10 @@ type carelessOwner struct {
 	// banned and pardoned are players on the allowlist. The ban of the second has been lifted.
 	banned, pardoned string
 
+	// services are the download services, which publish a new build of everything before each step.
+	services    *downloads.Services
+	servicesURL string
+
 	// The node and its games share the remaining fields with the owner.
 	game    atomic.Pointer[moddedGame]
 	before  atomic.Pointer[lostForGood]
@@ -66,6 +72,8 @@ type carelessOwner struct {
 	// saveTime is how long each save takes, and upgradeTime how long the next upgrade does.
 	saveTime, upgradeTime     atomic.Int64
 	cordoned, writesElsewhere atomic.Bool
+	// wantsUpdate applies to the next start, and emptiesLevel to the next stop.
+	wantsUpdate, emptiesLevel atomic.Bool
 }
 
 func newCarelessTrial(seed uint64) *trial {
@@ -85,6 +93,11 @@ func (t *trial) nodeName() string {
 func (c *carelessOwner) hasRepository() bool { return c.seed%2 == 0 }
 
 func (c *carelessOwner) run() {
+	c.services = downloads.New()
+	listener := httptest.NewServer(c.services)
+	defer listener.Close()
+	c.servicesURL = listener.URL
+	c.publish()
 	c.open()
 	for _, name := range stepNames(stepsPerCarelessOwner) {
 		chosen, found := pick(c.trial, slices.DeleteFunc(carelessSteps(), func(s carelessStep) bool {
@@ -92,6 +105,7 @@ func (c *carelessOwner) run() {
 		}))
 		c.Expect(found).To(BeTrue(), "-steps names a step that is unknown")
 		c.monitor.record(time.Now(), "STEP: %s", chosen.name)
+		c.publish()
 		chosen.do(c)
 		c.counters.increment(carelessCounter(chosen))
 		c.checkWorld()
@@ -113,10 +127,10 @@ func (c *carelessOwner) open() {
 		NetworkRef: v1alpha1.NetworkReference{Name: networkName}, Type: v1alpha1.GroupPersistent, Image: itzgImage, MaxPlayers: seats,
 		Replicas: new(int32(1)), Storage: v1alpha1.Storage{Size: new(resource.MustParse("64Mi")), StorageClassName: new(expandableClass)},
 	}
-	setVariable(&c.manifest, "TYPE", "FABRIC")
+	setVariable(&c.manifest, "TYPE", "PAPER")
 	setVariable(&c.manifest, "VERSION", c.version)
 	if c.sometimes() {
-		setVariable(&c.manifest, "MODS", "https://mods.test/c.jar,https://mods.test/d.jar")
+		setVariable(&c.manifest, "MODS", c.servicesURL+"/files/c.jar,"+c.servicesURL+"/files/d.jar")
 	}
 	if c.hasRepository() {
 		c.createSecret(firstBucket)

@@ -50,12 +50,14 @@
 //
 // A careless owner sets no optional field, except for a repository with every second seed, and reads no warning.
 // carelessSteps lists what they do, and -steps takes some by name. The prepare container, the file server
-// and the script that itzg's image loads are real too, and so is the eviction API. The game is a model that
+// and the agent's part of the image's set-up are real too, and so is the eviction API. The installer is an imitation,
+// and its download services publish a new build of everything before each step. The game is a model that
 // converts older worlds, drops the blocks of missing mods, and tears its world if it is killed while it
 // writes. Its agent is a fake, so the agent's own tests cover the stop hook and the measurement of the disk.
 //
 // The rules of a fault trial apply. After each step, a trial also fails unless:
 //   - the world runs with the last change of its players, in the version that the owner has chosen;
+//   - a build changes if, and only if, the owner has asked for an update;
 //   - a documented command gives the world from before the last irreversible step.
 //
 // The owner also turns on the allowlist, and bans and pardons players. After each new Network and each recovery,

@@ -20,11 +20,11 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/migrate/record"
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/setup"
 	"github.com/spawnery/spawnery-operator/internal/cli/files/remote"
-	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/itzg"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/world/preflight"
 )
 
 // checkSource opens each file. A pod's world is measured when it is archived, which also precedes the downtime.
@@ -166,7 +166,7 @@ func (c checker) checkVersion(ctx context.Context, w *world) error {
 }
 
 func (c checker) refuseDowngrade(w *world, r *record.World) error {
-	change := serverspec.VersionChange{From: r.Version, To: protocol.FindVersion(w.old.Env.Version())}
+	change := preflight.VersionChange{From: r.Version, To: protocol.FindVersion(w.old.Env.Version())}
 	remedy := "To start the old server on that version, " + c.old.HowToSet(w.World, itzg.VersionVariable, change.From)
 	if change.To == "" && w.old.Env.InstallsPack() && w.old.Env.Unpinned() == "" {
 		change.To, remedy = r.Original.Version, "Give the old server the new server's modpack, roll back with --no-start, and start it yourself."

@@ -387,7 +387,7 @@ func TestOnlyVariablesThatSelectTheVersionCount(t *testing.T) {
 		return v1alpha1.EnvVar{Name: "FORGE_VERSION", ValueFrom: &v1alpha1.EnvVarSource{ConfigMapKeyRef: v1alpha1.KeyReference{Name: "versions", Key: key}}}
 	}
 	digest := func(env ...v1alpha1.EnvVar) string {
-		return backups.SoftwareOf(&v1alpha1.ServerGroupSpec{Env: env}).VersionDigest
+		return backups.SoftwareOf(&v1alpha1.ServerGroupSpec{Env: env}, 0).VersionDigest
 	}
 	version, paper, loader := set("VERSION", "26.1"), set("TYPE", "PAPER"), from("old")
 	// Groups store this value, so another one would make their stopped worlds wait for a backup.

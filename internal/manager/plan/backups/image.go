@@ -31,10 +31,15 @@ const HowToSkip = "To continue without a backup, set spec.backup.beforeImageChan
 // guardImage sets the software that may start on a world. The Server controller creates no pod with
 // other software, so the record is always written before that software runs.
 func (p *planner) guardImage(in *Input, world *World, record *Record) {
-	if needsNoBackup(in, world, record) {
-		record.Software = in.Software
+	wanted := in.Software
+	if in.Image != "" {
+		wanted.Update = max(wanted.Update, record.Update)
 	}
-	if record.Software == in.Software || world.Ordinal >= in.Replicas {
+	record.BackedUp = staysBackedUp(in, world, record)
+	if needsNoBackup(in, world, record) {
+		record.Software = wanted
+	}
+	if record.Software == wanted || world.Ordinal >= in.Replicas {
 		return
 	}
 	// Any edit of the group starts a new series, so a corrected repository is tried at once.
@@ -46,13 +51,20 @@ func (p *planner) guardImage(in *Input, world *World, record *Record) {
 		p.attempt(in, world, last, number)
 	case world.Pod != PodOther:
 		// While the old server may keep running, the backup can still become too old.
-		record.Software = in.Software
+		record.Clearance = Clearance{wanted, true}
 	}
+}
+
+// staysBackedUp is false once a game has been Ready, unless that is the old one, which stops for the change.
+func staysBackedUp(in *Input, world *World, record *Record) bool {
+	return record.BackedUp && in.Image != "" && (!world.WasReady || world.Pod == PodStopping)
 }
 
 func needsNoBackup(in *Input, world *World, record *Record) bool {
 	return in.Image == "" || world.Pod == PodCurrent || (world.Content == ContentEmpty && world.Pod == PodNone) ||
-		in.Continues(record.Software) || in.TrustsUnknown && record.Image == "" && !world.SoftwareEdited
+		in.TrustsUnknown && record.Image == "" && !world.SoftwareEdited ||
+		// A world that sleeps through many scheduled updates needs one backup for all.
+		record.BackedUp && world.Pod == PodNone && record.hasSpecOf(in.Software)
 }
 
 func allowsImage(in *Input, world *World, backup Backup) bool {

@@ -34,7 +34,7 @@ type Input struct {
 	// TrustsUnknown is true if a world whose last software is unknown needs no backup. Its prepare container
 	// copies it if the software has changed.
 	TrustsUnknown bool
-	// Revision identifies the group's current spec in the names of Backups.
+	// Revision identifies the group's current spec and request for an update in the names of Backups.
 	Revision string
 	// Worlds is sorted by ordinal.
 	Worlds []World
@@ -65,7 +65,9 @@ type World struct {
 	RestoredAt time.Time
 	Content    Content
 	Pod        Pod
-	// SoftwareEdited is true if the Record has no software, and the pod is known to have other software than the group.
+	// WasReady is true if the game of that pod has been Ready.
+	WasReady bool
+	// SoftwareEdited is true if the Record has no software, and the next pod is known to change the world for good.
 	SoftwareEdited bool
 	// Resting is true if the ordinal has no Server, and may sleep or is stopped. StoppedAt is from
 	// status.worlds, and may be zero.
@@ -103,7 +105,7 @@ type Pod uint8
 const (
 	// PodNone means that the world has no pod.
 	PodNone Pod = iota
-	// PodCurrent means that the pod has the group's current spec, and therefore its image.
+	// PodCurrent means that the pod has the group's current spec and its last request for an update.
 	PodCurrent
 	// PodOther means that the pod may have another image.
 	PodOther
@@ -114,7 +116,7 @@ const (
 // Record is what a group remembers about a world. v1alpha1.WorldBackupStatus explains the fields, and
 // v1alpha1.BackupPolicyStatus explains MissedSince.
 type Record struct {
-	Software
+	Clearance
 
 	Ordinal                                int
 	Claim, ClaimUID, Title, Repository     string

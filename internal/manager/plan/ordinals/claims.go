@@ -17,8 +17,8 @@ type Claims struct {
 	// Problems explains, by server name, why the next pod could not mount its claim. Such a server
 	// keeps running. It also has the worlds without a server.
 	Problems map[string]string
-	// Downgrades explains, by server name, why the next pod's version must not open the world.
-	Downgrades map[string]string
+	// Held explains, by server name, why the check before the next start would hold it.
+	Held map[string]string
 }
 
 // unusableOrdinals returns the ordinals that have a problem. The name of a world ends with its ordinal.

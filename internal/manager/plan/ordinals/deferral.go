@@ -169,9 +169,9 @@ func nextToWarn(in *Input, held map[int]int) *model.Server {
 }
 
 // backUpForRestart requests the backup that a scheduled restart waits for. That restart would start a
-// deferred image, for which the rollout has not requested one.
-func (p *Plan) backUpForRestart(in *Input, w wait) {
-	if in.Deferral.Until != "" && w.obstacle == imageNeedsBackup {
+// deferred image or an update, for which no rollout has requested one.
+func (p *Plan) backUpForRestart(w wait) {
+	if w.obstacle == imageNeedsBackup {
 		p.AwaitsBackup = w.server
 	}
 }

@@ -43,7 +43,7 @@ var checks = [...]struct {
 		return when(s.Node == model.NodeDepartingVolumeBound, "its node does not accept new pods, and no other node can run the server with its volume. "+
 			"Uncordon the node, or delete the Server to take its world offline until the node is uncordoned")
 	}},
-	{downgrade, func(in *Input, s *model.Server) string { return in.Claims.Downgrades[s.Name] }},
+	{startHeld, func(in *Input, s *model.Server) string { return in.Claims.Held[s.Name] }},
 	{gameWrites, func(_ *Input, s *model.Server) string {
 		return when(s.Writing, "its game is saving the world")
 	}},

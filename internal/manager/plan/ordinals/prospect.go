@@ -14,8 +14,8 @@ type Prospect struct {
 	Claim model.ClaimState
 	Node  model.NodeState
 	Gate  model.Gate
-	// These explain what Claims.Problems, Claims.Downgrades and Input.InvalidSpec do.
-	ClaimProblem, Downgrade, InvalidSpec string
+	// These explain what Claims.Problems, Claims.Held and Input.InvalidSpec do.
+	ClaimProblem, NextStart, InvalidSpec string
 	// PartlyPublic is Worlds.PartlyPublic.
 	PartlyPublic bool
 	// Upgrading is model.Server.Upgrading.
@@ -29,7 +29,7 @@ func (p Prospect) Obstacle(why Cause) string {
 	}
 	s := model.Server{Claim: p.Claim, Node: p.Node, Upgrading: p.Upgrading}
 	in := Input{Gate: p.Gate, InvalidSpec: cmp.Or(p.InvalidSpec, when(p.PartlyPublic, notePartlyPublic)), Claims: Claims{
-		Problems: map[string]string{s.Name: p.ClaimProblem}, Downgrades: map[string]string{s.Name: p.Downgrade},
+		Problems: map[string]string{s.Name: p.ClaimProblem}, Held: map[string]string{s.Name: p.NextStart},
 	}}
 	return in.checkStop(&s, why).reason
 }

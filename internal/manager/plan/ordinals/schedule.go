@@ -75,7 +75,7 @@ func (p *Plan) restartOnSchedule(in *Input, held map[int]int) {
 	next := &servers[at]
 	if w := cmp.Or(wait{reason: p.whyNoTurn(in)}, in.checkStop(next, forSchedule)); w.reason != "" {
 		p.Restarts.Note = next.Name + " is waiting: " + w.reason
-		p.backUpForRestart(in, w)
+		p.backUpForRestart(w)
 		for i := range servers {
 			p.recheckAt(in, servers[i].ClearsAt(in.Now), in.Gate.OpensAt())
 		}

@@ -61,7 +61,7 @@ const (
 	claimDeleted obstacles = 1 << iota
 	claimUnusable
 	volumeBound
-	downgrade
+	startHeld
 	gameUpgrades
 	gameWrites
 	otherLeaving
@@ -79,7 +79,7 @@ const (
 	backupDue
 
 	// stranded has the obstacles that last until the owner acts. Other servers go first meanwhile.
-	stranded = claimDeleted | claimUnusable | volumeBound | downgrade
+	stranded = claimDeleted | claimUnusable | volumeBound | startHeld
 	// staysOnNode has the obstacles that let other servers leave a departing node first.
 	staysOnNode = stranded | gameUpgrades | gameWrites
 	// ofServer has the obstacles that do not depend on the rest of the group.
@@ -128,7 +128,7 @@ var waitsFor = map[Cause]obstacles{
 	ForRestartCommand: noReturn | gameUpgrades,
 	// A changed file may be the repair, so these two request a retry.
 	ForFilesCommand:  noReturn&^gaveUp | gameUpgrades,
-	ForImportCommand: noReturn&^(gaveUp|downgrade) | gameUpgrades,
+	ForImportCommand: noReturn&^(gaveUp|startHeld) | gameUpgrades,
 }
 
 // wait is the obstacle that keeps a server running. The zero value means that the server may stop.
@@ -187,7 +187,7 @@ func (w wait) note() string {
 	switch {
 	case !w.found():
 		return ""
-	case w.obstacle&(claimUnusable|downgrade) != 0:
+	case w.obstacle&(claimUnusable|startHeld) != 0:
 		return w.server + " is not recreated yet: " + w.reason
 	case w.obstacle&stranded != 0:
 		return w.server + " is not recreated because " + w.reason

@@ -49,7 +49,7 @@ func crash(s *model.Server) {
 func writing(s *model.Server) { s.Writing = true }
 
 func downgraded(in *ordinals.Input) {
-	in.Claims.Downgrades = map[string]string{"survival-0": "26.1 has written"}
+	in.Claims.Held = map[string]string{"survival-0": "26.1 has written"}
 }
 
 // stopCauses are the columns of stopObstacles, in the order of ordinals.Cause. The changes make the plan
@@ -129,7 +129,7 @@ func tryStop(why ordinals.Cause, obstacle change) (bool, string) {
 	if s := in.Servers[0]; stopCauses[why].changes == nil {
 		reason := ordinals.Prospect{
 			Claim: s.Claim, Node: s.Node, Gate: in.Gate, InvalidSpec: in.InvalidSpec, PartlyPublic: in.Worlds.PartlyPublic, Upgrading: s.Upgrading,
-			ClaimProblem: in.Claims.Problems[s.Name], Downgrade: in.Claims.Downgrades[s.Name],
+			ClaimProblem: in.Claims.Problems[s.Name], NextStart: in.Claims.Held[s.Name],
 		}.Obstacle(why)
 		return reason == "", reason
 	}

@@ -6,12 +6,12 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 )
 
-// Hold says what keeps a Server from getting its pod.
-type Hold int
+// Blocker says what keeps a Server from getting its pod.
+type Blocker int
 
 const (
 	// NoHold means that the Server does not wait for a name, a claim or a backup.
-	NoHold Hold = iota
+	NoHold Blocker = iota
 	// ForName means that another pod has the Server's name.
 	ForName
 	// ForClaim means that the claim must not be mounted.
@@ -22,7 +22,7 @@ const (
 
 // Wait classifies a reason of a Server's Accepted condition.
 type Wait struct {
-	Hold Hold
+	Hold Blocker
 	// PollsFast is true if the cause often ends soon, and no watch reports that.
 	PollsFast bool
 	// HoldsStart is true if the reason can also keep an existing pod from starting its game.
@@ -67,4 +67,4 @@ var serverWaits = map[string]Wait{
 func WaitOf(reason string) Wait { return serverWaits[reason] }
 
 // IsOnClaim reports whether the Server's claim must not be mounted now.
-func (h Hold) IsOnClaim() bool { return h == ForClaim || h == ForBackup }
+func (h Blocker) IsOnClaim() bool { return h == ForClaim || h == ForBackup }

@@ -12,8 +12,8 @@ import (
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
+	"github.com/spawnery/spawnery-operator/internal/manager/starts"
 	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
-	"github.com/spawnery/spawnery-operator/internal/objects/starthold"
 )
 
 // OfServer returns why a Server is Pending, Starting or Failed. pod is nil if the Server has none.
@@ -27,8 +27,8 @@ func OfServer(server *v1alpha1.Server, pod *corev1.Pod, now time.Time) Cause {
 	if pod == nil {
 		return ofServerConditions(server)
 	}
-	if hold := starthold.Of(server, pod); hold.Found() {
-		return Cause{Reason: hold.Reason, problem: hold.Message}
+	if hold := starts.Held(pod); hold.Found() {
+		return Cause{Reason: starts.Reason(hold), problem: starts.Describe(server, hold)}
 	}
 	waiting := ofWaitingPod(pod, now)
 	if waiting.Found() {

@@ -11,13 +11,13 @@ import (
 	"io"
 	"os"
 	"path"
-	"time"
 
 	"github.com/spawnery/spawnery-operator/internal/cli/convert/migrate/archive"
 	filescommand "github.com/spawnery/spawnery-operator/internal/cli/files"
 	"github.com/spawnery/spawnery-operator/internal/cli/files/remote"
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 	"github.com/spawnery/spawnery-operator/internal/world/lastrun"
 )
@@ -147,9 +147,10 @@ func (c *Claim) Version(ctx context.Context, runs bool) (string, error) {
 			return dir.Write(entry, content)
 		})
 	}
-	if runs || !dir.Exists(level) {
-		// lastrun trusts the record of the software only if a file of the world is newer.
-		err = dir.Write(files.Entry{Name: level + "_now", Mode: 0o600, Modified: time.Now().AddDate(1, 0, 0)}, nil)
+	last, _ := lastrun.Load(dir.FS()).Last(dir.FS())
+	saved, started := protocol.FindVersion(datadir.Inspect(dir.FS(), path.Dir(level)).Version()), protocol.FindVersion(cmp.Or(last.Game, last.Version))
+	if saved == "" || runs && protocol.IsNewer(started, saved) {
+		saved = started
 	}
-	return lastrun.ChangeTo(dir.FS(), path.Dir(level), serverspec.Software{}).From, cmp.Or(err, ctx.Err())
+	return saved, ctx.Err()
 }

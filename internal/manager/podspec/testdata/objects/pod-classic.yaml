@@ -46,6 +46,8 @@ spec:
       value: "50"
     - name: EULA
       value: "TRUE"
+    - name: LOAD_ENV_FROM_FILE
+      value: /data/.spawnery-image.env
     image: images.test/vanilla:26.1
     lifecycle:
       preStop:
@@ -73,6 +75,9 @@ spec:
       name: data
     - mountPath: /tmp
       name: tmp
+    - mountPath: /spawnery/bin
+      name: spawnery-program
+      readOnly: true
   enableServiceLinks: false
   initContainers:
   - args:
@@ -107,6 +112,8 @@ spec:
     - mountPath: /etc/spawnery/forwarding
       name: spawnery-forwarding
       readOnly: true
+    - mountPath: /spawnery/bin
+      name: spawnery-program
   - args:
     - run
     command:
@@ -173,6 +180,8 @@ spec:
     name: data
   - emptyDir: {}
     name: tmp
+  - emptyDir: {}
+    name: spawnery-program
   - emptyDir:
       medium: Memory
       sizeLimit: 1Mi

@@ -118,6 +118,9 @@ spec:
       name: data
     - mountPath: /tmp
       name: tmp
+    - mountPath: /spawnery/bin
+      name: spawnery-program
+      readOnly: true
     - mountPath: /data/replays
       name: replays
       subPathExpr: $(SPAWNERY_SERVER)
@@ -133,7 +136,7 @@ spec:
     - name: SPAWNERY_SERVER_SPEC
       value: '{"server":"extended-bbbb","group":"extended","flavor":"Paper","dataDir":"/data","dataVolume":"an
         emptyDir of the pod extended-bbbb","mountPoints":["logs","replays"],"port":25565,"maxPlayers":20,"forwarding":"Velocity","onlineMode":true,"graceSeconds":60,"stopToken":"a-stop-token","layers":[{"origin":"claim
-        maps","root":"/spawnery/layers/1","path":"/","mode":"Always"}],"itzg":{"envFile":true,"derivedHeap":"75%","sizedHeap":"1536M"},"envFrom":{"sources":["ConfigMap
+        maps","root":"/spawnery/layers/1","path":"/","mode":"Always"}],"itzg":{"derivedHeap":"75%","sizedHeap":"1536M"},"envFrom":{"sources":["ConfigMap
         settings","Secret database"],"shadowed":["INIT_MEMORY","MAX_MEMORY","MEMORY"]}}'
     image: images.test/spawnery-operator:v1.2.3
     name: template
@@ -189,7 +192,7 @@ spec:
     - name: SPAWNERY_SERVER_SPEC
       value: '{"server":"extended-bbbb","group":"extended","flavor":"Paper","dataDir":"/data","dataVolume":"an
         emptyDir of the pod extended-bbbb","mountPoints":["logs","replays"],"port":25565,"maxPlayers":20,"forwarding":"Velocity","onlineMode":true,"graceSeconds":60,"stopToken":"a-stop-token","layers":[{"origin":"claim
-        maps","root":"/spawnery/layers/1","path":"/","mode":"Always"}],"itzg":{"envFile":true,"derivedHeap":"75%","sizedHeap":"1536M"},"envFrom":{"sources":["ConfigMap
+        maps","root":"/spawnery/layers/1","path":"/","mode":"Always"}],"itzg":{"derivedHeap":"75%","sizedHeap":"1536M"},"envFrom":{"sources":["ConfigMap
         settings","Secret database"],"shadowed":["INIT_MEMORY","MAX_MEMORY","MEMORY"]}}'
     envFrom:
     - configMapRef:
@@ -223,6 +226,8 @@ spec:
     - mountPath: /etc/spawnery/forwarding
       name: spawnery-forwarding
       readOnly: true
+    - mountPath: /spawnery/bin
+      name: spawnery-program
   - args:
     - run
     command:
@@ -231,7 +236,7 @@ spec:
     - name: SPAWNERY_SERVER_SPEC
       value: '{"server":"extended-bbbb","group":"extended","flavor":"Paper","dataDir":"/data","dataVolume":"an
         emptyDir of the pod extended-bbbb","mountPoints":["logs","replays"],"port":25565,"maxPlayers":20,"forwarding":"Velocity","onlineMode":true,"graceSeconds":60,"stopToken":"a-stop-token","layers":[{"origin":"claim
-        maps","root":"/spawnery/layers/1","path":"/","mode":"Always"}],"itzg":{"envFile":true,"derivedHeap":"75%","sizedHeap":"1536M"},"envFrom":{"sources":["ConfigMap
+        maps","root":"/spawnery/layers/1","path":"/","mode":"Always"}],"itzg":{"derivedHeap":"75%","sizedHeap":"1536M"},"envFrom":{"sources":["ConfigMap
         settings","Secret database"],"shadowed":["INIT_MEMORY","MAX_MEMORY","MEMORY"]}}'
     image: images.test/spawnery-operator:v1.2.3
     name: agent
@@ -327,6 +332,8 @@ spec:
     name: data
   - emptyDir: {}
     name: tmp
+  - emptyDir: {}
+    name: spawnery-program
   - emptyDir:
       medium: Memory
       sizeLimit: 1Mi

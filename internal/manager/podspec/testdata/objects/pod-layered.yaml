@@ -52,6 +52,7 @@ spec:
     - name: LOAD_ENV_FROM_FILE
       value: /data/.spawnery-image.env
     image: images.test/purpur:26.1
+    imagePullPolicy: IfNotPresent
     lifecycle:
       preStop:
         httpGet:
@@ -78,6 +79,9 @@ spec:
       name: data
     - mountPath: /tmp
       name: tmp
+    - mountPath: /spawnery/bin
+      name: spawnery-program
+      readOnly: true
   enableServiceLinks: false
   initContainers:
   - args:
@@ -114,7 +118,7 @@ spec:
         game''s image","root":"/","path":"/data","mode":"IfMissing"},{"origin":"image
         images.test/plugins@sha256:4355a46b19d348dc2f57c046f8ef63d4538ebb936000f3c9ee954a27460dd865","root":"/spawnery/layers/2","path":"/survival","mode":"Always"},{"origin":"claim
         maps","root":"/spawnery/layers/3","path":"/base","mode":"IfMissing"},{"origin":"claim
-        maps","root":"/spawnery/layers/3","path":"/season-4","mode":"IfMissing"}],"itzg":{"unpinned":"VERSION","envFile":true},"software":{"image":"images.test/purpur:26.1"},"safeguard":{"restart":"055539df"}}'
+        maps","root":"/spawnery/layers/3","path":"/season-4","mode":"IfMissing"}],"software":{"image":"images.test/purpur:26.1"}}'
     image: images.test/purpur:26.1
     name: template
     resources:
@@ -155,7 +159,7 @@ spec:
         game''s image","root":"/","path":"/data","mode":"IfMissing"},{"origin":"image
         images.test/plugins@sha256:4355a46b19d348dc2f57c046f8ef63d4538ebb936000f3c9ee954a27460dd865","root":"/spawnery/layers/2","path":"/survival","mode":"Always"},{"origin":"claim
         maps","root":"/spawnery/layers/3","path":"/base","mode":"IfMissing"},{"origin":"claim
-        maps","root":"/spawnery/layers/3","path":"/season-4","mode":"IfMissing"}],"itzg":{"unpinned":"VERSION","envFile":true},"software":{"image":"images.test/purpur:26.1"},"safeguard":{"restart":"055539df"}}'
+        maps","root":"/spawnery/layers/3","path":"/season-4","mode":"IfMissing"}],"software":{"image":"images.test/purpur:26.1"}}'
     image: images.test/spawnery-operator:v1.2.3
     name: prepare
     resources:
@@ -180,6 +184,35 @@ spec:
     - mountPath: /etc/spawnery/forwarding
       name: spawnery-forwarding
       readOnly: true
+    - mountPath: /spawnery/bin
+      name: spawnery-program
+  - args:
+    - image
+    command:
+    - /spawnery/bin/agent
+    image: images.test/purpur:26.1
+    name: spawnery-image
+    resources:
+      limits:
+        memory: 128Mi
+      requests:
+        cpu: 10m
+        memory: 32Mi
+    securityContext:
+      allowPrivilegeEscalation: false
+      capabilities:
+        drop:
+        - ALL
+      readOnlyRootFilesystem: true
+    terminationMessagePath: /dev/termination-log
+    terminationMessagePolicy: FallbackToLogsOnError
+    volumeMounts:
+    - mountPath: /data
+      name: data
+    - mountPath: /spawnery/bin
+      name: spawnery-program
+      readOnly: true
+    workingDir: /
   - args:
     - run
     command:
@@ -191,7 +224,7 @@ spec:
         game''s image","root":"/","path":"/data","mode":"IfMissing"},{"origin":"image
         images.test/plugins@sha256:4355a46b19d348dc2f57c046f8ef63d4538ebb936000f3c9ee954a27460dd865","root":"/spawnery/layers/2","path":"/survival","mode":"Always"},{"origin":"claim
         maps","root":"/spawnery/layers/3","path":"/base","mode":"IfMissing"},{"origin":"claim
-        maps","root":"/spawnery/layers/3","path":"/season-4","mode":"IfMissing"}],"itzg":{"unpinned":"VERSION","envFile":true},"software":{"image":"images.test/purpur:26.1"},"safeguard":{"restart":"055539df"}}'
+        maps","root":"/spawnery/layers/3","path":"/season-4","mode":"IfMissing"}],"software":{"image":"images.test/purpur:26.1"}}'
     image: images.test/spawnery-operator:v1.2.3
     name: agent
     ports:
@@ -251,6 +284,8 @@ spec:
       claimName: layered-1-data
   - emptyDir: {}
     name: tmp
+  - emptyDir: {}
+    name: spawnery-program
   - emptyDir:
       medium: Memory
       sizeLimit: 1Mi
@@ -278,6 +313,4 @@ spec:
     persistentVolumeClaim:
       claimName: maps
       readOnly: true
-  - emptyDir: {}
-    name: spawnery-program
 status: {}

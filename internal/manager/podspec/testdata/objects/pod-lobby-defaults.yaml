@@ -44,6 +44,8 @@ spec:
       value: "FALSE"
     - name: STOP_DURATION
       value: "50"
+    - name: LOAD_ENV_FROM_FILE
+      value: /data/.spawnery-image.env
     image: images.test/paper:1.21.4
     lifecycle:
       preStop:
@@ -74,6 +76,9 @@ spec:
       name: data
     - mountPath: /tmp
       name: tmp
+    - mountPath: /spawnery/bin
+      name: spawnery-program
+      readOnly: true
   enableServiceLinks: false
   imagePullSecrets:
   - name: registry
@@ -110,6 +115,8 @@ spec:
     - mountPath: /etc/spawnery/forwarding
       name: spawnery-forwarding
       readOnly: true
+    - mountPath: /spawnery/bin
+      name: spawnery-program
   - args:
     - run
     command:
@@ -175,6 +182,8 @@ spec:
     name: data
   - emptyDir: {}
     name: tmp
+  - emptyDir: {}
+    name: spawnery-program
   - emptyDir:
       medium: Memory
       sizeLimit: 1Mi

@@ -44,6 +44,8 @@ spec:
       value: "FALSE"
     - name: STOP_DURATION
       value: "50"
+    - name: LOAD_ENV_FROM_FILE
+      value: /data/.spawnery-image.env
     image: images.test/paper:1.21.4
     lifecycle:
       preStop:
@@ -71,6 +73,9 @@ spec:
       name: data
     - mountPath: /tmp
       name: tmp
+    - mountPath: /spawnery/bin
+      name: spawnery-program
+      readOnly: true
   enableServiceLinks: false
   initContainers:
   - args:
@@ -105,6 +110,8 @@ spec:
     - mountPath: /etc/spawnery/forwarding
       name: spawnery-forwarding
       readOnly: true
+    - mountPath: /spawnery/bin
+      name: spawnery-program
   - args:
     - run
     command:
@@ -171,6 +178,8 @@ spec:
     name: data
   - emptyDir: {}
     name: tmp
+  - emptyDir: {}
+    name: spawnery-program
   - emptyDir:
       medium: Memory
       sizeLimit: 1Mi

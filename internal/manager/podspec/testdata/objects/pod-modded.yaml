@@ -46,6 +46,8 @@ spec:
       value: "50"
     - name: MEMORY
       value: 6G
+    - name: LOAD_ENV_FROM_FILE
+      value: /data/.spawnery-image.env
     image: images.test/modded@sha256:4355a46b19d348dc2f57c046f8ef63d4538ebb936000f3c9ee954a27460dd865
     lifecycle:
       preStop:
@@ -75,6 +77,9 @@ spec:
       name: data
     - mountPath: /tmp
       name: tmp
+    - mountPath: /spawnery/bin
+      name: spawnery-program
+      readOnly: true
   enableServiceLinks: false
   initContainers:
   - args:
@@ -109,6 +114,8 @@ spec:
     - mountPath: /etc/spawnery/forwarding
       name: spawnery-forwarding
       readOnly: true
+    - mountPath: /spawnery/bin
+      name: spawnery-program
   - args:
     - run
     command:
@@ -175,6 +182,8 @@ spec:
     name: data
   - emptyDir: {}
     name: tmp
+  - emptyDir: {}
+    name: spawnery-program
   - emptyDir:
       medium: Memory
       sizeLimit: 1Mi

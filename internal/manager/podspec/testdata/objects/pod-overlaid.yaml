@@ -53,6 +53,8 @@ spec:
           name: database
     - name: DB_URL
       value: mysql://$(SPAWNERY_GROUP)
+    - name: LOAD_ENV_FROM_FILE
+      value: /data/.spawnery-image.env
     image: images.test/fabric:1
     lifecycle:
       preStop:
@@ -80,6 +82,9 @@ spec:
       name: data
     - mountPath: /tmp
       name: tmp
+    - mountPath: /spawnery/bin
+      name: spawnery-program
+      readOnly: true
   enableServiceLinks: false
   initContainers:
   - args:
@@ -145,6 +150,8 @@ spec:
     - mountPath: /etc/spawnery/forwarding
       name: spawnery-forwarding
       readOnly: true
+    - mountPath: /spawnery/bin
+      name: spawnery-program
     - mountPath: /etc/spawnery/overlay/0
       name: overlay-0
       readOnly: true
@@ -217,6 +224,8 @@ spec:
     name: data
   - emptyDir: {}
     name: tmp
+  - emptyDir: {}
+    name: spawnery-program
   - emptyDir:
       medium: Memory
       sizeLimit: 1Mi

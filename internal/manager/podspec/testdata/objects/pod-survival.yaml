@@ -79,6 +79,7 @@ spec:
     - name: LOAD_ENV_FROM_FILE
       value: /srv/world/.spawnery-image.env
     image: images.test/purpur:26.1
+    imagePullPolicy: IfNotPresent
     lifecycle:
       preStop:
         httpGet:
@@ -110,6 +111,9 @@ spec:
       name: data
     - mountPath: /tmp
       name: tmp
+    - mountPath: /spawnery/bin
+      name: spawnery-program
+      readOnly: true
     - mountPath: /srv/keys/licence.txt
       name: mount-0
       readOnly: true
@@ -126,7 +130,7 @@ spec:
     env:
     - name: SPAWNERY_SERVER_SPEC
       value: '{"server":"survival-1","group":"survival","ordinal":1,"flavor":"Paper","dataDir":"/srv/world","dataVolume":"the
-        claim survival-1-data","mountPoints":["plugins/Greeter"],"port":25570,"maxPlayers":20,"forwarding":"Velocity","onlineMode":true,"acceptEula":true,"properties":{"difficulty":"hard","view-distance":"12"},"graceSeconds":180,"stopToken":"a-stop-token","itzg":{"unpinned":"VERSION","envFile":true},"software":{"image":"images.test/purpur:26.1"},"safeguard":{"restart":"055539df"}}'
+        claim survival-1-data","mountPoints":["plugins/Greeter"],"port":25570,"maxPlayers":20,"forwarding":"Velocity","onlineMode":true,"acceptEula":true,"properties":{"difficulty":"hard","view-distance":"12"},"graceSeconds":180,"stopToken":"a-stop-token","software":{"image":"images.test/purpur:26.1"}}'
     image: images.test/spawnery-operator:v1.2.3
     name: prepare
     resources:
@@ -151,6 +155,35 @@ spec:
     - mountPath: /etc/spawnery/forwarding
       name: spawnery-forwarding
       readOnly: true
+    - mountPath: /spawnery/bin
+      name: spawnery-program
+  - args:
+    - image
+    command:
+    - /spawnery/bin/agent
+    image: images.test/purpur:26.1
+    name: spawnery-image
+    resources:
+      limits:
+        memory: 128Mi
+      requests:
+        cpu: 10m
+        memory: 32Mi
+    securityContext:
+      allowPrivilegeEscalation: false
+      capabilities:
+        drop:
+        - ALL
+      readOnlyRootFilesystem: true
+    terminationMessagePath: /dev/termination-log
+    terminationMessagePolicy: FallbackToLogsOnError
+    volumeMounts:
+    - mountPath: /srv/world
+      name: data
+    - mountPath: /spawnery/bin
+      name: spawnery-program
+      readOnly: true
+    workingDir: /
   - args:
     - run
     command:
@@ -158,7 +191,7 @@ spec:
     env:
     - name: SPAWNERY_SERVER_SPEC
       value: '{"server":"survival-1","group":"survival","ordinal":1,"flavor":"Paper","dataDir":"/srv/world","dataVolume":"the
-        claim survival-1-data","mountPoints":["plugins/Greeter"],"port":25570,"maxPlayers":20,"forwarding":"Velocity","onlineMode":true,"acceptEula":true,"properties":{"difficulty":"hard","view-distance":"12"},"graceSeconds":180,"stopToken":"a-stop-token","itzg":{"unpinned":"VERSION","envFile":true},"software":{"image":"images.test/purpur:26.1"},"safeguard":{"restart":"055539df"}}'
+        claim survival-1-data","mountPoints":["plugins/Greeter"],"port":25570,"maxPlayers":20,"forwarding":"Velocity","onlineMode":true,"acceptEula":true,"properties":{"difficulty":"hard","view-distance":"12"},"graceSeconds":180,"stopToken":"a-stop-token","software":{"image":"images.test/purpur:26.1"}}'
     image: images.test/spawnery-operator:v1.2.3
     name: agent
     ports:
@@ -232,6 +265,8 @@ spec:
       claimName: survival-1-data
   - emptyDir: {}
     name: tmp
+  - emptyDir: {}
+    name: spawnery-program
   - emptyDir:
       medium: Memory
       sizeLimit: 1Mi
