@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
 #
-# Prepares a cluster, and runs test/games on it. docs/development/games.md describes the variables.
+# Prepares a cluster, and runs test/games on it, or with GAME=downloads one spec of test/e2e.
+# docs/development/games.md describes the variables.
 #
 #   hack/e2e-games.sh [KUBECONFIG]    without one, it starts a test cluster and removes it afterwards
 set -euo pipefail
@@ -21,8 +22,13 @@ cluster() { "$bin/testcluster" -bin "$bin/kube" -folder "$bin/e2e-games" "$@"; }
 
 if [[ -n $given || -n ${ACCEPT_EULA:-} ]]; then : "${GAME:=real}"; fi
 selection=(-games "${GAME:-local}" -image "${IMAGE:-}" -accept-eula "${ACCEPT_EULA:-}")
-go build -o "$bin/" ./test/games ./cmd/kubectl-spawnery
-rows=$("$bin/games" "${selection[@]}" -list)
+if [[ ${GAME:-} = downloads ]]; then
+	go test -c -vet=off -tags e2e -o "$bin/e2e-games.test" ./test/e2e
+	rows="downloads spawnery.test/itzg/minecraft-server:double${IMAGE:+$'\n'downloads $IMAGE}"
+else
+	go build -o "$bin/" ./test/games ./cmd/kubectl-spawnery
+	rows=$("$bin/games" "${selection[@]}" -list)
+fi
 
 if [[ -z $given ]]; then
 	if grep -qv ' spawnery\.test/' <<<"$rows"; then
@@ -37,7 +43,7 @@ fi
 archives=()
 if [[ $rows = *' spawnery.test/'* ]]; then
 	build test-images restic-image
-	archives=("$bin"/image/{operator,minestom,flying-squid,double-paper,restic}.tar)
+	archives=("$bin"/image/{operator,minestom,flying-squid,double-paper,itzg-minecraft-server-double,restic}.tar)
 elif ((${#load[@]})); then
 	build image
 	archives=("$bin/image/operator.tar")
@@ -73,5 +79,10 @@ else
 	fail "the cluster has no Spawnery; install it, or add LOAD='kind load image-archive'"
 fi
 
+if [[ ${GAME:-} = downloads ]]; then
+	"$bin/e2e-games.test" -ginkgo.v -ginkgo.silence-skips -selection 'Installed software' -installed -game-image "${IMAGE:-}" \
+		-kubeconfig "$KUBECONFIG" -kubectl "$bin/kube/kubectl"
+	exit
+fi
 mkdir -p "$bin/reports/games"
 "$bin/games" "${selection[@]}" -kubeconfig "$KUBECONFIG" -kubectl "$bin/kube/kubectl" -plugin "$bin/kubectl-spawnery" -reports "$bin/reports/games"

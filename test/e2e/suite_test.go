@@ -34,6 +34,8 @@ var (
 	raceSeed     = flag.Uint64("seed", 0, "seed of those races; 0 picks a random seed")
 	wakeRounds   = flag.Int("rounds", 10, "number of rounds in the benchmark of waking a world")
 	lane         = flag.String("lane", "", "run only this part of the default or smoke specs: 1, 2 or audit")
+	installed    = flag.Bool("installed", false, "use the cluster's operator, and create no network; only for specs with their own namespace")
+	gameImage    = flag.String("game-image", "", "itzg's image, to run instead of its double in the spec of installed software")
 )
 
 const (
@@ -196,7 +198,7 @@ var _ = BeforeSuite(func(ctx SpecContext) {
 	cluster, err = framework.Open(*kubeconfig, *kubectlPath)
 	Expect(err).NotTo(HaveOccurred())
 	// The audit checks inspect the installation that the first lane has left.
-	if *lane != auditLabel {
+	if *lane != auditLabel && !*installed {
 		installOperator(ctx)
 	}
 })
