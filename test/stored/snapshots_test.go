@@ -6,6 +6,7 @@ package stored
 
 import (
 	"os"
+	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -14,6 +15,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/backup/runner"
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/testing/filetree"
 	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 	"github.com/spawnery/spawnery-operator/internal/world/worldmark"
@@ -46,6 +48,10 @@ func expectSameWorld(t *testing.T, stored, today string) {
 	want, got := filetree.Read(t, os.DirFS(stored)), filetree.Read(t, os.DirFS(today))
 	if want["world/"+datadir.LevelFile] == "" {
 		t.Fatalf("%s has no world", stored)
+	}
+	// A restore adds to the record where the world has come from.
+	if record, found := want[serverspec.SoftwareFile]; found {
+		want[serverspec.SoftwareFile] = strings.TrimSuffix(record, "}}") + `,"origin":"Snapshot"}}`
 	}
 	expectEqual(t, "the files", want, got)
 	expectEqual(t, "the mark", worldmark.Load(os.DirFS(stored)), worldmark.Load(os.DirFS(today)))

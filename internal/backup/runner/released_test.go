@@ -108,9 +108,23 @@ func (f *fixture) expectRestored(want releasedSnapshot, id string) {
 	f.t.Helper()
 	f.Spec = job.Spec{RepositoryOnClaim: true, World: want.Spec.World, SnapshotID: id}
 	got, restored := f.restore()
-	if diff := cmp.Diff(want.Files, restored); diff != "" || got.SnapshotID != want.Result.SnapshotID || !cmp.Equal(got.Software, want.Result.Software) {
+	diff := cmp.Diff(withLastRunOnly(want.Files), withLastRunOnly(restored))
+	if diff != "" || got.SnapshotID != want.Result.SnapshotID || !cmp.Equal(got.Software, want.Result.Software) {
 		f.t.Errorf("restored %+v, want %+v (-want +got):\n%s", got, want.Result, diff)
 	}
+}
+
+// withLastRunOnly leaves out what a restore changes in the record of the software: the origin, and the start before the last.
+func withLastRunOnly(files tree) tree {
+	const name = ".spawnery-software"
+	var record struct {
+		Started map[string]any `json:"started"`
+	}
+	if files = maps.Clone(files); json.Unmarshal([]byte(files[name]), &record) == nil {
+		delete(record.Started, "origin")
+		files[name] = fmt.Sprint(record.Started)
+	}
+	return files
 }
 
 func TestSnapshotsOfEarlierReleases(t *testing.T) {
