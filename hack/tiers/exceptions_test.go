@@ -19,8 +19,10 @@ var exceptions = map[string]string{
 // conditional has the other files with a test that can skip itself, each with a command in which that
 // test runs on a usual machine.
 var conditional = map[string]string{
+	"cmd/agent/gameimage_test.go":                         "run-tests.sh short",
 	"cmd/proxy/dualstack_test.go":                         "run-tests.sh short",
 	"internal/agent/layers/layers_test.go":                "run-tests.sh short",
+	"internal/agent/layers/updates_test.go":               "run-tests.sh short",
 	"internal/backup/runner/calendar_test.go":             "run-tests.sh restic",
 	"internal/backup/runner/commands_test.go":             "run-tests.sh restic",
 	"internal/backup/runner/drill_test.go":                "run-tests.sh restic",
@@ -42,6 +44,6 @@ var conditional = map[string]string{
 var withoutPart = []string{
 	"api/agent/v1alpha1/released", "hack/dashboards", "hack/flags", "hack/imports", "hack/lines", "hack/links", "hack/pins",
 	"hack/reference-docs", "hack/split-roles", "hack/suites", "hack/tiers", "hack/trim-crds", "hack/upstream", "tools/crdify", "tools/lint",
-	"test/agentbench", "test/backupbench", "test/compat", "test/javareaders", "test/proxybench", "test/scale", "test/stored",
+	"test/agentbench", "test/backupbench", "test/compat", "test/javareaders", "test/proxybench", "test/scale", "test/starts", "test/stored",
 	"test/integration/cli", "test/integration/decoding", "test/integration/doctor", "test/integration/operator", "test/integration/rbac",
 }

@@ -75,6 +75,9 @@ func onClaim(ctx context.Context, namespace, claim, script string, readOnly bool
 func expectSameFiles(got, want string) {
 	GinkgoHelper()
 	Expect(want).To(MatchRegexp(`(?m)^[0-9a-f]{64}  \./world/region/r\.1\.0\.mca$`))
+	// A restore adds to the record of the software where the world has come from.
+	record := regexp.MustCompile(`(?m)^[0-9a-f]{64}  \./\.spawnery-software$`)
+	got, want = record.ReplaceAllString(got, "the record"), record.ReplaceAllString(want, "the record")
 	Expect(strings.Split(got, "\n")).To(ConsistOf(strings.Split(want, "\n")))
 }
 
