@@ -46,7 +46,7 @@ type Wrapper struct {
 	Clock clock.PassiveClock
 }
 
-// Call does what the image's installer would do with these arguments, except for changes that nobody has asked for.
+// Call handles one command of the image's installer. It keeps the installed release unless the spec or an update selects another.
 func (w Wrapper) Call(ctx context.Context, arguments []string) error {
 	c := parseCall(arguments)
 	if kind, found := servers[c.command]; found {

@@ -3,7 +3,7 @@
 // Package layers copies the layers of spec.server.template into a data directory, before the game's
 // settings are written there. All files are first copied to a staging directory and then moved into
 // place. An unreadable layer or a full volume therefore leaves the data directory unchanged.
-// A world has a record of the copied files, so that an update replaces or removes those that nobody has edited.
+// A world records the digest of each copied file. A template's update replaces or removes only files that still have it.
 package layers
 
 import (

@@ -20,7 +20,7 @@ import (
 // version matches the end of a jar's name, from its version on.
 var version = regexp.MustCompile(`[-_ +.](?:v|mc)?\d.*`)
 
-// updates brings the changes of a template to the files of a world that nobody has edited.
+// updates compares the template with the record of the last start, to find the files to replace or remove.
 type updates struct {
 	last, next record
 	// ids has the layerID of each layer, and empty those of the layers without any file.
