@@ -15,6 +15,7 @@
 #   ROUNDS=10    how many rounds make bench-wake measures
 #   E2E_NODES=1  the number of nodes, as in make e2e-single-node; 2 if unset
 #   POLICIES=1   enforce NetworkPolicies, as make e2e-policies does
+#   DISK=6144    the MiB of each node's own file system, as in make e2e-small-disk
 #   KEEP=1       leave the clusters up; the next run goes on with them
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -34,7 +35,7 @@ fi
 # cluster NUMBER ARGUMENTS... controls the cluster of a lane.
 cluster() { "$bin/testcluster" -bin "$bin/kube" -folder "${folders[$1]}" "${@:2}"; }
 
-start_cluster() { cluster "$1" -nodes "${E2E_NODES:-2}" ${POLICIES:+-policies} up && cluster "$1" load "$bin"/image/*.tar; }
+start_cluster() { cluster "$1" -nodes "${E2E_NODES:-2}" ${POLICIES:+-policies} ${DISK:+-disk "$DISK"} up && cluster "$1" load "$bin"/image/*.tar; }
 
 stop_clusters() {
 	local status=0

@@ -103,6 +103,8 @@ func (o options) checkMatches(r *record, fingerprint string) error {
 		return fmt.Errorf("the running cluster has %d node(s)", len(r.Nodes))
 	case o.policies && !r.Policies:
 		return errors.New("the running cluster enforces no NetworkPolicies")
+	case o.diskMiB != 0 && o.diskMiB != r.DiskMiB:
+		return errors.New("the running cluster has another disk")
 	case o.grace != 0 && int(o.grace.Seconds()) != r.GraceSeconds:
 		return fmt.Errorf("the running cluster has a grace period of %ds", r.GraceSeconds)
 	}

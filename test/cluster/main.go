@@ -46,6 +46,7 @@ type options struct {
 	network  int
 	grace    time.Duration
 	policies bool
+	diskMiB  int
 }
 
 func main() {
@@ -83,6 +84,7 @@ func parse(args []string) (options, []string, error) {
 	flags.DurationVar(&o.grace, "grace", 0, "time until an unresponsive node is marked not ready, and again until its pods are evicted; also the "+
 		"longest delay before a container restarts (whole seconds; default: the Kubernetes defaults)")
 	flags.BoolVar(&o.policies, "policies", false, "enforce NetworkPolicies with kube-router, which must be among the binaries and needs ipset")
+	flags.IntVar(&o.diskMiB, "disk", 0, "MiB of each node's own file system, with the kubelet's default eviction thresholds; needs mkfs.ext4 and a loop device")
 	flags.Usage = func() {
 		fmt.Fprint(os.Stderr, usage)
 		flags.PrintDefaults()

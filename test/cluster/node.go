@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"strconv"
 	"syscall"
 	"time"
 )
@@ -27,6 +28,9 @@ const initCommand = "init"
 // nodeFile is the file in a node's folder that holds its configuration.
 const nodeFile = "node.json"
 
+// diskFile is the file in a node's folder that holds its own file system.
+const diskFile = "disk.img"
+
 // node is the configuration of a node's init process.
 type node struct {
 	Name    string  `json:"name"`
@@ -40,6 +44,8 @@ type node struct {
 	GraceSeconds int `json:"graceSeconds"`
 	// Policies is true if NetworkPolicies are enforced.
 	Policies bool `json:"policies"`
+	// DiskMiB is the size of the node's own file system. With 0, it uses the host's.
+	DiskMiB int `json:"diskMiB"`
 
 	// apiServerStart is the time from the node's start until the API server was ready.
 	apiServerStart time.Duration
@@ -70,7 +76,7 @@ func runNode(ctx context.Context, folder string) error {
 	if err := joinCgroup(n.Network.node(n.Number)); err != nil {
 		return fmt.Errorf("joining the node's cgroup: %w", err)
 	}
-	if err := n.mountAll(); err != nil {
+	if err := n.mountAll(ctx); err != nil {
 		return err
 	}
 	if err := syscall.Sethostname([]byte(n.Name)); err != nil {
@@ -113,8 +119,8 @@ func applyMounts(mounts ...mount) error {
 
 // mountAll sets up the node's file system. The mounts are visible only to the node's processes, and
 // disappear when these processes exit.
-func (n node) mountAll() error {
-	steps := []func() error{n.mountRun, n.mountKernel, n.mountOverlays, n.mountState}
+func (n node) mountAll(ctx context.Context) error {
+	steps := []func() error{n.mountRun, n.mountKernel, n.mountOverlays}
 	if err := applyMounts(mount{target: "/", flags: syscall.MS_REC | syscall.MS_PRIVATE}); err != nil {
 		return err
 	}
@@ -123,7 +129,7 @@ func (n node) mountAll() error {
 			return err
 		}
 	}
-	return nil
+	return n.mountState(ctx)
 }
 
 // mountRun replaces /run with a tmpfs that contains the cluster folder and the binaries. It builds
@@ -201,15 +207,29 @@ func (n node) mountOverlays() error {
 	return nil
 }
 
+// mountDisk returns the folder for the node's images, pods and local volumes. The loop device ends with the node.
+func (n node) mountDisk(ctx context.Context) (string, error) {
+	if n.DiskMiB == 0 {
+		return n.folder(), nil
+	}
+	const script = `[ -e "$1" ] || mkfs.ext4 -q -m 0 "$1" "$2"M; mount -o loop,X-mount.mkdir "$1" /var/disk`
+	_, err := runCommand(ctx, "sh", "-ec", script, "sh", filepath.Join(n.folder(), diskFile), strconv.Itoa(n.DiskMiB))
+	return "/var/disk", err
+}
+
 // mountState mounts parts of the cluster folder for data that must survive a node restart or is too
 // large for memory.
-func (n node) mountState() error {
+func (n node) mountState(ctx context.Context) error {
+	disk, err := n.mountDisk(ctx)
+	if err != nil {
+		return err
+	}
 	state := map[string]string{
-		filepath.Join(n.folder(), "kubelet"):    "/var/lib/kubelet",
-		filepath.Join(n.folder(), "containerd"): "/var/lib/containerd",
-		filepath.Join(n.folder(), "pods"):       "/var/log/pods",
-		filepath.Join(n.folder(), "volumes"):    "/var/local-volumes",
-		filepath.Join(nodeCluster, "volumes"):   "/var/shared-volumes",
+		filepath.Join(disk, "kubelet"):        "/var/lib/kubelet",
+		filepath.Join(disk, "containerd"):     "/var/lib/containerd",
+		filepath.Join(disk, "pods"):           "/var/log/pods",
+		filepath.Join(disk, "volumes"):        "/var/local-volumes",
+		filepath.Join(nodeCluster, "volumes"): "/var/shared-volumes",
 	}
 	for source, target := range state {
 		if err := os.MkdirAll(source, 0o755); err != nil {

@@ -34,6 +34,8 @@ type record struct {
 	GraceSeconds int `json:"graceSeconds"`
 	// Policies is true if NetworkPolicies are enforced.
 	Policies bool `json:"policies"`
+	// DiskMiB is the size of each node's own file system, or 0.
+	DiskMiB int `json:"diskMiB"`
 	// Nodes has the init process of node N at index N-1.
 	Nodes []process `json:"nodes"`
 }

@@ -21,15 +21,17 @@ var files embed.FS
 type values struct {
 	Node, Cgroup, DNS, NodePods, Pods              string
 	LeaseSeconds, MaxRestartSeconds, StatusSeconds int
+	HasOwnDisk                                     bool
 }
 
 func (n node) values() values {
 	v := values{
-		Node:     n.Name,
-		Cgroup:   n.Network.node(n.Number),
-		DNS:      n.Network.dns().String(),
-		NodePods: n.Network.podCIDR(n.Number).String(),
-		Pods:     n.Network.pods().String(),
+		Node:       n.Name,
+		Cgroup:     n.Network.node(n.Number),
+		DNS:        n.Network.dns().String(),
+		NodePods:   n.Network.podCIDR(n.Number).String(),
+		Pods:       n.Network.pods().String(),
+		HasOwnDisk: n.DiskMiB > 0,
 		// 40 is the kubelet's default for nodeLeaseDurationSeconds.
 		LeaseSeconds: 40,
 		// 300 is the default and the maximum of maxContainerRestartPeriod (k8s.io/kubelet v0.37).

@@ -17,8 +17,10 @@ import (
 // ephemeralFiles matches the files in the cluster folder that are removed when the cluster stops.
 // logFiles matches the files that stay until the next cluster starts.
 var (
-	ephemeralFiles = []string{"kubeconfig", "pki", "etcd", "volumes", "node?/containerd", "node?/kubelet", "node?/volumes", "node?/run", "node?/node.json"}
-	logFiles       = []string{"audit*.log", "node?"}
+	ephemeralFiles = []string{
+		"kubeconfig", "pki", "etcd", "volumes", "node?/containerd", "node?/kubelet", "node?/volumes", "node?/run", "node?/node.json", "node?/" + diskFile,
+	}
+	logFiles = []string{"audit*.log", "node?"}
 )
 
 // progress prints messages with the elapsed time.
@@ -86,7 +88,10 @@ func startCluster(ctx context.Context, o options, p progress, fingerprint string
 	if err != nil {
 		return nil, err
 	}
-	r := &record{Network: n, Folder: o.folder, Fingerprint: fingerprint, GraceSeconds: int(o.grace.Seconds()), Policies: o.policies, Nodes: make([]process, o.nodes)}
+	r := &record{
+		Network: n, Folder: o.folder, Fingerprint: fingerprint, GraceSeconds: int(o.grace.Seconds()), Policies: o.policies, DiskMiB: o.diskMiB,
+		Nodes: make([]process, o.nodes),
+	}
 	if err := r.write(); err != nil {
 		return nil, err
 	}
@@ -142,7 +147,10 @@ func claimNetwork(ctx context.Context, o options, p progress) (network, error) {
 
 // startNode writes a node's configuration, creates its cgroups and starts its init process.
 func startNode(o options, r *record, number int) error {
-	n := node{Name: nodeName(number), Number: number, Network: r.Network, Cluster: o.folder, Bin: o.bin, GraceSeconds: r.GraceSeconds, Policies: r.Policies}
+	n := node{
+		Name: nodeName(number), Number: number, Network: r.Network, Cluster: o.folder, Bin: o.bin,
+		GraceSeconds: r.GraceSeconds, Policies: r.Policies, DiskMiB: r.DiskMiB,
+	}
 	folder := filepath.Join(o.folder, n.Name)
 	if err := writeJSON(filepath.Join(folder, nodeFile), n); err != nil {
 		return err

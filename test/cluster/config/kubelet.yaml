@@ -24,6 +24,7 @@ nodeLeaseDurationSeconds: {{.LeaseSeconds}}
 # The gate is off by default before Kubernetes 1.35.
 featureGates: {KubeletCrashLoopBackOffMax: true}
 crashLoopBackOff: {maxContainerRestartPeriod: {{.MaxRestartSeconds}}s}
+{{- if not .HasOwnDisk}}
 # The disk is the developer's: never delete images, never evict before it is full.
 imageGCHighThresholdPercent: 100
 evictionHard:
@@ -31,3 +32,4 @@ evictionHard:
   nodefs.available: 1%
   imagefs.available: 1%
   nodefs.inodesFree: 1%
+{{- end}}

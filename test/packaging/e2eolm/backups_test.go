@@ -13,6 +13,7 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/testing/imageregistry"
 )
 
 const backupManifest = `
@@ -39,7 +40,7 @@ type worldSnapshot struct {
 // addRepository gives the world's group a restic repository on a claim.
 func addRepository(ctx context.Context) {
 	GinkgoHelper()
-	registry.push(ctx, resticImage, readImage(ctx, inBin("image", "restic.tar")))
+	registry.Push(ctx, resticImage, imageregistry.Read(ctx, GinkgoTB(), inBin("image", "restic.tar")))
 	kubectl(ctx, "apply", "-f", "testdata/repository.yaml")
 	useRepository(ctx, survival)
 }

@@ -15,6 +15,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/spawnery/spawnery-operator/internal/testing/imageregistry"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 	"github.com/spawnery/spawnery-operator/test/packaging/olmtest"
 )
@@ -30,7 +31,7 @@ var timeoutArg = "--timeout=" + timeout.String()
 // These variables are set for each new cluster.
 var (
 	cluster  *framework.Cluster
-	registry *imageRegistry
+	registry *imageregistry.Registry
 	// olmReader reads OLM's objects in the operator's namespace.
 	olmReader client.Reader
 )
@@ -53,8 +54,10 @@ func startPlainCluster(ctx context.Context) {
 	var err error
 	cluster, err = framework.Open(inCluster("kubeconfig"), inBin("kube", "kubectl"))
 	Expect(err).NotTo(HaveOccurred())
-	registry = startRegistry(ctx)
-	registry.push(ctx, doubleImage, buildImage(ctx, "-entrypoint=/double", "-workdir=/data", inBin("e2e-olm", "double")+"=/double"))
+	host, err := cluster.HostAddress(ctx)
+	Expect(err).NotTo(HaveOccurred())
+	registry = imageregistry.Start(GinkgoTB(), host, inCluster())
+	registry.Push(ctx, doubleImage, buildImage(ctx, "-entrypoint=/double", "-workdir=/data", inBin("e2e-olm", "double")+"=/double"))
 }
 
 // startCluster starts a plain cluster, and installs OLM v0.
@@ -73,7 +76,7 @@ func startCluster(ctx context.Context) {
 		buildToolImages(ctx)
 	}
 	for name, image := range toolImages {
-		registry.push(ctx, name, image)
+		registry.Push(ctx, name, image)
 	}
 
 	By("installing OLM")

@@ -20,6 +20,7 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/testing/imageregistry"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 	"github.com/spawnery/spawnery-operator/test/packaging/olmtest"
 )
@@ -40,7 +41,7 @@ var _ = Describe("A clean clone, with buildah in place of Docker", Ordered, Cont
 
 	It("installs the operator with the README's command", func(ctx SpecContext) {
 		c.run(ctx, olmtest.CodeBlock(GinkgoTB(), "README.md", "docker-build"))
-		waitForManager(ctx, registry.directName(imageTagBase)+":v"+workingVersion())
+		waitForManager(ctx, registry.DirectName(imageTagBase)+":v"+workingVersion())
 		Expect(c.run(ctx, "git status --porcelain --ignored")).To(BeEmpty(), "the installation builds no tools")
 	})
 
@@ -70,7 +71,7 @@ var _ = Describe("A clean clone, with buildah in place of Docker", Ordered, Cont
 
 	It("publishes a bundle and a catalog with the manual's commands", func(ctx SpecContext) {
 		c.run(ctx, olmtest.ManualSteps(GinkgoTB(), olmtest.InstallHeading)[0])
-		base, tag := registry.directName(imageTagBase), ":v"+workingVersion()
+		base, tag := registry.DirectName(imageTagBase), ":v"+workingVersion()
 		Expect(c.run(ctx, "opm render "+base+"-bundle"+tag)).To(ContainSubstring(base + tag))
 		Expect(c.run(ctx, "opm render "+base+"-catalog"+tag)).To(ContainSubstring(base + "-bundle" + tag))
 	})
@@ -127,7 +128,7 @@ func newClone(ctx context.Context) clone {
 // run runs commands with the test's registry in place of the manual's, and returns their output.
 func (c clone) run(ctx context.Context, commands string) string {
 	GinkgoHelper()
-	command := newCommand(ctx, "bash", "-euc", strings.ReplaceAll(commands, "registry.example.com", registry.address))
+	command := newCommand(ctx, "bash", "-euc", strings.ReplaceAll(commands, "registry.example.com", registry.Address))
 	var stderr strings.Builder
 	command.Dir, command.Env, command.Stderr = c.dir, append(command.Env, c.env...), &stderr
 	out, err := command.Output()
@@ -138,7 +139,7 @@ func (c clone) run(ctx context.Context, commands string) string {
 // publish builds an image, and pushes it to the test's registry.
 func (c clone) publish(ctx context.Context, name, buildArgs string) {
 	GinkgoHelper()
-	c.run(ctx, fmt.Sprintf(`"$CONTAINER_TOOL" build -t %s %s; "$CONTAINER_TOOL" push %[1]s`, registry.address+"/"+name, buildArgs))
+	c.run(ctx, fmt.Sprintf(`"$CONTAINER_TOOL" build -t %s %s; "$CONTAINER_TOOL" push %[1]s`, registry.Address+"/"+name, buildArgs))
 }
 
 // mount returns a folder with the files of an image.
@@ -154,7 +155,7 @@ func (c clone) addBaseImages(ctx context.Context) {
 		"USER 0", "ENV PATH=/usr/local/go/bin:/bin GOPATH=/go GOCACHE=/go/cache GOPROXY=off")
 	c.addBaseImage(ctx, "catalog.Dockerfile", opmWith(ctx), "USER 1001")
 	// Only the Java runtime and the shell remain of the test image.
-	c.addBaseImage(ctx, minestomDockerfile, readImage(ctx, inBin("e2e-olm", "minestom.tar")),
+	c.addBaseImage(ctx, minestomDockerfile, imageregistry.Read(ctx, GinkgoTB(), inBin("e2e-olm", "minestom.tar")),
 		"USER 0", "WORKDIR /", "RUN /bin/busybox rm -rf /app /start.sh /data", `ENTRYPOINT ["/bin/busybox", "false"]`)
 }
 
@@ -163,8 +164,8 @@ var baseImageName = regexp.MustCompile(`(?m)^FROM (?:--\S+ )?(\S+)`)
 // addBaseImage applies instructions to an image, and names the result as the first FROM of a Dockerfile.
 func (c clone) addBaseImage(ctx context.Context, dockerfile string, image v1.Image, instructions ...string) {
 	GinkgoHelper()
-	source := byDigest(registry.address+"/base", image)
-	registry.push(ctx, source, image)
+	source := byDigest(registry.Address+"/base", image)
+	registry.Push(ctx, source, image)
 	name := baseImageName.FindSubmatch(readFile(filepath.Join(c.dir, dockerfile)))[1]
 	c.run(ctx, `"$CONTAINER_TOOL" pull `+source)
 	c.run(ctx, fmt.Sprintf("\"$CONTAINER_TOOL\" build -t %s -f - . <<'END'\nFROM %s\n%s\nEND", name, source, strings.Join(instructions, "\n")))

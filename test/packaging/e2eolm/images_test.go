@@ -12,11 +12,11 @@ import (
 	"slices"
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
-	"github.com/google/go-containerregistry/pkg/v1/layout"
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 
+	"github.com/spawnery/spawnery-operator/internal/testing/imageregistry"
 	"github.com/spawnery/spawnery-operator/test/packaging/olmtest"
 )
 
@@ -68,22 +68,7 @@ func buildImage(ctx context.Context, args ...string) v1.Image {
 	GinkgoHelper()
 	archive := filepath.Join(newDir(), "image.tar")
 	run(newCommand(ctx, inBin("mkimage"), slices.Concat([]string{"-o", archive, "-t=spawnery.test/image:dev", "-user=1000:1000"}, args)...))
-	return readImage(ctx, archive)
-}
-
-// readImage reads an OCI archive that contains one image.
-func readImage(ctx context.Context, archive string) v1.Image {
-	GinkgoHelper()
-	dir := newDir()
-	run(newCommand(ctx, "tar", "--extract", "--file", archive, "--directory", dir))
-	index, err := layout.ImageIndexFromPath(dir)
-	Expect(err).NotTo(HaveOccurred())
-	manifest, err := index.IndexManifest()
-	Expect(err).NotTo(HaveOccurred())
-	Expect(manifest.Manifests).To(HaveLen(1), "images in %s", archive)
-	image, err := index.Image(manifest.Manifests[0].Digest)
-	Expect(err).NotTo(HaveOccurred())
-	return image
+	return imageregistry.Read(ctx, GinkgoTB(), archive)
 }
 
 // configure returns a copy of an image with a changed configuration.

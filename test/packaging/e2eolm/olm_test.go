@@ -22,7 +22,7 @@ import (
 // install publishes a catalog, and runs the manual's steps that subscribe to it.
 func install(ctx context.Context, catalog olmtest.Catalog) {
 	GinkgoHelper()
-	registry.push(ctx, imageTagBase+"-catalog:v"+workingVersion(), catalogImage(ctx, catalog))
+	registry.Push(ctx, imageTagBase+"-catalog:v"+workingVersion(), catalogImage(ctx, catalog))
 	steps := olmtest.ManualSteps(GinkgoTB(), olmtest.InstallHeading)
 	Expect(steps).To(HaveLen(4), "code blocks under %q", olmtest.InstallHeading)
 	// The first step needs Docker, and the last one creates Paper servers.
@@ -49,7 +49,7 @@ func replaceCatalog(ctx context.Context, catalog olmtest.Catalog) {
 	GinkgoHelper()
 	image := catalogImage(ctx, catalog)
 	imageName := byDigest(imageTagBase+"-catalog", image)
-	registry.push(ctx, imageName, image)
+	registry.Push(ctx, imageName, image)
 	patchSpec(ctx, "catalogsource/spawnery", fmt.Sprintf(`{"image": %q}`, imageName))
 }
 

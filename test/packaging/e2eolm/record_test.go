@@ -20,6 +20,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/channel/admin"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/testing/imageregistry"
 	"github.com/spawnery/spawnery-operator/test/e2e/framework"
 )
 
@@ -53,7 +54,7 @@ func installRelease(ctx context.Context, number string) {
 	record, err := store.ReadRecord(projectPath("bundles"), number)
 	Expect(err).NotTo(HaveOccurred())
 	const image = "spawnery.test/operator:released"
-	registry.push(ctx, image, readImage(ctx, inBin("released", number, "operator.tar")))
+	registry.Push(ctx, image, imageregistry.Read(ctx, GinkgoTB(), inBin("released", number, "operator.tar")))
 	runStepsIn(ctx, newDir(), fmt.Sprintf(`git -C %q archive %s config | tar --extract
 kubectl kustomize config/default | sed 's|: spawnery-operator:latest$|: %s|' | kubectl apply --server-side -f -`, projectPath("."), record.Commit, image))
 	kubectl(ctx, "rollout", "status", "deployment/"+framework.Manager, inSystem, timeoutArg)

@@ -16,6 +16,7 @@ import (
 	scorecard "github.com/operator-framework/api/pkg/apis/scorecard/v1alpha3"
 	"sigs.k8s.io/yaml"
 
+	"github.com/spawnery/spawnery-operator/internal/testing/imageregistry"
 	"github.com/spawnery/spawnery-operator/test/scorecard/broken"
 )
 
@@ -30,7 +31,7 @@ func prepareScorecard(ctx context.Context, bundleDir string) string {
 	kubectl(ctx, "apply", inScorecard, "-f", projectPath("config/scorecard/rbac.yaml"))
 
 	builtIn := buildImage(ctx, inBin("scorecard-test")+"=/bin/scorecard-test")
-	custom := readImage(ctx, inBin("scorecard", "image.tar"))
+	custom := imageregistry.Read(ctx, GinkgoTB(), inBin("scorecard", "image.tar"))
 	var config scorecard.Configuration
 	Expect(yaml.Unmarshal(readFile(filepath.Join(bundleDir, "tests/scorecard/config.yaml")), &config)).To(Succeed())
 	for _, stage := range config.Stages {
@@ -39,7 +40,7 @@ func prepareScorecard(ctx context.Context, bundleDir string) string {
 			if test.Labels["suite"] == "custom" {
 				image = custom
 			}
-			registry.push(ctx, test.Image, image)
+			registry.Push(ctx, test.Image, image)
 			if test.Labels["test"] == "live" {
 				stage.Tests[i].Entrypoint = append(stage.Tests[i].Entrypoint, doubleImage)
 			}

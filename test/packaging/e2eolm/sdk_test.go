@@ -23,15 +23,15 @@ var operatorSDK = installer{
 		startCluster(ctx)
 		u.publish(ctx)
 		const index = "spawnery.test/index:empty"
-		registry.push(ctx, index, emptyCatalogImage(ctx))
+		registry.Push(ctx, index, emptyCatalogImage(ctx))
 		// The namespace is not restricted, because the SDK's catalog pod does not meet that level.
 		kubectl(ctx, "create", "namespace", framework.SystemNamespace)
-		run(newCommand(ctx, inBin("operator-sdk"), "run", "bundle", registry.directName(u.old.Image),
-			"--index-image", registry.directName(index), inSystem, timeoutArg))
+		run(newCommand(ctx, inBin("operator-sdk"), "run", "bundle", registry.DirectName(u.old.Image),
+			"--index-image", registry.DirectName(index), inSystem, timeoutArg))
 		waitUntilInstalled(ctx, u.old)
 	},
 	upgrade: func(ctx context.Context, u *upgrade) {
-		run(newCommand(ctx, inBin("operator-sdk"), "run", "bundle-upgrade", registry.directName(u.current.Image), inSystem, timeoutArg))
+		run(newCommand(ctx, inBin("operator-sdk"), "run", "bundle-upgrade", registry.DirectName(u.current.Image), inSystem, timeoutArg))
 		waitUntilInstalled(ctx, u.current)
 	},
 	lastSpecs: itPassesTheSDKChecks,

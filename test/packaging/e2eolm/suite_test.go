@@ -18,6 +18,7 @@ import (
 	. "github.com/onsi/gomega"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/spawnery/spawnery-operator/internal/testing/imageregistry"
 	"github.com/spawnery/spawnery-operator/internal/testing/suite"
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 )
@@ -77,7 +78,7 @@ func newCommand(ctx context.Context, program string, args ...string) *exec.Cmd {
 		"PATH=" + strings.Join([]string{inBin("kube"), *binDir, os.Getenv("PATH")}, string(filepath.ListSeparator)),
 		"HOME=" + tempDir,
 		"KUBECONFIG=" + inCluster("kubeconfig"),
-		"SSL_CERT_FILE=" + inCluster(registryConfig, registryCA),
+		"SSL_CERT_FILE=" + inCluster(imageregistry.CAFile),
 	}
 	return command
 }

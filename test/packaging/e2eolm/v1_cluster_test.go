@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/client-go/util/cert"
 
+	"github.com/spawnery/spawnery-operator/internal/testing/imageregistry"
 	"github.com/spawnery/spawnery-operator/internal/testing/testenv"
 	"github.com/spawnery/spawnery-operator/test/packaging/olmtest"
 )
@@ -36,7 +37,7 @@ func installOLMv1(ctx context.Context) {
 	chain, key, err := cert.GenerateSelfSignedCertKey("catalogd-service."+olmV1Namespace+".svc", nil, nil)
 	Expect(err).NotTo(HaveOccurred())
 	// OLM also uses ca.crt to verify registries.
-	data := map[string][]byte{"tls.crt": chain, "tls.key": key, "ca.crt": slices.Concat(chain, readFile(inCluster(registryConfig, registryCA)))}
+	data := map[string][]byte{"tls.crt": chain, "tls.key": key, "ca.crt": slices.Concat(chain, readFile(inCluster(imageregistry.CAFile)))}
 
 	var list unstructured.UnstructuredList
 	list.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("List"))
@@ -66,9 +67,9 @@ func installOLMv1(ctx context.Context) {
 func pushOLMv1Images(ctx context.Context) {
 	GinkgoHelper()
 	config := filepath.Join(newDir(), "registries.conf")
-	Expect(os.WriteFile(config, fmt.Appendf(nil, "[[registry]]\nprefix = \"spawnery.test\"\nlocation = %q\n", registry.address), 0o644)).To(Succeed())
+	Expect(os.WriteFile(config, fmt.Appendf(nil, "[[registry]]\nprefix = \"spawnery.test\"\nlocation = %q\n", registry.Address), 0o644)).To(Succeed())
 	for _, program := range []string{"catalogd", "operator-controller"} {
 		image := buildImage(ctx, inBin(program)+"=/"+program, config+"=/etc/containers/registries.conf")
-		registry.push(ctx, "quay.io/operator-framework/"+program+":devel", image)
+		registry.Push(ctx, "quay.io/operator-framework/"+program+":devel", image)
 	}
 }

@@ -73,7 +73,7 @@ func itRemovesTheExtension(u *upgrade) {
 func runV1Block(ctx context.Context, text string, versions ...version) {
 	GinkgoHelper()
 	number := strings.TrimPrefix(versions[len(versions)-1].csvName, olmtest.PackageName+".v")
-	registry.push(ctx, imageTagBase+"-catalog:v"+number, catalogImage(ctx, olmtest.Catalog{Stable: entries(versions...)}))
+	registry.Push(ctx, imageTagBase+"-catalog:v"+number, catalogImage(ctx, olmtest.Catalog{Stable: entries(versions...)}))
 	dir := newDir()
 	Expect(os.WriteFile(filepath.Join(dir, "VERSION"), []byte(number), 0o644)).To(Succeed())
 	runStepsIn(ctx, dir, olmtest.ManualBlock(GinkgoTB(), text))

@@ -17,6 +17,7 @@ import (
 	operatorsv1alpha1 "github.com/operator-framework/api/pkg/operators/v1alpha1"
 	"sigs.k8s.io/yaml"
 
+	"github.com/spawnery/spawnery-operator/internal/testing/imageregistry"
 	"github.com/spawnery/spawnery-operator/test/packaging/olmtest"
 )
 
@@ -48,15 +49,15 @@ func publish(ctx context.Context, folder string, edit func(csv []byte) []byte) v
 	named := csv.Annotations["containerImage"]
 	reference, err := name.ParseReference(named)
 	Expect(err).NotTo(HaveOccurred())
-	operator := readImage(ctx, filepath.Join(folder, "operator.tar"))
+	operator := imageregistry.Read(ctx, GinkgoTB(), filepath.Join(folder, "operator.tar"))
 	operatorImage := byDigest(reference.Context().Name(), operator)
-	registry.push(ctx, operatorImage, operator)
+	registry.Push(ctx, operatorImage, operator)
 	content = bytes.ReplaceAll(content, []byte(named), []byte(operatorImage))
 	Expect(os.WriteFile(filepath.Join(dir, olmtest.CSVFile), content, 0o644)).To(Succeed())
 
 	bundle := buildBundleImage(ctx, dir)
 	bundleImage := byDigest(imageTagBase+"-bundle", bundle)
-	registry.push(ctx, bundleImage, bundle)
+	registry.Push(ctx, bundleImage, bundle)
 	return version{Image: bundleImage, Dir: dir, csvName: csv.Name, operatorImage: operatorImage}
 }
 
