@@ -160,8 +160,9 @@ bench-ui: kube-api-programs ## Measure the web console with 1,000 servers and 50
 	@go test -vet=off -tags browser ./test/browser -run '^$$' -bench Console -benchtime 20x
 
 .PHONY: simulate
-simulate: ## Simulate 100 weeks of a network and 10,000 hours of resizing, in a few minutes (make test-unit simulates 25 and 200).
+simulate: ## Simulate 100 weeks of a network, 10,000 hours of resizing and 200 years of growing worlds (make test-unit simulates 25, 200 and 8).
 	@go test ./internal/simulator -run TestInvariantsHold -seeds 100 -resizings 10000
+	@go test ./internal/agent/prepare -run TestWorldIsDownForSpace -years 200
 
 # TIME is for each target; RUN chooses targets by package and name.
 .PHONY: fuzz

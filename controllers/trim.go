@@ -22,13 +22,13 @@ func trimObject(object any) (any, error) {
 }
 
 // trimNode keeps only the fields that the controllers read: labels, taints, the cordon flag,
-// addresses, pod CIDRs, readiness and attached volumes. A node's image list alone takes kilobytes.
+// addresses, pod CIDRs, allocatable resources, readiness and attached volumes. A node's image list alone takes kilobytes.
 func trimNode(object any) (any, error) {
 	node, ok := object.(*corev1.Node)
 	if !ok {
 		return object, nil
 	}
-	status := corev1.NodeStatus{Addresses: node.Status.Addresses, VolumesAttached: node.Status.VolumesAttached}
+	status := corev1.NodeStatus{Allocatable: node.Status.Allocatable, Addresses: node.Status.Addresses, VolumesAttached: node.Status.VolumesAttached}
 	for _, condition := range node.Status.Conditions {
 		if condition.Type == corev1.NodeReady {
 			status.Conditions = []corev1.NodeCondition{{Type: condition.Type, Status: condition.Status}}

@@ -134,6 +134,11 @@ e2e-races: ## Race logins against worlds that fall asleep (RACES=200, SEED=…).
 e2e-single-node: ## Evict, drain, reboot, stall and overload one node, beside a plain Deployment. It needs root and an idle machine.
 	@E2E_NODES=1 $(MAKE) --no-print-directory e2e RUN='A single node'
 
+.PHONY: e2e-small-disk
+e2e-small-disk: ## Update a world on a small disk, with the kubelet's default eviction thresholds. It needs root and a loop device.
+	@hack/debian-packages.sh e2fsprogs=mkfs.ext4
+	@E2E_NODES=1 DISK=6144 $(MAKE) --no-print-directory e2e RUN='A small disk'
+
 .PHONY: e2e-outages
 e2e-outages: ## Lock a bot out in many ways, and check status, Prometheus and the notifier. It needs root, micromamba and an idle machine.
 	@E2E_NODES=1 $(MAKE) --no-print-directory e2e-policies RUN='Outages that a bot sees'
@@ -145,6 +150,10 @@ e2e-games: ## Test real games on a cluster (KUBECONFIG=… ACCEPT_EULA=1, GAME=�
 .PHONY: bench-wake
 bench-wake: ## Compare the wake of a world with the start of its pod alone (ROUNDS=10). It needs root and an idle machine.
 	@$(MAKE) --no-print-directory e2e RUN='The time to wake'
+
+.PHONY: bench-update
+bench-update: ## Compare the downtime for a new image with and without its trial. It needs root and an idle machine.
+	@E2E_NODES=1 $(MAKE) --no-print-directory e2e RUN='The downtime of an update'
 
 .PHONY: bench-crashes
 bench-crashes: ## Compare how fast a world and a plain Deployment recover from crashes. It needs root and an idle machine.

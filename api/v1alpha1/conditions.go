@@ -143,6 +143,7 @@ const (
 	ReasonNetworkNotFound      = "NetworkNotFound"
 	ReasonNetworkNotAccepted   = "NetworkNotAccepted"
 	ReasonGroupNotFound        = "GroupNotFound"
+	ReasonTrialFailed          = "TrialFailed"
 	ReasonInvalidMount         = "InvalidMount"
 	ReasonTemplateUnsupported  = "TemplateUnsupported"
 	ReasonPodRefused           = "PodRefused"
@@ -155,6 +156,9 @@ const (
 	ReasonPodNameConflict      = "PodNameConflict"
 	ReasonClaimNotOurs         = "ClaimNotOurs"
 	ReasonClaimOfAnotherWorld  = "ClaimOfAnotherWorld"
+	ReasonEarlierWorldExists   = "EarlierWorldExists"
+	ReasonCheckingRepository   = "CheckingRepository"
+	ReasonRepositoryUnreadable = "RepositoryUnreadable"
 	ReasonNewerWorldExists     = "NewerWorldExists"
 	ReasonDiskFull             = "DiskFull"
 	ReasonWorldNotAssigned     = "WorldNotAssigned"
@@ -324,7 +328,7 @@ const (
 	ReasonNoPrivateWorlds  = "NoPrivateWorlds"
 )
 
-// Reasons of the condition WorldsIntact. It also uses ReasonClaimLost.
+// Reasons of the condition WorldsIntact. It also uses ReasonClaimLost and ReasonEarlierWorldExists.
 const (
 	ReasonWorldShrunk     = "WorldShrunk"
 	ReasonWorldNotOnClaim = "WorldNotOnClaim"

@@ -23,6 +23,10 @@ const (
 	EventWorldStopped = "WorldStopped"
 	// EventWorldAssigned records that a WorldAssignment was created for a plugin or a /cloud command.
 	EventWorldAssigned = "WorldAssigned"
+	// EventCopyRemoved records that an expired copy of a world was removed.
+	EventCopyRemoved = "CopyRemoved"
+	// EventTrialCreated records that a pod was created to try an edit.
+	EventTrialCreated = "TrialCreated"
 	// EventBackupCreated records that a Backup was created for spec.backup.
 	EventBackupCreated = "BackupCreated"
 	// EventDrillCreated records that a drill was created for spec.backup.drillSchedule.

@@ -2,6 +2,10 @@
 
 package v1alpha1
 
+import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
 // DiskNearlyFullPercent is the use of a world's disk from which its group warns.
 const DiskNearlyFullPercent = 90
 
@@ -32,4 +36,47 @@ type DiskUsage struct {
 	//
 	// +optional
 	Unused *bool `json:"unused,omitempty"`
+
+	// lostMods is a digest of the mods that have left the claim since the game started. It is set only
+	// with lacksRoomForCopy, because the next start would then be held.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=64
+	LostMods string `json:"lostMods,omitempty"`
+
+	// copies lists the largest folders of replaced-worlds, while space is short or a new copy would not fit.
+	//
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=16
+	Copies []WorldCopy `json:"copies,omitempty"`
+
+	// removedCopies lists the expired copies that this server has removed.
+	//
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=16
+	RemovedCopies []WorldCopy `json:"removedCopies,omitempty"`
+}
+
+// WorldCopy is a folder with worlds that an update, an import, a restore or a removal has kept.
+type WorldCopy struct {
+	// folder is its path in the data directory.
+	//
+	// +required
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=128
+	Folder string `json:"folder,omitempty"`
+
+	// bytes is the space that it takes.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	Bytes int64 `json:"bytes,omitempty"`
+
+	// madeAt is when it was made.
+	//
+	// +optional
+	MadeAt *metav1.Time `json:"madeAt,omitempty"`
 }

@@ -50,7 +50,7 @@ type WorldLoss struct {
 	// +kubebuilder:validation:Maximum=999
 	Ordinal *int32 `json:"ordinal,omitempty"`
 
-	// reason is ClaimLost or WorldShrunk. Later versions may add values.
+	// reason is ClaimLost, WorldShrunk, WorldNotOnClaim or EarlierWorldExists. Later versions may add values.
 	//
 	// +required
 	// +kubebuilder:validation:MinLength=1

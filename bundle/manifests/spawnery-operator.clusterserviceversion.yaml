@@ -368,7 +368,7 @@ metadata:
     categories: Networking
     certified: "false"
     containerImage: ghcr.io/spawnery/spawnery-operator:v0.9.0
-    createdAt: "2027-01-10T02:59:10Z"
+    createdAt: "2027-01-10T06:07:56Z"
     description: Runs Minecraft networks with proxies, autoscaling lobbies and persistent
       worlds.
     features.operators.openshift.io/disconnected: "false"
@@ -1927,6 +1927,15 @@ spec:
     spec:
       clusterPermissions:
       - rules:
+        - apiGroups:
+          - ""
+          resourceNames:
+          - spawnery-assignments
+          resources:
+          - configmaps
+          verbs:
+          - get
+          - patch
         - apiGroups:
           - ""
           resourceNames:

@@ -247,11 +247,72 @@ spec:
                   disk describes the file system that holds a persistent world. It is unset until the agent has
                   reported it. Older agents do not report it.
                 properties:
+                  copies:
+                    description: copies lists the largest folders of replaced-worlds,
+                      while space is short or a new copy would not fit.
+                    items:
+                      description: WorldCopy is a folder with worlds that an update,
+                        an import, a restore or a removal has kept.
+                      properties:
+                        bytes:
+                          description: bytes is the space that it takes.
+                          format: int64
+                          minimum: 1
+                          type: integer
+                        folder:
+                          description: folder is its path in the data directory.
+                          maxLength: 128
+                          minLength: 1
+                          type: string
+                        madeAt:
+                          description: madeAt is when it was made.
+                          format: date-time
+                          type: string
+                      required:
+                      - folder
+                      type: object
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-type: atomic
                   lacksRoomForCopy:
                     description: |-
                       lacksRoomForCopy is true if a copy of the worlds would not fit. A change of the software that needs
                       one is then held.
                     type: boolean
+                  lostMods:
+                    description: |-
+                      lostMods is a digest of the mods that have left the claim since the game started. It is set only
+                      with lacksRoomForCopy, because the next start would then be held.
+                    maxLength: 64
+                    minLength: 1
+                    type: string
+                  removedCopies:
+                    description: removedCopies lists the expired copies that this
+                      server has removed.
+                    items:
+                      description: WorldCopy is a folder with worlds that an update,
+                        an import, a restore or a removal has kept.
+                      properties:
+                        bytes:
+                          description: bytes is the space that it takes.
+                          format: int64
+                          minimum: 1
+                          type: integer
+                        folder:
+                          description: folder is its path in the data directory.
+                          maxLength: 128
+                          minLength: 1
+                          type: string
+                        madeAt:
+                          description: madeAt is when it was made.
+                          format: date-time
+                          type: string
+                      required:
+                      - folder
+                      type: object
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-type: atomic
                   shared:
                     description: |-
                       shared is true if the file system is more than twice as large as the claim. The volume is then

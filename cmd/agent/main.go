@@ -42,7 +42,7 @@ import (
 // version is set at link time.
 var version = "dev"
 
-const usage = `usage: agent <configmaps|install|template|folders|prepare|image|variables|run|external|rcon|backup|restore|drill|probe|files|serve> [flags]
+const usage = `usage: agent <configmaps|install|template|folders|prepare|image|variables|idle|run|external|rcon|backup|restore|drill|probe|files|serve> [flags]
 
 configmaps  record the content of the pod's ConfigMaps, so that run notices a change
 install     copy this binary to --program-dir, for a container with another image
@@ -51,6 +51,7 @@ folders     create the parent folders of the mount points that follow the flags
 prepare     write the game's configuration files into the data directory
 image       record the ID of the game's image, and copy the world if it has changed
 variables   print the variables that keep itzg's image at the installed software
+idle        exit at once, in the pod that tries an edit
 run         count players, grant seats and stop the game cleanly
 external    grant the seats of a server outside the cluster, and relay its players
 rcon        run one command in the game, and print its answer as JSON
@@ -90,6 +91,8 @@ func main() {
 		os.Exit(runFiles(os.Args[1]))
 	case prepare.VariablesCommand, serverspec.ImageCommand:
 		os.Exit(runInGameImage(os.Args[1], nil))
+	case serverspec.IdleCommand:
+		return
 	case job.CommandProbe:
 		os.Exit(probeJob(os.Args[2:]))
 	}

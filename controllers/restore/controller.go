@@ -56,7 +56,7 @@ type mode struct {
 func (r *Reconciler) modeOf(restore *v1alpha1.Restore) mode {
 	switch {
 	case restore.ListsWorlds():
-		return mode{decideDrill, r.startListing, finishListing}
+		return mode{decideListing, r.startListing, finishListing}
 	case restore.FetchesFiles():
 		return mode{decideDrill, r.startDrill, finishFetch}
 	case restore.IsDrill():

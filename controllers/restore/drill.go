@@ -29,6 +29,15 @@ func decideDrill(o *observation) backuprun.Decision {
 	return decision
 }
 
+// decideListing lets the search of a new group succeed if its first backup has yet to create the repository.
+func decideListing(o *observation) backuprun.Decision {
+	decision := decideDrill(o)
+	if podspec.IsSearch(o.restore) && decision.Reason == v1alpha1.ReasonRepositoryNotFound {
+		return backuprun.Decision{Phase: v1alpha1.RunSucceeded, Message: "The repository does not exist yet."}
+	}
+	return decision
+}
+
 // startDrill creates a pod with the job of the Restore which the drill stands for.
 func (r *Reconciler) startDrill(ctx context.Context, lock *backuprun.Lock, o *observation) (backuprun.Decision, error) {
 	inputs := podInputs(o, podspec.BuildRestoredClaim(o.restore, o.Group))

@@ -166,7 +166,7 @@ func evictionKey(server *v1alpha1.Server) client.ObjectKey {
 
 func (r *Reconciler) createPod(ctx context.Context, rs *reconcileState) result.Outcome {
 	if hold := rs.observed.startHold; hold.Found() {
-		return result.Block(starts.Reason(hold), starts.Describe(rs.server, hold))
+		return result.Block(starts.Reason(hold), starts.Describe(rs.server, hold, rs.observed.now))
 	}
 	if prepared, running := rs.observed.preparingFor(); running && prepared < copyAfter {
 		rs.recheckIn(copyAfter)

@@ -70,7 +70,7 @@ func (r *Reconciler) observeNewMount(ctx context.Context, server *v1alpha1.Serve
 		observed.claimProblem = cmp.Or(observed.claimProblem, claims.CheckVolume(claim))
 	}
 	checks := []func() (claims.Problem, error){
-		func() (claims.Problem, error) { return r.checkNewerWorld(ctx, server, observed, claim) },
+		func() (claims.Problem, error) { return r.checkOtherWorlds(ctx, server, observed, claim) },
 		func() (claims.Problem, error) { return r.checkImage(ctx, server, observed) },
 	}
 	if wasBlocked {

@@ -4,10 +4,15 @@ package server
 
 import (
 	"cmp"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
+	"github.com/spawnery/spawnery-operator/internal/manager/starts"
+	"github.com/spawnery/spawnery-operator/internal/world/preflight"
 	"github.com/spawnery/spawnery-operator/internal/world/worldmark"
 )
 
@@ -26,11 +31,32 @@ func nextDiskUsage(disk v1alpha1.DiskUsage, report *agentv1alpha1.DiskUsage, cla
 		disk.UsedPercent = used
 	}
 	disk.LacksRoomForCopy, disk.Unused = trueOrNil(report.GetLacksRoomForCopy()), trueOrNil(report.GetUnused())
+	disk.LostMods, disk.Copies, disk.RemovedCopies = clean(report.GetLostMods(), maxWordLength), copiesOf(report.GetCopies()), copiesOf(report.GetRemovedCopies())
 	// rancher/local-path-provisioner v0.0.30 creates a directory on the node, and ignores the claim's size.
 	if claimBytes != 0 {
 		disk.Shared = trueOrNil(report.GetSizeBytes()/2 > claimBytes)
 	}
 	return disk
+}
+
+func copiesOf(reported []*agentv1alpha1.WorldCopy) []v1alpha1.WorldCopy {
+	copies := make([]preflight.KeptCopy, len(reported))
+	for i, copied := range reported {
+		copies[i] = preflight.KeptCopy{Folder: copied.GetFolder(), Bytes: copied.GetBytes(), MadeAt: copied.GetMadeAt()}
+	}
+	return starts.CopiesToAPI(copies)
+}
+
+// recordRemovals records an event for each expired copy that is new in the status.
+func (r *Reconciler) recordRemovals(rs *reconcileState, before, after v1alpha1.DiskUsage) {
+	for _, removed := range after.RemovedCopies {
+		kept := starts.CopyOf(removed)
+		isKnown := slices.ContainsFunc(before.RemovedCopies, func(other v1alpha1.WorldCopy) bool { return starts.CopyOf(other) == kept })
+		if !isKnown && rs.observed.group != nil {
+			r.Events.Eventf(rs.observed.group, rs.server, corev1.EventTypeNormal, v1alpha1.EventCopyRemoved, v1alpha1.EventActionDelete,
+				"%s has removed the expired copy %s", rs.server.Name, kept.Describe(rs.observed.now))
+		}
+	}
 }
 
 func trueOrNil(value bool) *bool {

@@ -21,8 +21,8 @@ type serverMemory struct {
 	history writeHistory
 	// crash is the record that was last written.
 	crash crashes.Record
-	// trial is the latest dry run of the next pod.
-	trial stopcheck.Trial
+	// dryRun is the latest dry run of the next pod.
+	dryRun stopcheck.DryRun
 	// refusedClaim is the claim whose resize the API server last rejected, at refusedAt.
 	refusedClaim types.UID
 	refusedAt    time.Time

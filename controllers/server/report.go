@@ -74,6 +74,7 @@ func (r *Reconciler) report(ctx context.Context, rs *reconcileState, outcome res
 	}
 	rs.memory.version.RecordWrite(rs.server, version)
 	rs.memory.history.record(previous, status, rs.observed.now)
+	r.recordRemovals(rs, previous.Disk, status.Disk)
 	r.Metrics.RecordPhase(rs.server, input, rs.decision)
 	conditions.RecordEvents(r.Events, rs.server, r.writes.omittedEvents(previous, status, rs.observed.now)...)
 	return 0, outcome.Err

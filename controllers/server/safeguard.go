@@ -14,6 +14,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/joinable"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/losses"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/starts"
@@ -34,33 +35,39 @@ func (rs *reconcileState) safeguard(proxies joinable.Proxies) serverspec.Safegua
 		return serverspec.Safeguard{}
 	}
 	record := losses.RecordOf(group, *ordinal)
-	guard := serverspec.Safeguard{
+	return serverspec.Safeguard{
 		Serial: rs.server.CreationTimestamp.Unix(), LastReady: record.LastReady, WatchedSince: record.WatchedSince,
 		ModsEdited: record.Mods != "" && record.Mods != serverspec.ModsOf(podspec.EnvOf(&group.Spec)).Digest(),
 		Guardians:  serverspec.Digest(string(group.UID), string(rs.observed.Network.UID)), Confirmed: starts.Confirmations(group),
-		BackedUp: rs.observed.backedUp, Unadmitted: joinable.IsUnadmitted(rs.observed.inEffect, proxies),
+		BackedUp: rs.observed.backedUp, Unadmitted: joinable.IsUnadmitted(rs.observed.inEffect, proxies), ClaimBytes: podspec.ClaimBytes(group),
 	}
-	if size := group.Spec.Storage.DeepCopy().Size; size != nil {
-		guard.ClaimBytes = size.Value()
-	}
-	return guard
 }
 
-// checkNewerWorld keeps a recreated group from opening an older world. claim is nil if it does not exist.
-func (r *Reconciler) checkNewerWorld(
+// checkOtherWorlds keeps an empty or an older world from taking the place of the ordinal's own. claim is nil if it does not exist.
+func (r *Reconciler) checkOtherWorlds(
 	ctx context.Context, server *v1alpha1.Server, observed *observation, claim *corev1.PersistentVolumeClaim,
 ) (claims.Problem, error) {
 	group, ordinal := observed.group, *server.Spec.Ordinal
-	if losses.RecordOf(group, ordinal).Claim != "" {
+	record := losses.RecordOf(group, ordinal)
+	if record.Afresh || record.Claim != "" && claim != nil {
 		return claims.Problem{}, nil
 	}
 	var list corev1.PersistentVolumeClaimList
-	err := r.Client.List(ctx, &list, client.InNamespace(group.Namespace), client.MatchingLabels{v1alpha1.LabelWorldOf: group.Name}, client.UnsafeDisableDeepCopy)
-	if err != nil {
+	options := []client.ListOption{client.InNamespace(group.Namespace), client.UnsafeDisableDeepCopy}
+	if record.Claim == "" {
+		// Only a claim that the ordinal has had counts without this label.
+		options = append(options, client.MatchingLabels{v1alpha1.LabelWorldOf: group.Name})
+	}
+	if err := r.Client.List(ctx, &list, options...); err != nil {
 		return claims.Problem{}, fmt.Errorf("list the claims of group %s: %w", group.Name, err)
 	}
 	world := claims.World{Ordinal: ordinal, Next: observed.mount, NextClaim: claim}
-	return claims.NewSurvey(group, nil, list.Items).CheckNewer(&world, observed.privateWorld.GetTitle()), nil
+	survey := claims.NewSurvey(group, nil, list.Items)
+	if problem := survey.CheckOthers(&world, observed.privateWorld.GetTitle()); problem.Found() || survey.Earlier(&world, record) != losses.Unlisted {
+		return problem, nil
+	}
+	restores, err := kube.ListRestores(ctx, r.Client, group.Namespace, kube.RunsOfGroup(group.Name))
+	return claims.AwaitSearch(group, server.Name, restores), err
 }
 
 // preparingFor returns how long a container that may copy the world has been running, and whether one is.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -21,6 +22,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/losses"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/throttle"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
@@ -49,7 +51,7 @@ func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager, wak
 		Watches(&corev1.PersistentVolumeClaim{}, handler.EnqueueRequestsFromMapFunc(serverForClaim)).
 		Watches(&corev1.PersistentVolumeClaim{}, handler.EnqueueRequestsFromMapFunc(r.serversForExistingClaim)).
 		Watches(&v1alpha1.ServerGroup{}, handler.EnqueueRequestsFromMapFunc(r.serversForGroup),
-			builder.WithPredicates(predicate.Or(kube.SpecChanged(), restartAnnounced(), preferenceChanged()))).
+			builder.WithPredicates(predicate.Or(kube.SpecChanged(), restartAnnounced(), preferenceChanged(), freshStartAllowed()))).
 		Watches(&v1alpha1.Network{}, handler.EnqueueRequestsFromMapFunc(r.serversForNetwork), builder.WithPredicates(kube.NetworkChanged())).
 		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.startingWorlds), builder.WithPredicates(outageChanged())).
 		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.serversWithCrashedSidecars), builder.WithPredicates(outageChanged())).
@@ -81,6 +83,16 @@ func restartAnnounced() predicate.Predicate {
 // preferenceChanged accepts a change of the servers that a rollout prefers, of which the games learn.
 func preferenceChanged() predicate.Predicate {
 	return kube.Changed(func(before, after *v1alpha1.ServerGroup) bool { return !observe.SamePreference(before, after) })
+}
+
+// freshStartAllowed accepts the status with which an ordinal may get an empty world.
+func freshStartAllowed() predicate.Predicate {
+	return kube.Changed(func(before, after *v1alpha1.ServerGroup) bool {
+		if slices.Equal(before.Status.Integrity.Records, after.Status.Integrity.Records) {
+			return false
+		}
+		return !sets.New(losses.FreshStarts(before)...).HasAll(losses.FreshStarts(after)...)
+	})
 }
 
 // serverForPod enqueues the Server with the pod's name. That Server owns the pod or waits for the name

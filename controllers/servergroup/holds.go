@@ -46,8 +46,8 @@ func (o *observation) observeHolds() map[string]string {
 		object, server := o.objects[i], &o.servers[i]
 		pod := o.pods[types.UID(object.Status.PodUID)]
 		var message string
-		if !server.Current() {
-			message = starts.Obstacle(o.holds.group.ServerGroup, object, pod)
+		if !server.Current() || object.Status.Disk.LostMods != "" {
+			message = starts.Obstacle(o.holds.group.ServerGroup, object, pod, o.now)
 		}
 		switch hold := starts.Held(pod); {
 		case message != "":
@@ -57,7 +57,7 @@ func (o *observation) observeHolds() map[string]string {
 			server.Spec = model.SpecOld
 		default:
 			if server.StartHeld = true; starts.Reason(hold) == v1alpha1.ReasonVersionHeld {
-				message = starts.Describe(object, hold)
+				message = starts.Describe(object, hold, o.now)
 			}
 		}
 		o.holds.versionHold = cmp.Or(o.holds.versionHold, message)

@@ -26,8 +26,12 @@ type groupMemory struct {
 	resync  resyncTimer
 	// boosts delays the next attempt to write a scheduled boost.
 	boosts boosting.Refusals
-	// trial is the reported refusal of a Persistent group, or else its latest dry run.
-	trial stopcheck.Trial
+	// dryRun is the reported refusal of a Persistent group, or else its latest dry run.
+	dryRun stopcheck.DryRun
+	// triedSpec is the digest of the last spec that has passed its trial, or needs none.
+	triedSpec string
+	// hasInherited is true once no saved WorldAssignment is left for the group.
+	hasInherited bool
 	// consolidation has the timers that delay the retirement of a server with few players. A leader
 	// change can therefore delay a consolidation, but never make it happen earlier.
 	consolidation scaling.ConsolidationTimers

@@ -123,7 +123,7 @@ func reportNodes(conditions *status.Conditions, observed observation, decided pl
 
 // deletionAdvice says what the owner's shortcut does. It is empty if that could delete a world.
 func (o observation) deletionAdvice() string {
-	if slices.ContainsFunc(o.servers, func(s model.Server) bool { return s.Claim == model.ClaimTerminating }) {
+	if slices.ContainsFunc(o.servers, func(s model.Server) bool { return s.Claim == model.ClaimTerminating || s.Disk.OffClaim }) {
 		return ""
 	}
 	mode := v1alpha1.AuthenticationProxy

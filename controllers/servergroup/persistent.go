@@ -8,6 +8,7 @@ import (
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
@@ -17,6 +18,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
+	"github.com/spawnery/spawnery-operator/internal/manager/stopcheck"
 )
 
 // wakeRetryDelay replaces result.StaleCacheDelay before a wake, because a player is waiting.
@@ -28,16 +30,21 @@ type persistent struct {
 
 	worlds  *worlds.State
 	backups *worldbackups.State
-	// trialOutcome stops if a dry run has been refused or has failed.
-	trialOutcome result.Outcome
-	// refusedServer is set if the refusal in trialOutcome may apply to this Server only.
+	// dryRunOutcome stops if a dry run has been refused or has failed.
+	dryRunOutcome result.Outcome
+	// refusedServer is set if the refusal in dryRunOutcome may apply to this Server only.
 	refusedServer string
+	trial         trial
 }
 
 func (p *persistent) observe(ctx context.Context) (plan.Input, error) {
 	r, observed := p.r, p.observed
 	held := observed.observeHolds()
-	var err error
+	p.markOffClaim()
+	trials, err := p.observeTrial(ctx, held)
+	if err != nil {
+		return plan.Input{}, err
+	}
 	p.worlds, err = worlds.Observer{Client: r.Client, Live: r.Live, Sessions: r.Sessions, Assignments: r.Assignments}.Observe(ctx, worlds.Members{
 		Now: observed.now, Group: p.group, HasNetwork: observed.Network != nil, Objects: observed.objects, Servers: observed.servers, Pods: observed.pods,
 	})
@@ -50,7 +57,10 @@ func (p *persistent) observe(ctx context.Context) (plan.Input, error) {
 	r.spacer.SetInterval(client.ObjectKeyFromObject(p.group), runInterval(p.backups.Runs()))
 	in := r.inputOf(p.group, *observed)
 	p.worlds.Fill(&in)
-	in.Claims.Held, in.Losses = held, p.worlds.DescribeLosses(p.backups.LastMeasured())
+	in.Claims.Held, in.Trials, in.Losses = held, trials, p.worlds.DescribeLosses(p.backups.LastMeasured())
+	if err := p.backups.Search(ctx, r.Live, in.Losses); err != nil {
+		return plan.Input{}, err
+	}
 	p.backups.Fill(&in.Schedules)
 	observed.awaited, observed.blocked, observed.poll = in.Sleep.Awaited, p.worlds.Blocked(), p.worlds.Poll()
 	return in, nil
@@ -58,7 +68,9 @@ func (p *persistent) observe(ctx context.Context) (plan.Input, error) {
 
 func (p *persistent) act(ctx context.Context, decided *plan.Plan) result.Outcome {
 	writer := worldbackups.Writer{Client: p.r.Client, Events: p.r.Events, Owner: fieldOwner}
-	return result.Join(p.actOnServers(ctx, *decided, p.recordAndCreate), p.trialOutcome, writer.Act(ctx, p.backups, &decided.Backups))
+	tried := p.actOnTrial(ctx)
+	return result.Join(p.actOnServers(ctx, *decided, p.recordAndCreate), p.dryRunOutcome, tried, writer.Act(ctx, p.backups, &decided.Backups),
+		p.inheritAssignments(ctx))
 }
 
 // recordAndCreate creates the planned Servers. If the group has status.worlds, it writes that field
@@ -92,9 +104,9 @@ func (p *persistent) recordAndCreate(ctx context.Context, decided plan.Plan) res
 func (p *persistent) report(conditions *status.Conditions, built *v1alpha1.ServerGroupStatus, decided plan.Plan, outcome result.Outcome) {
 	reportResize(conditions, p.group, *p.observed, decided.Worlds.Status)
 	p.worlds.Report(conditions, built, decided, outcome)
-	built.StartProblem = status.EventNote(cmp.Or(p.observed.invalidSpec.Message, p.trialOutcome.Message))
+	built.StartProblem = status.EventNote(cmp.Or(p.observed.invalidSpec.Message, p.dryRunOutcome.Message))
 	built.RefusedServer = p.refusedServer
-	if p.trialOutcome.Err != nil {
+	if p.dryRunOutcome.Err != nil {
 		built.StartProblem, built.RefusedServer = p.group.Status.StartProblem, p.group.Status.RefusedServer
 	}
 	built.Backup = p.backups.Report(conditions, decided)
@@ -102,4 +114,11 @@ func (p *persistent) report(conditions *status.Conditions, built *v1alpha1.Serve
 		SpecIsNew: specIsNew(p.group), AwaitsRollout: decided.Rollout.Progress.RollingOut() && !decided.UpdateDeferred(),
 		Outage: p.outage(conditions, *built),
 	})
+}
+
+// markOffClaim tells the plan which pods have the only copy of their worlds.
+func (p *persistent) markOffClaim() {
+	for i, object := range p.observed.objects {
+		p.observed.servers[i].Disk.OffClaim = stopcheck.IsOffClaim(p.group, object, p.observed.pods[types.UID(object.Status.PodUID)])
+	}
 }

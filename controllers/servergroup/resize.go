@@ -10,6 +10,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/base/shorten"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
+	"github.com/spawnery/spawnery-operator/internal/manager/starts"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 )
@@ -18,6 +19,9 @@ import (
 // resized, the worlds whose disk is nearly full, or the servers whose file system resize is pending.
 func reportResize(conditions *status.Conditions, group *v1alpha1.ServerGroup, observed observation, worlds []v1alpha1.WorldStatus) {
 	full := describeFullDisks(group.Name, observed.servers, worlds)
+	if len(full) > 0 {
+		full[len(full)-1] += describeCopies(observed)
+	}
 	for i := range observed.objects {
 		if resizeErr := observed.objects[i].Status.StorageResizeError; resizeErr != "" {
 			refusal := fmt.Sprintf("the volume of %s was not resized: %s", observed.objects[i].Name, resizeErr)
@@ -44,6 +48,17 @@ func reportResize(conditions *status.Conditions, group *v1alpha1.ServerGroup, ob
 			": the volume was resized, and the file system is resized when the server restarts; servers restart one at a time")
 	}
 	conditions.True(v1alpha1.ConditionStorageResize, v1alpha1.ReasonStorageResized, strings.Join(messages, ". "))
+}
+
+// describeCopies names the copies of the first worlds whose disks are nearly full.
+func describeCopies(observed observation) string {
+	var described []string
+	for _, object := range observed.objects {
+		if disk := &object.Status.Disk; disk.UsedPercent >= v1alpha1.DiskNearlyFullPercent && len(described) < maxListedServers {
+			described = append(described, starts.DescribeCopies(object, disk.Copies, observed.now))
+		}
+	}
+	return strings.Join(described, "")
 }
 
 // describeFullDisks returns a warning for each remedy that a world needs. The warnings contain no

@@ -4,143 +4,165 @@ package servergroup
 
 import (
 	"context"
+	"fmt"
 	"slices"
-	"time"
 
-	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/dryrun"
+	"github.com/spawnery/spawnery-operator/internal/manager/kube"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
-	"github.com/spawnery/spawnery-operator/internal/manager/model"
-	"github.com/spawnery/spawnery-operator/internal/manager/plan"
+	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/status"
 	"github.com/spawnery/spawnery-operator/internal/manager/stopcheck"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
-// trialBudget limits the dry runs that follow a refusal. Each may wait for a webhook that is down.
-const trialBudget = 10 * time.Second
+// +kubebuilder:rbac:groups="",resources=pods,verbs=delete
 
-// tryNextPod lets a plan stop a world only right after a dry run of that world's next pod has passed.
-// After a refusal, the group's worlds are tried once in each stopcheck.RetryInterval.
-func (p *persistent) tryNextPod(ctx context.Context, decided plan.Plan) (string, []string) {
-	observed := p.observed
-	if observed.Network == nil || observed.invalidSpec.Found() {
-		return "", nil
-	}
-	last := observed.memory.trial
-	if last.Refusal.Found() && last.Holds(observed.podHash, observed.now) && p.runningWorld(last.Server) != nil {
-		return p.waitAfter(last), nil
-	}
-	reported, passed, err := p.tryAll(ctx, p.worldsToTry(decided, last))
+var trialEvent = status.Event{Reason: v1alpha1.EventTrialCreated, Action: v1alpha1.EventActionCreate}
+
+// trial is the state of the pod that tries an edit before a running world is stopped for it.
+type trial struct {
+	stopcheck.Verdict
+	// obsolete is a pod to delete, and wanted one to create. Both may be nil.
+	obsolete, wanted *corev1.Pod
+	// isOver is true if the spec needs no further trial.
+	isOver bool
+}
+
+// observeTrial returns the servers that wait for the trial. held has those that do not stop in any case.
+func (p *persistent) observeTrial(ctx context.Context, held map[string]string) (map[string]ordinals.Trial, error) {
+	pod, err := stopcheck.ReadTrial(ctx, p.r.Client, p.group)
 	if err != nil {
-		p.trialOutcome = result.Retry(err)
-		return "the API server has not answered a dry run of the next pod", nil
+		return nil, err
 	}
-	if reported.Server != "" {
-		observed.memory.trial = reported
+	old := p.untriedServers(held)
+	switch isCurrent := pod != nil && pod.Annotations[naming.AnnotationTrialOf] == p.observed.podHash; {
+	case len(old) == 0:
+		p.trial = trial{obsolete: pod}
+	case isCurrent:
+		p.trial = judgeTrial(pod, stopcheck.Judge(pod, p.observed.now))
+	default:
+		p.trial, err = p.planTrial(ctx, old)
+		p.trial.obsolete = pod
 	}
-	if !reported.Refusal.Found() {
-		return "", nil
+	waiting := map[string]ordinals.Trial{}
+	for _, server := range old {
+		waiting[server.Name] = p.trial.For(server)
 	}
-	return p.waitAfter(reported), passed
+	return waiting, err
 }
 
-// tryAll returns the first refusal or else the last trial, and the Servers whose dry runs have passed.
-func (p *persistent) tryAll(ctx context.Context, servers []*v1alpha1.Server) (stopcheck.Trial, []string, error) {
-	var reported stopcheck.Trial
-	var passed []string
-	for _, server := range servers {
-		trial, err := p.try(ctx, server)
-		if err != nil || trial.OfGroup {
-			return trial, nil, err
-		}
-		if !trial.Refusal.Found() {
-			passed = append(passed, server.Name)
-		}
-		if !reported.Refusal.Found() {
-			reported = trial
-		}
-		if reported.Refusal.Found() && p.r.Clock.Since(p.observed.now) > trialBudget {
-			break
-		}
+func judgeTrial(pod *corev1.Pod, verdict stopcheck.Verdict) trial {
+	switch {
+	case verdict == stopcheck.Verdict{}:
+		// The world stops in the next reconcile, when the pod takes none of the quota of its next one.
+		return trial{Verdict: stopcheck.Pending(pod.Name), obsolete: pod, isOver: true}
+	case podstatus.Finished(pod):
+		// The kubelet has ended a trial that had failed, so it would not be repeated.
+		return trial{Verdict: verdict, obsolete: pod}
 	}
-	return reported, passed, nil
+	return trial{Verdict: verdict}
 }
 
-// waitAfter schedules the next dry run, and returns the refusal's message.
-func (p *persistent) waitAfter(refused stopcheck.Trial) string {
-	p.trialOutcome = result.Wait(refused.At.Add(stopcheck.RetryInterval).Sub(p.observed.now), refused.Refusal.Reason, refused.Refusal.Message)
-	if !refused.OfGroup {
-		p.refusedServer = refused.Server
-	}
-	return refused.Refusal.Message
-}
-
-// worldsToTry returns the Servers whose replacements need a dry run now. A refused one stays the first,
-// so that the status keeps its refusal while other worlds stop.
-func (p *persistent) worldsToTry(decided plan.Plan, last stopcheck.Trial) []*v1alpha1.Server {
-	var servers []*v1alpha1.Server
-	if server := p.runningWorld(last.Server); server != nil && last.Refusal.Found() {
-		servers = append(servers, server)
-	}
-	for _, stop := range slices.Concat(decided.Remove, decided.Retire) {
-		if server := p.runningWorld(stop.Name); server != nil && !slices.Contains(servers, server) {
-			servers = append(servers, server)
-		}
-	}
-	if len(servers) > 0 {
-		return servers
-	}
-	if server := p.sampleWorld(last); server != nil {
-		return []*v1alpha1.Server{server}
-	}
-	return nil
-}
-
-// sampleWorld returns a Server to try although the plan stops none, or nil.
-func (p *persistent) sampleWorld(last stopcheck.Trial) *v1alpha1.Server {
-	// A refusal may be the cause of Accepted=False, and commands must know. An edit is tried at once,
-	// because the rollout may wait for hours, until its owner is no longer watching.
-	recheck := last.Refusal.Found() ||
-		!last.Holds(p.observed.podHash, p.observed.now) && apimeta.IsStatusConditionFalse(p.group.Status.Conditions, v1alpha1.ConditionAccepted)
-	if server := p.runningWorld(last.Server); server != nil && recheck {
-		return server
-	}
-	for i := range p.observed.servers {
-		s := &p.observed.servers[i]
-		if !recheck && (s.Spec != model.SpecOld || last.PodHash == p.observed.podHash) {
-			continue
-		}
-		if server := p.runningWorld(s.Name); server != nil {
-			return server
-		}
-	}
-	return nil
-}
-
-// runningWorld returns the Server with a name if it has a pod and the owner expects its world back.
-func (p *persistent) runningWorld(name string) *v1alpha1.Server {
-	server := p.observed.findServer(name)
-	if server == nil || server.DeletionTimestamp != nil || p.observed.pods[types.UID(server.Status.PodUID)] == nil ||
-		!stopcheck.IsWanted(p.group, ptr.Deref(server.Spec.Ordinal, -1)) {
+// untriedServers returns the worlds that have been Ready with an old spec, unless the new one is known to start.
+func (p *persistent) untriedServers(held map[string]string) []*v1alpha1.Server {
+	observed := p.observed
+	if observed.Network == nil || observed.invalidSpec.Found() || observed.memory.triedSpec == observed.podHash {
 		return nil
 	}
-	return server
+	var old []*v1alpha1.Server
+	for i, object := range observed.objects {
+		isCurrent := object.Spec.PodHash == podspec.ServerDigest(observed.podHash, p.group, object)
+		switch server := &observed.servers[i]; {
+		case isCurrent && server.Phase == v1alpha1.ServerReady:
+			return nil
+		case !isCurrent && !server.ReadySince.IsZero() && server.Phase != v1alpha1.ServerFailed && held[object.Name] == "" && p.runningWorld(object.Name) != nil:
+			old = append(old, object)
+		}
+	}
+	return old
 }
 
-func (p *persistent) try(ctx context.Context, server *v1alpha1.Server) (stopcheck.Trial, error) {
-	r, observed := p.r, *p.observed
-	trial := stopcheck.Trial{Server: server.Name, PodHash: observed.podHash, At: observed.now, OfGroup: true}
-	next := buildServer(p.group, observed, plan.Creation{Ordinal: server.Spec.Ordinal}, func(int) int { return 0 })
-	var err error
-	trial.Refusal, err = stopcheck.Refusal("the next Server "+next.Name, dryrun.AfterStop(dryrun.Create(ctx, r.Client, next), nil))
-	if trial.Refusal.Found() || err != nil {
-		return trial, err
+// planTrial compares the next pod with one Ready world of each old spec.
+func (p *persistent) planTrial(ctx context.Context, old []*v1alpha1.Server) (trial, error) {
+	var compared []string
+	for _, server := range old {
+		cached := p.observed.pods[types.UID(server.Status.PodUID)]
+		if server.Status.Phase != v1alpha1.ServerReady || cached.Spec.NodeName == "" || slices.Contains(compared, server.Spec.PodHash) {
+			continue
+		}
+		compared = append(compared, server.Spec.PodHash)
+		pod, err := observe.Get[corev1.Pod](ctx, p.r.Live, "pod", client.ObjectKeyFromObject(server))
+		if pod == nil {
+			return trial{}, err
+		}
+		// The dry run reports a spec that gives no pod.
+		wanted, _ := podspec.Trial{
+			Inputs: p.podInputs(), Group: p.group, PodHash: p.observed.podHash, Server: server, Old: pod, OperatorImage: p.r.Image,
+		}.Build()
+		if wanted != nil {
+			return trial{Verdict: stopcheck.Pending(wanted.Name), wanted: wanted}, nil
+		}
 	}
-	trial.Refusal, err = stopcheck.Replacement{Network: observed.Network, Group: p.group, Server: server, OperatorImage: r.Image}.Try(ctx, r.Client, r.Live)
-	// A user's dry run says nothing about the manager's permissions.
-	trial.OfGroup = trial.Refusal.Reason == v1alpha1.ReasonPermissionDenied
-	return trial, err
+	return trial{isOver: len(compared) > 0}, nil
+}
+
+func (p *persistent) podInputs() podspec.Inputs {
+	return podspec.ResolveServer(p.observed.Network.DeepCopy(), p.group.DeepCopy())
+}
+
+func (p *persistent) actOnTrial(ctx context.Context) result.Outcome {
+	t := &p.trial
+	if t.isOver {
+		p.observed.memory.triedSpec = p.observed.podHash
+	}
+	if t.obsolete != nil {
+		if err := kube.DeleteChild(ctx, p.r.Client, t.obsolete); err != nil {
+			return result.Retry(err)
+		}
+	}
+	switch {
+	case t.Failure != "":
+		return result.Block(v1alpha1.ReasonTrialFailed, t.Failure)
+	case t.wanted != nil && !p.dryRunOutcome.Stops():
+		return p.createTrial(ctx, t.wanted)
+	case !t.Deadline.IsZero():
+		return result.Wait(t.Deadline.Sub(p.observed.now), "", "")
+	}
+	return result.Continue()
+}
+
+func (p *persistent) createTrial(ctx context.Context, pod *corev1.Pod) result.Outcome {
+	err := p.r.Client.Create(ctx, pod, fieldOwner)
+	if withoutIDs, ok := podspec.WithoutDefaultIDs(p.podInputs(), pod); ok && podspec.IsSCCRefusal(err) {
+		err = p.r.Client.Create(ctx, withoutIDs, fieldOwner)
+	}
+	switch {
+	case err == nil:
+		trialEvent.Record(ctx, p.r.Events, p.group, pod, "the edit changes an image, a reference or the software, so it is tried before a world is stopped")
+	case dryrun.IsRefusal(err):
+		// A full quota or a policy says nothing about the edit.
+		p.observed.memory.triedSpec = p.observed.podHash
+		return result.Wait(result.StaleCacheDelay, "", "")
+	case !apierrors.IsAlreadyExists(err):
+		return result.Retry(fmt.Errorf("create pod %s: %w", pod.Name, err))
+	}
+	return result.Continue()
+}
+
+// groupOfTrial names the group whose edit a pod tries.
+func groupOfTrial(pod *corev1.Pod) string {
+	if pod.Labels[naming.LabelRole] != string(naming.RoleTrial) {
+		return ""
+	}
+	return pod.Labels[naming.LabelGroup]
 }

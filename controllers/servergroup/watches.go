@@ -60,6 +60,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, wakes, seats source.Sour
 		Watches(&networkingv1.NetworkPolicy{}, kube.EnqueueFormerGroup()).
 		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(groupForWaitingPod)).
 		Watches(&corev1.Pod{}, kube.EnqueueNamed(groupOfFilesPod)).
+		Watches(&corev1.Pod{}, kube.EnqueueNamed(groupOfTrial)).
 		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(r.persistentGroupOfPod), builder.WithPredicates(occupancyChanged())).
 		Watches(&v1alpha1.ProxyGroup{}, handler.EnqueueRequestsFromMapFunc(r.groupsThatNeedProxies), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		Watches(&v1alpha1.JoinRule{}, handler.EnqueueRequestsFromMapFunc(r.groupsForAllowlist)).

@@ -179,6 +179,7 @@ func (a *Agent) Run(ctx context.Context) error {
 	loops.Go(func() { a.watchCrashes(ctx) })
 	loops.Go(func() { a.watchDisk(ctx) })
 	loops.Go(func() { a.guardDisk(ctx) })
+	loops.Go(func() { a.markCopies(ctx) })
 	loops.Go(func() { a.measureTicks(ctx) })
 	loops.Go(func() { a.watchSettings(ctx) })
 	loops.Go(func() { a.warnPlayers(ctx) })

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
+	"github.com/spawnery/spawnery-operator/internal/world/preflight"
 )
 
 // The agent's subcommands.
@@ -108,6 +109,8 @@ type Request struct {
 	// KnownWorlds is the answer to Worlds from before the first SFTP connection. Any other world may be an
 	// upload of another connection, so it is in use only while the game has locked it.
 	KnownWorlds []string `json:"knownWorlds,omitempty"`
+	// Converts is true if the server would convert the world of an Import, which needs a copy of it.
+	Converts bool `json:"converts,omitempty"`
 	// SinglePlayer converts an Export to the vanilla layout.
 	SinglePlayer bool `json:"singlePlayer,omitempty"`
 }
@@ -127,6 +130,8 @@ type Place struct {
 	LevelUnset bool `json:"levelUnset,omitempty"`
 	// LacksBukkit is true if the spec names a game that is not based on Bukkit.
 	LacksBukkit bool `json:"lacksBukkit,omitempty"`
+	// ClaimBytes is the group's storage.size, or 0.
+	ClaimBytes int64 `json:"claimBytes,omitempty"`
 	// Agent pauses the autosave of a running game.
 	Agent *job.Agent `json:"agent,omitempty"`
 	// Prepared is nil unless the game has a pod.
@@ -157,6 +162,9 @@ type Reply struct {
 	Entries  []Entry  `json:"entries,omitempty"`
 	Paths    []string `json:"paths,omitempty"`
 	Revision int      `json:"revision,omitempty"`
+	// Kept are the paths that a Remove has moved into the folder Aside, because they hold terrain.
+	Kept  []string `json:"kept,omitempty"`
+	Aside string   `json:"aside,omitempty"`
 }
 
 // Message is a sentence for the owner. An Error ends the operation.
@@ -167,6 +175,15 @@ type Message struct {
 	// releases neither send nor read them.
 	Cause  string `json:"cause,omitempty"`
 	Remedy string `json:"remedy,omitempty"`
+	// Shortage comes from a dry run, without a sentence.
+	Shortage *Shortage `json:"shortage,omitempty"`
+}
+
+// Shortage says that a change takes mods from a world, and that the claim has no room for the copy before the next start.
+type Shortage struct {
+	// LostMods is preflight.Facts.LostMods.
+	LostMods string               `json:"lostMods"`
+	Copies   []preflight.KeptCopy `json:"copies,omitempty"`
 }
 
 // Stream is one end of the connection.

@@ -5,6 +5,7 @@ package itzg
 import (
 	"cmp"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -19,6 +20,20 @@ var (
 	}
 	modExclusions = []string{"CF_EXCLUDE_MODS", "CF_EXCLUDE_INCLUDE_FILE", "MODRINTH_EXCLUDE_FILES", "GENERIC_PACKS_DISABLE_MODS", "REMOVE_OLD_MODS"}
 )
+
+// These variables select downloads whose change can be undone (scripts/start-deploy*, start-setupModpack and start-spiget).
+var (
+	pluginLists   = []string{"PLUGINS", "PLUGINS_FILE", "SPIGET_RESOURCES", "HANGAR_PROJECTS"}
+	buildVariable = regexp.MustCompile(`(BUILD|_CHANNEL)$`)
+)
+
+// Plugins returns the entries of the lists that add only plugins.
+func (e Env) Plugins() []string { return e.entries(pluginLists) }
+
+// Builds returns the settings that pin the build of the server, or choose its channel.
+func (e Env) Builds() []string {
+	return e.entries(slices.DeleteFunc(slices.Collect(maps.Keys(e)), func(name string) bool { return !buildVariable.MatchString(name) }))
+}
 
 // ListsMods reports whether a variable adds mods or excludes them.
 func ListsMods(name string) bool {

@@ -35,7 +35,7 @@ func apiPermissions() []Permission {
 		{
 			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "worldassignments", Verbs: []string{"get", "list", "watch", "create"},
 			Reason: "A WorldAssignment assigns a private world to a set of players, who are its members. The manager creates an assignment when a " +
-				"plugin or a `/cloud` command requests a world, and never edits or deletes assignments.",
+				"plugin or a `/cloud` command requests a world, or to restore one after an uninstallation. It never edits or deletes assignments.",
 		},
 		{
 			Scope: Cluster, Group: v1alpha1.GroupName, Resource: "scaleboosts", Verbs: []string{"get", "list", "watch", "create", "delete"},
@@ -151,6 +151,11 @@ func supportPermissions() []Permission {
 		{
 			Scope: Cluster, Resource: "configmaps", Names: []string{"spawnery-join-rules"}, Verbs: []string{"get", "patch"},
 			Reason: "The manager keeps a copy of the JoinRules in this ConfigMap, for backups and for the next Network in the namespace.",
+		},
+		{
+			Scope: Cluster, Resource: "configmaps", Names: []string{"spawnery-assignments"}, Verbs: []string{"get", "patch"},
+			Reason: "`kubectl spawnery uninstall` saves the members of private worlds in this ConfigMap. The manager restores them for a new group, " +
+				"and then removes them from the ConfigMap.",
 		},
 		{
 			Scope: Cluster, Resource: "configmaps", Names: []string{"spawnery-crashes"}, Verbs: []string{"get", "patch"},

@@ -45,7 +45,7 @@ var _ = Describe("Installed software", Label("persistent", "downloads"), orderPe
 
 		By("restarting the world while the services answer 503")
 		Expect(site.control.Fail(ctx, downloads.Fault{Status: http.StatusServiceUnavailable})).To(Succeed())
-		site.replacePod(ctx, "restart", "world")
+		site.replacePod(ctx, "restart")
 		site.expectBuild(ctx, world, 1, projects...)
 
 		By("stopping the game with /stop")
@@ -57,7 +57,7 @@ var _ = Describe("Installed software", Label("persistent", "downloads"), orderPe
 		for _, project := range projects {
 			Expect(site.control.Publish(ctx, downloads.Release{Project: project})).To(HaveField("Build", 2))
 		}
-		site.replacePod(ctx, "restart", "world")
+		site.replacePod(ctx, "restart")
 		site.expectBuild(ctx, world, 1, projects...)
 		Expect(site.requests(ctx)).To(Equal(requests), "no start of the world may ask a service")
 
@@ -70,8 +70,35 @@ var _ = Describe("Installed software", Label("persistent", "downloads"), orderPe
 		}
 
 		By("updating the world")
-		site.replacePod(ctx, "update", "world")
+		site.replacePod(ctx, "update")
 		site.expectBuild(ctx, world, 2, projects...)
+	})
+
+	It("is tried before a world stops for it", func(ctx SpecContext) {
+		site := startDownloadSite(ctx)
+		apply(ctx, site.manifests())
+		world := site.waitForSize(ctx, "world", 1)[0]
+		before, err := site.Server(ctx, world)
+		Expect(err).NotTo(HaveOccurred())
+		edits := map[string]string{
+			`{"op":"replace","path":"/spec/image","value":"spawnery.test/itzg/minecraft-server:mistyped"}`: "mistyped",
+			`{"op":"add","path":"/spec/envFrom","value":[{"secretRef":{"name":"missing"}}]}`:               `secret "missing" not found`,
+		}
+		if *gameImage == "" {
+			// The adapter of another image is an init container, with which a trial installs nothing.
+			edits[`{"op":"replace","path":"/spec/env/5/value","value":"mistyped"}`] = "cannot install the software"
+			edits[`{"op":"add","path":"/spec/env/-","value":{"name":"PAPER_BUILD","value":"999"}}`] = "cannot install the software"
+		}
+		for edit, cause := range edits {
+			By(edit)
+			kubectl(ctx, "patch", "servergroup", "world", inDownloads, "--type=json", "-p", "["+edit+"]")
+			Eventually(ctx, site.Group).WithArguments("world").Should(haveCondition(v1alpha1.ConditionAccepted, v1alpha1.ReasonTrialFailed, cause))
+			Expect(errorOf(spawnery(ctx, "restart", world, "--yes", inDownloads))).To(MatchError(ContainSubstring(cause)))
+			kubectl(ctx, "patch", "servergroup", "world", inDownloads, "--type=merge", "-p", `{"spec":{"envFrom":null}}`)
+			apply(ctx, site.manifests())
+			Eventually(ctx, site.Group).WithArguments("world").Should(haveCondition(v1alpha1.ConditionProgressing, v1alpha1.ReasonSettled))
+		}
+		Expect(site.Server(ctx, world)).To(And(HaveField("Status.PodUID", before.Status.PodUID), HaveField("Status.Phase", v1alpha1.ServerReady)))
 	})
 })
 
@@ -166,9 +193,10 @@ func (s downloadSite) waitForSize(ctx context.Context, group string, size int) [
 	return names
 }
 
-// replacePod runs a command of the plugin on a group with one world, and waits until its new pod is Ready.
-func (s downloadSite) replacePod(ctx context.Context, command, group string) {
+// replacePod runs a command of the plugin on the group world, and waits until its new pod is Ready.
+func (s downloadSite) replacePod(ctx context.Context, command string) {
 	GinkgoHelper()
+	const group = "world"
 	before, err := s.Server(ctx, group+"-0")
 	Expect(err).NotTo(HaveOccurred())
 	Expect(errorOf(spawnery(ctx, command, group, "--yes", inDownloads))).To(Succeed())

@@ -129,7 +129,7 @@ var outagesWithoutProxy = []trialPlan{{
 	repair: []trialStep{editsGame("sidecars: null")},
 }, {
 	namespace: "world-image", game: trialWorld,
-	cause:  []trialStep{editsGame(`image: "spawnery.test/double:mistyped"`)},
+	cause:  []trialStep{editsGame(`image: "spawnery.test/double:mistyped"`), deleteWorld},
 	repair: []trialStep{reapplyNetwork},
 }, {
 	namespace: "world-hangs", game: trialWorld,

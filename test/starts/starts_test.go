@@ -214,11 +214,11 @@ func TestEachIrreversibleEditHasAWayBackAndEachHoldIsPredicted(t *testing.T) {
 				edits[name](w)
 				t.Logf("%s: %v", name, podspec.EnvOf(&w.group.Spec))
 				var predicted preflight.Hold
-				if manager.Obstacle(w.group, w.server, w.pod) != "" {
+				if manager.Obstacle(w.group, w.server, w.pod, time.Now()) != "" {
 					predicted = manager.Predict(w.group, w.server, w.pod).Hold
 				}
 				hold := w.start()
-				if hold.Missing = ""; hold != predicted {
+				if hold.Missing, hold.Copies = "", nil; hold.Encode() != predicted.Encode() {
 					t.Fatalf("the agent's hold is %s, and the manager has predicted %s", hold.Encode(), predicted.Encode())
 				}
 				if holds[hold.Cause]++; hold.Found() {

@@ -2773,7 +2773,13 @@ type DiskUsage struct {
 	// True if a copy of the worlds would not fit beside the reserve.
 	LacksRoomForCopy bool `protobuf:"varint,4,opt,name=lacks_room_for_copy,json=lacksRoomForCopy,proto3" json:"lacks_room_for_copy,omitempty"`
 	// True if the game has been ready for a while, and has written nothing to the claim.
-	Unused        bool `protobuf:"varint,5,opt,name=unused,proto3" json:"unused,omitempty"`
+	Unused bool `protobuf:"varint,5,opt,name=unused,proto3" json:"unused,omitempty"`
+	// A digest of the mods that the next start will lack. It is set only with lacks_room_for_copy.
+	LostMods string `protobuf:"bytes,6,opt,name=lost_mods,json=lostMods,proto3" json:"lost_mods,omitempty"`
+	// The largest folders of replaced-worlds, while space is short or a copy would not fit.
+	Copies []*WorldCopy `protobuf:"bytes,7,rep,name=copies,proto3" json:"copies,omitempty"`
+	// The expired copies that this pod has removed.
+	RemovedCopies []*WorldCopy `protobuf:"bytes,8,rep,name=removed_copies,json=removedCopies,proto3" json:"removed_copies,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2843,6 +2849,89 @@ func (x *DiskUsage) GetUnused() bool {
 	return false
 }
 
+func (x *DiskUsage) GetLostMods() string {
+	if x != nil {
+		return x.LostMods
+	}
+	return ""
+}
+
+func (x *DiskUsage) GetCopies() []*WorldCopy {
+	if x != nil {
+		return x.Copies
+	}
+	return nil
+}
+
+func (x *DiskUsage) GetRemovedCopies() []*WorldCopy {
+	if x != nil {
+		return x.RemovedCopies
+	}
+	return nil
+}
+
+// WorldCopy is a folder with worlds that no game opens.
+type WorldCopy struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Folder string                 `protobuf:"bytes,1,opt,name=folder,proto3" json:"folder,omitempty"`
+	Bytes  int64                  `protobuf:"varint,2,opt,name=bytes,proto3" json:"bytes,omitempty"`
+	// In Unix seconds.
+	MadeAt        int64 `protobuf:"varint,3,opt,name=made_at,json=madeAt,proto3" json:"made_at,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *WorldCopy) Reset() {
+	*x = WorldCopy{}
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[20]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *WorldCopy) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*WorldCopy) ProtoMessage() {}
+
+func (x *WorldCopy) ProtoReflect() protoreflect.Message {
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[20]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use WorldCopy.ProtoReflect.Descriptor instead.
+func (*WorldCopy) Descriptor() ([]byte, []int) {
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{20}
+}
+
+func (x *WorldCopy) GetFolder() string {
+	if x != nil {
+		return x.Folder
+	}
+	return ""
+}
+
+func (x *WorldCopy) GetBytes() int64 {
+	if x != nil {
+		return x.Bytes
+	}
+	return 0
+}
+
+func (x *WorldCopy) GetMadeAt() int64 {
+	if x != nil {
+		return x.MadeAt
+	}
+	return 0
+}
+
 // WorldContent is a measurement of a main world. The type of the same name in the Server's status
 // explains the fields.
 type WorldContent struct {
@@ -2859,7 +2948,7 @@ type WorldContent struct {
 
 func (x *WorldContent) Reset() {
 	*x = WorldContent{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[20]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2871,7 +2960,7 @@ func (x *WorldContent) String() string {
 func (*WorldContent) ProtoMessage() {}
 
 func (x *WorldContent) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[20]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2884,7 +2973,7 @@ func (x *WorldContent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WorldContent.ProtoReflect.Descriptor instead.
 func (*WorldContent) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{20}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *WorldContent) GetTerrainBytes() int64 {
@@ -2943,7 +3032,7 @@ type GameVersion struct {
 
 func (x *GameVersion) Reset() {
 	*x = GameVersion{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[21]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2955,7 +3044,7 @@ func (x *GameVersion) String() string {
 func (*GameVersion) ProtoMessage() {}
 
 func (x *GameVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[21]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2968,7 +3057,7 @@ func (x *GameVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GameVersion.ProtoReflect.Descriptor instead.
 func (*GameVersion) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{21}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *GameVersion) GetVersion() string {
@@ -3005,7 +3094,7 @@ type InstalledSoftware struct {
 
 func (x *InstalledSoftware) Reset() {
 	*x = InstalledSoftware{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[22]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3017,7 +3106,7 @@ func (x *InstalledSoftware) String() string {
 func (*InstalledSoftware) ProtoMessage() {}
 
 func (x *InstalledSoftware) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[22]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3030,7 +3119,7 @@ func (x *InstalledSoftware) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InstalledSoftware.ProtoReflect.Descriptor instead.
 func (*InstalledSoftware) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{22}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *InstalledSoftware) GetName() string {
@@ -3116,7 +3205,7 @@ type SaveResult struct {
 
 func (x *SaveResult) Reset() {
 	*x = SaveResult{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[23]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3128,7 +3217,7 @@ func (x *SaveResult) String() string {
 func (*SaveResult) ProtoMessage() {}
 
 func (x *SaveResult) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[23]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3141,7 +3230,7 @@ func (x *SaveResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SaveResult.ProtoReflect.Descriptor instead.
 func (*SaveResult) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{23}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *SaveResult) GetId() string {
@@ -3176,7 +3265,7 @@ type ServerOrder struct {
 
 func (x *ServerOrder) Reset() {
 	*x = ServerOrder{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[24]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3188,7 +3277,7 @@ func (x *ServerOrder) String() string {
 func (*ServerOrder) ProtoMessage() {}
 
 func (x *ServerOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[24]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3201,7 +3290,7 @@ func (x *ServerOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServerOrder.ProtoReflect.Descriptor instead.
 func (*ServerOrder) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{24}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *ServerOrder) GetOrder() isServerOrder_Order {
@@ -3350,7 +3439,7 @@ type ServerSettings struct {
 
 func (x *ServerSettings) Reset() {
 	*x = ServerSettings{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[25]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3362,7 +3451,7 @@ func (x *ServerSettings) String() string {
 func (*ServerSettings) ProtoMessage() {}
 
 func (x *ServerSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[25]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3375,7 +3464,7 @@ func (x *ServerSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServerSettings.ProtoReflect.Descriptor instead.
 func (*ServerSettings) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{25}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *ServerSettings) GetServer() string {
@@ -3489,7 +3578,7 @@ type Spectators struct {
 
 func (x *Spectators) Reset() {
 	*x = Spectators{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[26]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3501,7 +3590,7 @@ func (x *Spectators) String() string {
 func (*Spectators) ProtoMessage() {}
 
 func (x *Spectators) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[26]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3514,7 +3603,7 @@ func (x *Spectators) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Spectators.ProtoReflect.Descriptor instead.
 func (*Spectators) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{26}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Spectators) GetPlayers() []*Player {
@@ -3535,7 +3624,7 @@ type SaveOrder struct {
 
 func (x *SaveOrder) Reset() {
 	*x = SaveOrder{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[27]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3547,7 +3636,7 @@ func (x *SaveOrder) String() string {
 func (*SaveOrder) ProtoMessage() {}
 
 func (x *SaveOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[27]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3560,7 +3649,7 @@ func (x *SaveOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SaveOrder.ProtoReflect.Descriptor instead.
 func (*SaveOrder) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{27}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *SaveOrder) GetId() string {
@@ -3593,7 +3682,7 @@ type ProxyMessage struct {
 
 func (x *ProxyMessage) Reset() {
 	*x = ProxyMessage{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[28]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3605,7 +3694,7 @@ func (x *ProxyMessage) String() string {
 func (*ProxyMessage) ProtoMessage() {}
 
 func (x *ProxyMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[28]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3618,7 +3707,7 @@ func (x *ProxyMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxyMessage.ProtoReflect.Descriptor instead.
 func (*ProxyMessage) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{28}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *ProxyMessage) GetMessage() isProxyMessage_Message {
@@ -3820,7 +3909,7 @@ type LoginClaim struct {
 
 func (x *LoginClaim) Reset() {
 	*x = LoginClaim{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[29]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3832,7 +3921,7 @@ func (x *LoginClaim) String() string {
 func (*LoginClaim) ProtoMessage() {}
 
 func (x *LoginClaim) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[29]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3845,7 +3934,7 @@ func (x *LoginClaim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LoginClaim.ProtoReflect.Descriptor instead.
 func (*LoginClaim) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{29}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *LoginClaim) GetId() string {
@@ -3890,7 +3979,7 @@ type UpstreamSwitch struct {
 
 func (x *UpstreamSwitch) Reset() {
 	*x = UpstreamSwitch{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[30]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3902,7 +3991,7 @@ func (x *UpstreamSwitch) String() string {
 func (*UpstreamSwitch) ProtoMessage() {}
 
 func (x *UpstreamSwitch) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[30]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3915,7 +4004,7 @@ func (x *UpstreamSwitch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpstreamSwitch.ProtoReflect.Descriptor instead.
 func (*UpstreamSwitch) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{30}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *UpstreamSwitch) GetGroup() string {
@@ -3953,7 +4042,7 @@ type LoginClaimResponse struct {
 
 func (x *LoginClaimResponse) Reset() {
 	*x = LoginClaimResponse{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[31]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3965,7 +4054,7 @@ func (x *LoginClaimResponse) String() string {
 func (*LoginClaimResponse) ProtoMessage() {}
 
 func (x *LoginClaimResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[31]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3978,7 +4067,7 @@ func (x *LoginClaimResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LoginClaimResponse.ProtoReflect.Descriptor instead.
 func (*LoginClaimResponse) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{31}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *LoginClaimResponse) GetId() string {
@@ -4040,7 +4129,7 @@ type EvictSession struct {
 
 func (x *EvictSession) Reset() {
 	*x = EvictSession{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[32]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4052,7 +4141,7 @@ func (x *EvictSession) String() string {
 func (*EvictSession) ProtoMessage() {}
 
 func (x *EvictSession) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[32]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4065,7 +4154,7 @@ func (x *EvictSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EvictSession.ProtoReflect.Descriptor instead.
 func (*EvictSession) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{32}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *EvictSession) GetId() string {
@@ -4114,7 +4203,7 @@ type EvictSessionResponse struct {
 
 func (x *EvictSessionResponse) Reset() {
 	*x = EvictSessionResponse{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[33]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4126,7 +4215,7 @@ func (x *EvictSessionResponse) String() string {
 func (*EvictSessionResponse) ProtoMessage() {}
 
 func (x *EvictSessionResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[33]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4139,7 +4228,7 @@ func (x *EvictSessionResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EvictSessionResponse.ProtoReflect.Descriptor instead.
 func (*EvictSessionResponse) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{33}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *EvictSessionResponse) GetId() string {
@@ -4187,7 +4276,7 @@ type TicketUse struct {
 
 func (x *TicketUse) Reset() {
 	*x = TicketUse{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[34]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4199,7 +4288,7 @@ func (x *TicketUse) String() string {
 func (*TicketUse) ProtoMessage() {}
 
 func (x *TicketUse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[34]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4212,7 +4301,7 @@ func (x *TicketUse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TicketUse.ProtoReflect.Descriptor instead.
 func (*TicketUse) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{34}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *TicketUse) GetId() string {
@@ -4241,7 +4330,7 @@ type TicketResponse struct {
 
 func (x *TicketResponse) Reset() {
 	*x = TicketResponse{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[35]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4253,7 +4342,7 @@ func (x *TicketResponse) String() string {
 func (*TicketResponse) ProtoMessage() {}
 
 func (x *TicketResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[35]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4266,7 +4355,7 @@ func (x *TicketResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TicketResponse.ProtoReflect.Descriptor instead.
 func (*TicketResponse) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{35}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *TicketResponse) GetId() string {
@@ -4298,7 +4387,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[36]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4310,7 +4399,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[36]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4323,7 +4412,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{36}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Handover) GetTicket() []byte {
@@ -4355,7 +4444,7 @@ type PutHandover struct {
 
 func (x *PutHandover) Reset() {
 	*x = PutHandover{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[37]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4367,7 +4456,7 @@ func (x *PutHandover) String() string {
 func (*PutHandover) ProtoMessage() {}
 
 func (x *PutHandover) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[37]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4380,7 +4469,7 @@ func (x *PutHandover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutHandover.ProtoReflect.Descriptor instead.
 func (*PutHandover) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{37}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *PutHandover) GetId() string {
@@ -4419,7 +4508,7 @@ type TakeHandover struct {
 
 func (x *TakeHandover) Reset() {
 	*x = TakeHandover{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[38]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4431,7 +4520,7 @@ func (x *TakeHandover) String() string {
 func (*TakeHandover) ProtoMessage() {}
 
 func (x *TakeHandover) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[38]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4444,7 +4533,7 @@ func (x *TakeHandover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeHandover.ProtoReflect.Descriptor instead.
 func (*TakeHandover) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{38}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *TakeHandover) GetId() string {
@@ -4474,7 +4563,7 @@ type HandoverResponse struct {
 
 func (x *HandoverResponse) Reset() {
 	*x = HandoverResponse{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[39]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4486,7 +4575,7 @@ func (x *HandoverResponse) String() string {
 func (*HandoverResponse) ProtoMessage() {}
 
 func (x *HandoverResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[39]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4499,7 +4588,7 @@ func (x *HandoverResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverResponse.ProtoReflect.Descriptor instead.
 func (*HandoverResponse) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{39}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *HandoverResponse) GetId() string {
@@ -4538,7 +4627,7 @@ type RelayRequest struct {
 
 func (x *RelayRequest) Reset() {
 	*x = RelayRequest{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[40]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4550,7 +4639,7 @@ func (x *RelayRequest) String() string {
 func (*RelayRequest) ProtoMessage() {}
 
 func (x *RelayRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[40]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4563,7 +4652,7 @@ func (x *RelayRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RelayRequest.ProtoReflect.Descriptor instead.
 func (*RelayRequest) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{40}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *RelayRequest) GetId() string {
@@ -4684,7 +4773,7 @@ type ListPlayers struct {
 
 func (x *ListPlayers) Reset() {
 	*x = ListPlayers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[41]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4696,7 +4785,7 @@ func (x *ListPlayers) String() string {
 func (*ListPlayers) ProtoMessage() {}
 
 func (x *ListPlayers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[41]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4709,7 +4798,7 @@ func (x *ListPlayers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPlayers.ProtoReflect.Descriptor instead.
 func (*ListPlayers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{41}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{42}
 }
 
 // FindPlayer requests the address that a player connects from.
@@ -4723,7 +4812,7 @@ type FindPlayer struct {
 
 func (x *FindPlayer) Reset() {
 	*x = FindPlayer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[42]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4735,7 +4824,7 @@ func (x *FindPlayer) String() string {
 func (*FindPlayer) ProtoMessage() {}
 
 func (x *FindPlayer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[42]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4748,7 +4837,7 @@ func (x *FindPlayer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindPlayer.ProtoReflect.Descriptor instead.
 func (*FindPlayer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{42}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *FindPlayer) GetPlayer() *Player {
@@ -4771,7 +4860,7 @@ type SendPlayer struct {
 
 func (x *SendPlayer) Reset() {
 	*x = SendPlayer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[43]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4783,7 +4872,7 @@ func (x *SendPlayer) String() string {
 func (*SendPlayer) ProtoMessage() {}
 
 func (x *SendPlayer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[43]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4796,7 +4885,7 @@ func (x *SendPlayer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SendPlayer.ProtoReflect.Descriptor instead.
 func (*SendPlayer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{43}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *SendPlayer) GetPlayer() *Player {
@@ -4830,7 +4919,7 @@ type TellPlayers struct {
 
 func (x *TellPlayers) Reset() {
 	*x = TellPlayers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[44]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4842,7 +4931,7 @@ func (x *TellPlayers) String() string {
 func (*TellPlayers) ProtoMessage() {}
 
 func (x *TellPlayers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[44]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4855,7 +4944,7 @@ func (x *TellPlayers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TellPlayers.ProtoReflect.Descriptor instead.
 func (*TellPlayers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{44}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *TellPlayers) GetPlayer() *Player {
@@ -4892,7 +4981,7 @@ type DisconnectPlayer struct {
 
 func (x *DisconnectPlayer) Reset() {
 	*x = DisconnectPlayer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[45]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4904,7 +4993,7 @@ func (x *DisconnectPlayer) String() string {
 func (*DisconnectPlayer) ProtoMessage() {}
 
 func (x *DisconnectPlayer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[45]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4917,7 +5006,7 @@ func (x *DisconnectPlayer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisconnectPlayer.ProtoReflect.Descriptor instead.
 func (*DisconnectPlayer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{45}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *DisconnectPlayer) GetPlayer() *Player {
@@ -4952,7 +5041,7 @@ type PluginPayload struct {
 
 func (x *PluginPayload) Reset() {
 	*x = PluginPayload{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[46]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4964,7 +5053,7 @@ func (x *PluginPayload) String() string {
 func (*PluginPayload) ProtoMessage() {}
 
 func (x *PluginPayload) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[46]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4977,7 +5066,7 @@ func (x *PluginPayload) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PluginPayload.ProtoReflect.Descriptor instead.
 func (*PluginPayload) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{46}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *PluginPayload) GetPlayer() *Player {
@@ -5025,7 +5114,7 @@ type RelayResponse struct {
 
 func (x *RelayResponse) Reset() {
 	*x = RelayResponse{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[47]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5037,7 +5126,7 @@ func (x *RelayResponse) String() string {
 func (*RelayResponse) ProtoMessage() {}
 
 func (x *RelayResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[47]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5050,7 +5139,7 @@ func (x *RelayResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RelayResponse.ProtoReflect.Descriptor instead.
 func (*RelayResponse) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{47}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *RelayResponse) GetId() string {
@@ -5136,7 +5225,7 @@ type CommandRequest struct {
 
 func (x *CommandRequest) Reset() {
 	*x = CommandRequest{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[48]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5148,7 +5237,7 @@ func (x *CommandRequest) String() string {
 func (*CommandRequest) ProtoMessage() {}
 
 func (x *CommandRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[48]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5161,7 +5250,7 @@ func (x *CommandRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommandRequest.ProtoReflect.Descriptor instead.
 func (*CommandRequest) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{48}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *CommandRequest) GetId() string {
@@ -5435,7 +5524,7 @@ type IdentifyBan struct {
 
 func (x *IdentifyBan) Reset() {
 	*x = IdentifyBan{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[49]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5447,7 +5536,7 @@ func (x *IdentifyBan) String() string {
 func (*IdentifyBan) ProtoMessage() {}
 
 func (x *IdentifyBan) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[49]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5460,7 +5549,7 @@ func (x *IdentifyBan) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentifyBan.ProtoReflect.Descriptor instead.
 func (*IdentifyBan) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{49}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{50}
 }
 
 // KickPlayer disconnects a player from the network.
@@ -5476,7 +5565,7 @@ type KickPlayer struct {
 
 func (x *KickPlayer) Reset() {
 	*x = KickPlayer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[50]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5488,7 +5577,7 @@ func (x *KickPlayer) String() string {
 func (*KickPlayer) ProtoMessage() {}
 
 func (x *KickPlayer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[50]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5501,7 +5590,7 @@ func (x *KickPlayer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KickPlayer.ProtoReflect.Descriptor instead.
 func (*KickPlayer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{50}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *KickPlayer) GetPlayer() *Player {
@@ -5529,7 +5618,7 @@ type Announce struct {
 
 func (x *Announce) Reset() {
 	*x = Announce{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[51]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5541,7 +5630,7 @@ func (x *Announce) String() string {
 func (*Announce) ProtoMessage() {}
 
 func (x *Announce) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[51]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5554,7 +5643,7 @@ func (x *Announce) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Announce.ProtoReflect.Descriptor instead.
 func (*Announce) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{51}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Announce) GetText() string {
@@ -5585,7 +5674,7 @@ type RuleChange struct {
 
 func (x *RuleChange) Reset() {
 	*x = RuleChange{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[52]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5597,7 +5686,7 @@ func (x *RuleChange) String() string {
 func (*RuleChange) ProtoMessage() {}
 
 func (x *RuleChange) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[52]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5610,7 +5699,7 @@ func (x *RuleChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RuleChange.ProtoReflect.Descriptor instead.
 func (*RuleChange) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{52}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *RuleChange) GetType() JoinRuleType {
@@ -5670,7 +5759,7 @@ type JoinRules struct {
 
 func (x *JoinRules) Reset() {
 	*x = JoinRules{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[53]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5682,7 +5771,7 @@ func (x *JoinRules) String() string {
 func (*JoinRules) ProtoMessage() {}
 
 func (x *JoinRules) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[53]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5695,7 +5784,7 @@ func (x *JoinRules) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinRules.ProtoReflect.Descriptor instead.
 func (*JoinRules) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{53}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *JoinRules) GetRules() []*JoinRule {
@@ -5727,7 +5816,7 @@ type JoinRulesDelta struct {
 
 func (x *JoinRulesDelta) Reset() {
 	*x = JoinRulesDelta{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[54]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5739,7 +5828,7 @@ func (x *JoinRulesDelta) String() string {
 func (*JoinRulesDelta) ProtoMessage() {}
 
 func (x *JoinRulesDelta) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[54]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5752,7 +5841,7 @@ func (x *JoinRulesDelta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinRulesDelta.ProtoReflect.Descriptor instead.
 func (*JoinRulesDelta) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{54}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *JoinRulesDelta) GetRulesEdit() *ListEdit {
@@ -5796,7 +5885,7 @@ type ListEdit struct {
 
 func (x *ListEdit) Reset() {
 	*x = ListEdit{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[55]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5808,7 +5897,7 @@ func (x *ListEdit) String() string {
 func (*ListEdit) ProtoMessage() {}
 
 func (x *ListEdit) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[55]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5821,7 +5910,7 @@ func (x *ListEdit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListEdit.ProtoReflect.Descriptor instead.
 func (*ListEdit) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{55}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *ListEdit) GetRemoved() []uint32 {
@@ -5860,7 +5949,7 @@ type JoinRule struct {
 
 func (x *JoinRule) Reset() {
 	*x = JoinRule{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[56]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5872,7 +5961,7 @@ func (x *JoinRule) String() string {
 func (*JoinRule) ProtoMessage() {}
 
 func (x *JoinRule) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[56]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5885,7 +5974,7 @@ func (x *JoinRule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinRule.ProtoReflect.Descriptor instead.
 func (*JoinRule) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{56}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *JoinRule) GetName() string {
@@ -5957,7 +6046,7 @@ type ScaleGroup struct {
 
 func (x *ScaleGroup) Reset() {
 	*x = ScaleGroup{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[57]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5969,7 +6058,7 @@ func (x *ScaleGroup) String() string {
 func (*ScaleGroup) ProtoMessage() {}
 
 func (x *ScaleGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[57]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5982,7 +6071,7 @@ func (x *ScaleGroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScaleGroup.ProtoReflect.Descriptor instead.
 func (*ScaleGroup) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{57}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *ScaleGroup) GetGroup() string {
@@ -6016,7 +6105,7 @@ type GroupName struct {
 
 func (x *GroupName) Reset() {
 	*x = GroupName{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[58]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6028,7 +6117,7 @@ func (x *GroupName) String() string {
 func (*GroupName) ProtoMessage() {}
 
 func (x *GroupName) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[58]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6041,7 +6130,7 @@ func (x *GroupName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GroupName.ProtoReflect.Descriptor instead.
 func (*GroupName) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{58}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *GroupName) GetGroup() string {
@@ -6061,7 +6150,7 @@ type ServerName struct {
 
 func (x *ServerName) Reset() {
 	*x = ServerName{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[59]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6073,7 +6162,7 @@ func (x *ServerName) String() string {
 func (*ServerName) ProtoMessage() {}
 
 func (x *ServerName) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[59]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6086,7 +6175,7 @@ func (x *ServerName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServerName.ProtoReflect.Descriptor instead.
 func (*ServerName) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{59}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *ServerName) GetServer() string {
@@ -6115,7 +6204,7 @@ type MovePlayers struct {
 
 func (x *MovePlayers) Reset() {
 	*x = MovePlayers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[60]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6127,7 +6216,7 @@ func (x *MovePlayers) String() string {
 func (*MovePlayers) ProtoMessage() {}
 
 func (x *MovePlayers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[60]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6140,7 +6229,7 @@ func (x *MovePlayers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MovePlayers.ProtoReflect.Descriptor instead.
 func (*MovePlayers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{60}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *MovePlayers) GetWho() isMovePlayers_Who {
@@ -6234,7 +6323,7 @@ type Everybody struct {
 
 func (x *Everybody) Reset() {
 	*x = Everybody{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6246,7 +6335,7 @@ func (x *Everybody) String() string {
 func (*Everybody) ProtoMessage() {}
 
 func (x *Everybody) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[61]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6259,7 +6348,7 @@ func (x *Everybody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Everybody.ProtoReflect.Descriptor instead.
 func (*Everybody) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{61}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{62}
 }
 
 // NamePlayers requests the list of players and their servers.
@@ -6271,7 +6360,7 @@ type NamePlayers struct {
 
 func (x *NamePlayers) Reset() {
 	*x = NamePlayers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6283,7 +6372,7 @@ func (x *NamePlayers) String() string {
 func (*NamePlayers) ProtoMessage() {}
 
 func (x *NamePlayers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[62]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6296,7 +6385,7 @@ func (x *NamePlayers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NamePlayers.ProtoReflect.Descriptor instead.
 func (*NamePlayers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{62}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{63}
 }
 
 // CommandResponse is the response to a CommandRequest.
@@ -6334,7 +6423,7 @@ type CommandResponse struct {
 
 func (x *CommandResponse) Reset() {
 	*x = CommandResponse{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[63]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6346,7 +6435,7 @@ func (x *CommandResponse) String() string {
 func (*CommandResponse) ProtoMessage() {}
 
 func (x *CommandResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[63]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6359,7 +6448,7 @@ func (x *CommandResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommandResponse.ProtoReflect.Descriptor instead.
 func (*CommandResponse) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{63}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *CommandResponse) GetId() string {
@@ -6481,7 +6570,7 @@ type UnreachedPlayers struct {
 
 func (x *UnreachedPlayers) Reset() {
 	*x = UnreachedPlayers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[64]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6493,7 +6582,7 @@ func (x *UnreachedPlayers) String() string {
 func (*UnreachedPlayers) ProtoMessage() {}
 
 func (x *UnreachedPlayers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[64]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6506,7 +6595,7 @@ func (x *UnreachedPlayers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnreachedPlayers.ProtoReflect.Descriptor instead.
 func (*UnreachedPlayers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{64}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *UnreachedPlayers) GetPlayers() int32 {
@@ -6553,7 +6642,7 @@ type PlayerLocation struct {
 
 func (x *PlayerLocation) Reset() {
 	*x = PlayerLocation{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[65]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6565,7 +6654,7 @@ func (x *PlayerLocation) String() string {
 func (*PlayerLocation) ProtoMessage() {}
 
 func (x *PlayerLocation) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[65]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6578,7 +6667,7 @@ func (x *PlayerLocation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlayerLocation.ProtoReflect.Descriptor instead.
 func (*PlayerLocation) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{65}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *PlayerLocation) GetPlayer() *Player {
@@ -6655,7 +6744,7 @@ type ConnectResult struct {
 
 func (x *ConnectResult) Reset() {
 	*x = ConnectResult{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[66]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6667,7 +6756,7 @@ func (x *ConnectResult) String() string {
 func (*ConnectResult) ProtoMessage() {}
 
 func (x *ConnectResult) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[66]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6680,7 +6769,7 @@ func (x *ConnectResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConnectResult.ProtoReflect.Descriptor instead.
 func (*ConnectResult) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{66}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *ConnectResult) GetId() string {
@@ -6737,7 +6826,7 @@ type PartySeats struct {
 
 func (x *PartySeats) Reset() {
 	*x = PartySeats{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[67]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6749,7 +6838,7 @@ func (x *PartySeats) String() string {
 func (*PartySeats) ProtoMessage() {}
 
 func (x *PartySeats) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[67]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6762,7 +6851,7 @@ func (x *PartySeats) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartySeats.ProtoReflect.Descriptor instead.
 func (*PartySeats) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{67}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *PartySeats) GetServer() string {
@@ -6860,7 +6949,7 @@ type ProxyReport struct {
 
 func (x *ProxyReport) Reset() {
 	*x = ProxyReport{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[68]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6872,7 +6961,7 @@ func (x *ProxyReport) String() string {
 func (*ProxyReport) ProtoMessage() {}
 
 func (x *ProxyReport) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[68]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6885,7 +6974,7 @@ func (x *ProxyReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxyReport.ProtoReflect.Descriptor instead.
 func (*ProxyReport) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{68}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *ProxyReport) GetSampledAt() *timestamppb.Timestamp {
@@ -7042,7 +7131,7 @@ type LoginOutcomes struct {
 
 func (x *LoginOutcomes) Reset() {
 	*x = LoginOutcomes{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[69]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7054,7 +7143,7 @@ func (x *LoginOutcomes) String() string {
 func (*LoginOutcomes) ProtoMessage() {}
 
 func (x *LoginOutcomes) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[69]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7067,7 +7156,7 @@ func (x *LoginOutcomes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LoginOutcomes.ProtoReflect.Descriptor instead.
 func (*LoginOutcomes) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{69}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *LoginOutcomes) GetPlayedAt() *timestamppb.Timestamp {
@@ -7099,7 +7188,7 @@ type RefusedLogin struct {
 
 func (x *RefusedLogin) Reset() {
 	*x = RefusedLogin{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[70]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7111,7 +7200,7 @@ func (x *RefusedLogin) String() string {
 func (*RefusedLogin) ProtoMessage() {}
 
 func (x *RefusedLogin) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[70]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7124,7 +7213,7 @@ func (x *RefusedLogin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RefusedLogin.ProtoReflect.Descriptor instead.
 func (*RefusedLogin) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{70}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *RefusedLogin) GetPlayer() string {
@@ -7169,7 +7258,7 @@ type PassedConnections struct {
 
 func (x *PassedConnections) Reset() {
 	*x = PassedConnections{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[71]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7181,7 +7270,7 @@ func (x *PassedConnections) String() string {
 func (*PassedConnections) ProtoMessage() {}
 
 func (x *PassedConnections) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[71]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7194,7 +7283,7 @@ func (x *PassedConnections) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PassedConnections.ProtoReflect.Descriptor instead.
 func (*PassedConnections) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{71}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *PassedConnections) GetServer() string {
@@ -7230,7 +7319,7 @@ type UnreachableServer struct {
 
 func (x *UnreachableServer) Reset() {
 	*x = UnreachableServer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[72]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7242,7 +7331,7 @@ func (x *UnreachableServer) String() string {
 func (*UnreachableServer) ProtoMessage() {}
 
 func (x *UnreachableServer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[72]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7255,7 +7344,7 @@ func (x *UnreachableServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnreachableServer.ProtoReflect.Descriptor instead.
 func (*UnreachableServer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{72}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *UnreachableServer) GetServer() string {
@@ -7291,7 +7380,7 @@ type RosterDelta struct {
 
 func (x *RosterDelta) Reset() {
 	*x = RosterDelta{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[73]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7303,7 +7392,7 @@ func (x *RosterDelta) String() string {
 func (*RosterDelta) ProtoMessage() {}
 
 func (x *RosterDelta) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[73]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7316,7 +7405,7 @@ func (x *RosterDelta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RosterDelta.ProtoReflect.Descriptor instead.
 func (*RosterDelta) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{73}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *RosterDelta) GetSequence() uint64 {
@@ -7356,7 +7445,7 @@ type ResendRoster struct {
 
 func (x *ResendRoster) Reset() {
 	*x = ResendRoster{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[74]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7368,7 +7457,7 @@ func (x *ResendRoster) String() string {
 func (*ResendRoster) ProtoMessage() {}
 
 func (x *ResendRoster) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[74]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7381,7 +7470,7 @@ func (x *ResendRoster) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResendRoster.ProtoReflect.Descriptor instead.
 func (*ResendRoster) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{74}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{75}
 }
 
 // LoginOrigins counts logins by their source address.
@@ -7399,7 +7488,7 @@ type LoginOrigins struct {
 
 func (x *LoginOrigins) Reset() {
 	*x = LoginOrigins{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[75]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7411,7 +7500,7 @@ func (x *LoginOrigins) String() string {
 func (*LoginOrigins) ProtoMessage() {}
 
 func (x *LoginOrigins) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[75]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7424,7 +7513,7 @@ func (x *LoginOrigins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LoginOrigins.ProtoReflect.Descriptor instead.
 func (*LoginOrigins) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{75}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *LoginOrigins) GetLogins() int32 {
@@ -7460,7 +7549,7 @@ type LuckPermsStatus struct {
 
 func (x *LuckPermsStatus) Reset() {
 	*x = LuckPermsStatus{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[76]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7472,7 +7561,7 @@ func (x *LuckPermsStatus) String() string {
 func (*LuckPermsStatus) ProtoMessage() {}
 
 func (x *LuckPermsStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[76]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7485,7 +7574,7 @@ func (x *LuckPermsStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LuckPermsStatus.ProtoReflect.Descriptor instead.
 func (*LuckPermsStatus) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{76}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *LuckPermsStatus) GetState() LuckPermsState {
@@ -7517,7 +7606,7 @@ type ConfigProblem struct {
 
 func (x *ConfigProblem) Reset() {
 	*x = ConfigProblem{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[77]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7529,7 +7618,7 @@ func (x *ConfigProblem) String() string {
 func (*ConfigProblem) ProtoMessage() {}
 
 func (x *ConfigProblem) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[77]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7542,7 +7631,7 @@ func (x *ConfigProblem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigProblem.ProtoReflect.Descriptor instead.
 func (*ConfigProblem) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{77}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *ConfigProblem) GetPart() ConfigPart {
@@ -7585,7 +7674,7 @@ type RosterEntry struct {
 
 func (x *RosterEntry) Reset() {
 	*x = RosterEntry{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[78]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7597,7 +7686,7 @@ func (x *RosterEntry) String() string {
 func (*RosterEntry) ProtoMessage() {}
 
 func (x *RosterEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[78]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7610,7 +7699,7 @@ func (x *RosterEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RosterEntry.ProtoReflect.Descriptor instead.
 func (*RosterEntry) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{78}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *RosterEntry) GetPlayer() *Player {
@@ -7674,7 +7763,7 @@ type QueueEntry struct {
 
 func (x *QueueEntry) Reset() {
 	*x = QueueEntry{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[79]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7686,7 +7775,7 @@ func (x *QueueEntry) String() string {
 func (*QueueEntry) ProtoMessage() {}
 
 func (x *QueueEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[79]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7699,7 +7788,7 @@ func (x *QueueEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueEntry.ProtoReflect.Descriptor instead.
 func (*QueueEntry) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{79}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *QueueEntry) GetId() uint64 {
@@ -7770,7 +7859,7 @@ type Queues struct {
 
 func (x *Queues) Reset() {
 	*x = Queues{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[80]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7782,7 +7871,7 @@ func (x *Queues) String() string {
 func (*Queues) ProtoMessage() {}
 
 func (x *Queues) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[80]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7795,7 +7884,7 @@ func (x *Queues) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Queues.ProtoReflect.Descriptor instead.
 func (*Queues) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{80}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *Queues) GetQueues() []*QueueState {
@@ -7825,7 +7914,7 @@ type QueueState struct {
 
 func (x *QueueState) Reset() {
 	*x = QueueState{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[81]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7837,7 +7926,7 @@ func (x *QueueState) String() string {
 func (*QueueState) ProtoMessage() {}
 
 func (x *QueueState) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[81]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7850,7 +7939,7 @@ func (x *QueueState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueState.ProtoReflect.Descriptor instead.
 func (*QueueState) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{81}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *QueueState) GetGroup() string {
@@ -7898,7 +7987,7 @@ type QueuePlace struct {
 
 func (x *QueuePlace) Reset() {
 	*x = QueuePlace{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[82]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7910,7 +7999,7 @@ func (x *QueuePlace) String() string {
 func (*QueuePlace) ProtoMessage() {}
 
 func (x *QueuePlace) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[82]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7923,7 +8012,7 @@ func (x *QueuePlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueuePlace.ProtoReflect.Descriptor instead.
 func (*QueuePlace) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{82}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *QueuePlace) GetId() uint64 {
@@ -7973,7 +8062,7 @@ type WaitingPlayers struct {
 
 func (x *WaitingPlayers) Reset() {
 	*x = WaitingPlayers{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[83]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7985,7 +8074,7 @@ func (x *WaitingPlayers) String() string {
 func (*WaitingPlayers) ProtoMessage() {}
 
 func (x *WaitingPlayers) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[83]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7998,7 +8087,7 @@ func (x *WaitingPlayers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WaitingPlayers.ProtoReflect.Descriptor instead.
 func (*WaitingPlayers) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{83}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *WaitingPlayers) GetGroup() string {
@@ -8043,7 +8132,7 @@ type MoveProgress struct {
 
 func (x *MoveProgress) Reset() {
 	*x = MoveProgress{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[84]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8055,7 +8144,7 @@ func (x *MoveProgress) String() string {
 func (*MoveProgress) ProtoMessage() {}
 
 func (x *MoveProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[84]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8068,7 +8157,7 @@ func (x *MoveProgress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MoveProgress.ProtoReflect.Descriptor instead.
 func (*MoveProgress) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{84}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *MoveProgress) GetServer() string {
@@ -8105,7 +8194,7 @@ type ForwardingProblem struct {
 
 func (x *ForwardingProblem) Reset() {
 	*x = ForwardingProblem{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[85]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8117,7 +8206,7 @@ func (x *ForwardingProblem) String() string {
 func (*ForwardingProblem) ProtoMessage() {}
 
 func (x *ForwardingProblem) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[85]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8130,7 +8219,7 @@ func (x *ForwardingProblem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForwardingProblem.ProtoReflect.Descriptor instead.
 func (*ForwardingProblem) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{85}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *ForwardingProblem) GetServer() string {
@@ -8174,7 +8263,7 @@ type ProxyOrder struct {
 
 func (x *ProxyOrder) Reset() {
 	*x = ProxyOrder{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[86]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8186,7 +8275,7 @@ func (x *ProxyOrder) String() string {
 func (*ProxyOrder) ProtoMessage() {}
 
 func (x *ProxyOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[86]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8199,7 +8288,7 @@ func (x *ProxyOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxyOrder.ProtoReflect.Descriptor instead.
 func (*ProxyOrder) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{86}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *ProxyOrder) GetOrder() isProxyOrder_Order {
@@ -8474,7 +8563,7 @@ type ConnectOrder struct {
 
 func (x *ConnectOrder) Reset() {
 	*x = ConnectOrder{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[87]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8486,7 +8575,7 @@ func (x *ConnectOrder) String() string {
 func (*ConnectOrder) ProtoMessage() {}
 
 func (x *ConnectOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[87]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8499,7 +8588,7 @@ func (x *ConnectOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConnectOrder.ProtoReflect.Descriptor instead.
 func (*ConnectOrder) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{87}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *ConnectOrder) GetId() string {
@@ -8577,7 +8666,7 @@ type PartyOrder struct {
 
 func (x *PartyOrder) Reset() {
 	*x = PartyOrder{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[88]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8589,7 +8678,7 @@ func (x *PartyOrder) String() string {
 func (*PartyOrder) ProtoMessage() {}
 
 func (x *PartyOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[88]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8602,7 +8691,7 @@ func (x *PartyOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartyOrder.ProtoReflect.Descriptor instead.
 func (*PartyOrder) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{88}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *PartyOrder) GetStep() PartyStep {
@@ -8734,7 +8823,7 @@ type ProxySettings struct {
 
 func (x *ProxySettings) Reset() {
 	*x = ProxySettings{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[89]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8746,7 +8835,7 @@ func (x *ProxySettings) String() string {
 func (*ProxySettings) ProtoMessage() {}
 
 func (x *ProxySettings) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[89]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8759,7 +8848,7 @@ func (x *ProxySettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxySettings.ProtoReflect.Descriptor instead.
 func (*ProxySettings) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{89}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *ProxySettings) GetNetwork() string {
@@ -8950,7 +9039,7 @@ type Upstream struct {
 
 func (x *Upstream) Reset() {
 	*x = Upstream{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[90]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8962,7 +9051,7 @@ func (x *Upstream) String() string {
 func (*Upstream) ProtoMessage() {}
 
 func (x *Upstream) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[90]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8975,7 +9064,7 @@ func (x *Upstream) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Upstream.ProtoReflect.Descriptor instead.
 func (*Upstream) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{90}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Upstream) GetTrustedCidrs() []string {
@@ -9005,7 +9094,7 @@ type UpstreamEntry struct {
 
 func (x *UpstreamEntry) Reset() {
 	*x = UpstreamEntry{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[91]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9017,7 +9106,7 @@ func (x *UpstreamEntry) String() string {
 func (*UpstreamEntry) ProtoMessage() {}
 
 func (x *UpstreamEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[91]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9030,7 +9119,7 @@ func (x *UpstreamEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpstreamEntry.ProtoReflect.Descriptor instead.
 func (*UpstreamEntry) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{91}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *UpstreamEntry) GetName() string {
@@ -9067,7 +9156,7 @@ type SessionServerLimits struct {
 
 func (x *SessionServerLimits) Reset() {
 	*x = SessionServerLimits{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[92]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9079,7 +9168,7 @@ func (x *SessionServerLimits) String() string {
 func (*SessionServerLimits) ProtoMessage() {}
 
 func (x *SessionServerLimits) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[92]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9092,7 +9181,7 @@ func (x *SessionServerLimits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionServerLimits.ProtoReflect.Descriptor instead.
 func (*SessionServerLimits) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{92}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *SessionServerLimits) GetRequestsPerMinute() int32 {
@@ -9131,7 +9220,7 @@ type Transfer struct {
 
 func (x *Transfer) Reset() {
 	*x = Transfer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[93]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9143,7 +9232,7 @@ func (x *Transfer) String() string {
 func (*Transfer) ProtoMessage() {}
 
 func (x *Transfer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[93]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9156,7 +9245,7 @@ func (x *Transfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Transfer.ProtoReflect.Descriptor instead.
 func (*Transfer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{93}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *Transfer) GetAddress() string {
@@ -9205,7 +9294,7 @@ type RateLimits struct {
 
 func (x *RateLimits) Reset() {
 	*x = RateLimits{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[94]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9217,7 +9306,7 @@ func (x *RateLimits) String() string {
 func (*RateLimits) ProtoMessage() {}
 
 func (x *RateLimits) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[94]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9230,7 +9319,7 @@ func (x *RateLimits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RateLimits.ProtoReflect.Descriptor instead.
 func (*RateLimits) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{94}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *RateLimits) GetLoginsPerSecond() int32 {
@@ -9278,7 +9367,7 @@ type Commands struct {
 
 func (x *Commands) Reset() {
 	*x = Commands{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[95]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9290,7 +9379,7 @@ func (x *Commands) String() string {
 func (*Commands) ProtoMessage() {}
 
 func (x *Commands) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[95]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9303,7 +9392,7 @@ func (x *Commands) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Commands.ProtoReflect.Descriptor instead.
 func (*Commands) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{95}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *Commands) GetNames() []string {
@@ -9324,7 +9413,7 @@ type ProxyProtocol struct {
 
 func (x *ProxyProtocol) Reset() {
 	*x = ProxyProtocol{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[96]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9336,7 +9425,7 @@ func (x *ProxyProtocol) String() string {
 func (*ProxyProtocol) ProtoMessage() {}
 
 func (x *ProxyProtocol) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[96]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9349,7 +9438,7 @@ func (x *ProxyProtocol) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProxyProtocol.ProtoReflect.Descriptor instead.
 func (*ProxyProtocol) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{96}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *ProxyProtocol) GetTrustedCidrs() []string {
@@ -9372,7 +9461,7 @@ type ForcedHost struct {
 
 func (x *ForcedHost) Reset() {
 	*x = ForcedHost{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[97]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9384,7 +9473,7 @@ func (x *ForcedHost) String() string {
 func (*ForcedHost) ProtoMessage() {}
 
 func (x *ForcedHost) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[97]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9397,7 +9486,7 @@ func (x *ForcedHost) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForcedHost.ProtoReflect.Descriptor instead.
 func (*ForcedHost) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{97}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *ForcedHost) GetHost() string {
@@ -9433,7 +9522,7 @@ type PermissionGroup struct {
 
 func (x *PermissionGroup) Reset() {
 	*x = PermissionGroup{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[98]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9445,7 +9534,7 @@ func (x *PermissionGroup) String() string {
 func (*PermissionGroup) ProtoMessage() {}
 
 func (x *PermissionGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[98]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9458,7 +9547,7 @@ func (x *PermissionGroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PermissionGroup.ProtoReflect.Descriptor instead.
 func (*PermissionGroup) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{98}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *PermissionGroup) GetName() string {
@@ -9520,7 +9609,7 @@ type Directory struct {
 
 func (x *Directory) Reset() {
 	*x = Directory{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[99]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9532,7 +9621,7 @@ func (x *Directory) String() string {
 func (*Directory) ProtoMessage() {}
 
 func (x *Directory) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[99]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9545,7 +9634,7 @@ func (x *Directory) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Directory.ProtoReflect.Descriptor instead.
 func (*Directory) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{99}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *Directory) GetRevision() uint64 {
@@ -9611,7 +9700,7 @@ type DirectoryProxies struct {
 
 func (x *DirectoryProxies) Reset() {
 	*x = DirectoryProxies{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[100]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9623,7 +9712,7 @@ func (x *DirectoryProxies) String() string {
 func (*DirectoryProxies) ProtoMessage() {}
 
 func (x *DirectoryProxies) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[100]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9636,7 +9725,7 @@ func (x *DirectoryProxies) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectoryProxies.ProtoReflect.Descriptor instead.
 func (*DirectoryProxies) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{100}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *DirectoryProxies) GetGroup() string {
@@ -9736,7 +9825,7 @@ type DirectoryGroup struct {
 
 func (x *DirectoryGroup) Reset() {
 	*x = DirectoryGroup{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[101]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9748,7 +9837,7 @@ func (x *DirectoryGroup) String() string {
 func (*DirectoryGroup) ProtoMessage() {}
 
 func (x *DirectoryGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[101]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9761,7 +9850,7 @@ func (x *DirectoryGroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectoryGroup.ProtoReflect.Descriptor instead.
 func (*DirectoryGroup) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{101}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *DirectoryGroup) GetName() string {
@@ -9978,7 +10067,7 @@ type DelayedWorld struct {
 
 func (x *DelayedWorld) Reset() {
 	*x = DelayedWorld{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[102]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9990,7 +10079,7 @@ func (x *DelayedWorld) String() string {
 func (*DelayedWorld) ProtoMessage() {}
 
 func (x *DelayedWorld) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[102]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10003,7 +10092,7 @@ func (x *DelayedWorld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelayedWorld.ProtoReflect.Descriptor instead.
 func (*DelayedWorld) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{102}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *DelayedWorld) GetOrdinal() int32 {
@@ -10033,7 +10122,7 @@ type JoinPermission struct {
 
 func (x *JoinPermission) Reset() {
 	*x = JoinPermission{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[103]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10045,7 +10134,7 @@ func (x *JoinPermission) String() string {
 func (*JoinPermission) ProtoMessage() {}
 
 func (x *JoinPermission) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[103]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10058,7 +10147,7 @@ func (x *JoinPermission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinPermission.ProtoReflect.Descriptor instead.
 func (*JoinPermission) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{103}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *JoinPermission) GetNode() string {
@@ -10116,7 +10205,7 @@ type DirectoryServer struct {
 
 func (x *DirectoryServer) Reset() {
 	*x = DirectoryServer{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[104]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10128,7 +10217,7 @@ func (x *DirectoryServer) String() string {
 func (*DirectoryServer) ProtoMessage() {}
 
 func (x *DirectoryServer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[104]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10141,7 +10230,7 @@ func (x *DirectoryServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectoryServer.ProtoReflect.Descriptor instead.
 func (*DirectoryServer) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{104}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *DirectoryServer) GetName() string {
@@ -10277,7 +10366,7 @@ type GameErrors struct {
 
 func (x *GameErrors) Reset() {
 	*x = GameErrors{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[105]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10289,7 +10378,7 @@ func (x *GameErrors) String() string {
 func (*GameErrors) ProtoMessage() {}
 
 func (x *GameErrors) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[105]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10302,7 +10391,7 @@ func (x *GameErrors) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GameErrors.ProtoReflect.Descriptor instead.
 func (*GameErrors) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{105}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *GameErrors) GetCrashReport() *GameError {
@@ -10337,7 +10426,7 @@ type GameError struct {
 
 func (x *GameError) Reset() {
 	*x = GameError{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[106]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10349,7 +10438,7 @@ func (x *GameError) String() string {
 func (*GameError) ProtoMessage() {}
 
 func (x *GameError) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[106]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10362,7 +10451,7 @@ func (x *GameError) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GameError.ProtoReflect.Descriptor instead.
 func (*GameError) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{106}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *GameError) GetWrittenAt() *timestamppb.Timestamp {
@@ -10412,7 +10501,7 @@ type GameActivity struct {
 
 func (x *GameActivity) Reset() {
 	*x = GameActivity{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[107]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10424,7 +10513,7 @@ func (x *GameActivity) String() string {
 func (*GameActivity) ProtoMessage() {}
 
 func (x *GameActivity) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[107]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10437,7 +10526,7 @@ func (x *GameActivity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GameActivity.ProtoReflect.Descriptor instead.
 func (*GameActivity) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{107}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *GameActivity) GetSaving() bool {
@@ -10494,7 +10583,7 @@ type WorldUpgrade struct {
 
 func (x *WorldUpgrade) Reset() {
 	*x = WorldUpgrade{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[108]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10506,7 +10595,7 @@ func (x *WorldUpgrade) String() string {
 func (*WorldUpgrade) ProtoMessage() {}
 
 func (x *WorldUpgrade) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[108]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10519,7 +10608,7 @@ func (x *WorldUpgrade) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WorldUpgrade.ProtoReflect.Descriptor instead.
 func (*WorldUpgrade) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{108}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *WorldUpgrade) GetProgressAt() *timestamppb.Timestamp {
@@ -10543,7 +10632,7 @@ type TickRate struct {
 
 func (x *TickRate) Reset() {
 	*x = TickRate{}
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[109]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10555,7 +10644,7 @@ func (x *TickRate) String() string {
 func (*TickRate) ProtoMessage() {}
 
 func (x *TickRate) ProtoReflect() protoreflect.Message {
-	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[109]
+	mi := &file_api_agent_v1alpha1_channel_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10568,7 +10657,7 @@ func (x *TickRate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TickRate.ProtoReflect.Descriptor instead.
 func (*TickRate) Descriptor() ([]byte, []int) {
-	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{109}
+	return file_api_agent_v1alpha1_channel_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *TickRate) GetState() TickState {
@@ -10736,14 +10825,21 @@ const file_api_agent_v1alpha1_channel_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\x11\n" +
 	"\x0f_playable_slotsB\n" +
 	"\n" +
-	"\b_relayed\"\xa8\x01\n" +
+	"\b_relayed\"\xcc\x02\n" +
 	"\tDiskUsage\x12!\n" +
 	"\fused_percent\x18\x01 \x01(\x05R\vusedPercent\x12\x1d\n" +
 	"\n" +
 	"size_bytes\x18\x02 \x01(\x03R\tsizeBytes\x12\x12\n" +
 	"\x04full\x18\x03 \x01(\bR\x04full\x12-\n" +
 	"\x13lacks_room_for_copy\x18\x04 \x01(\bR\x10lacksRoomForCopy\x12\x16\n" +
-	"\x06unused\x18\x05 \x01(\bR\x06unused\"\xae\x01\n" +
+	"\x06unused\x18\x05 \x01(\bR\x06unused\x12\x1b\n" +
+	"\tlost_mods\x18\x06 \x01(\tR\blostMods\x12:\n" +
+	"\x06copies\x18\a \x03(\v2\".spawnery.agent.v1alpha1.WorldCopyR\x06copies\x12I\n" +
+	"\x0eremoved_copies\x18\b \x03(\v2\".spawnery.agent.v1alpha1.WorldCopyR\rremovedCopies\"R\n" +
+	"\tWorldCopy\x12\x16\n" +
+	"\x06folder\x18\x01 \x01(\tR\x06folder\x12\x14\n" +
+	"\x05bytes\x18\x02 \x01(\x03R\x05bytes\x12\x17\n" +
+	"\amade_at\x18\x03 \x01(\x03R\x06madeAt\"\xae\x01\n" +
 	"\fWorldContent\x12#\n" +
 	"\rterrain_bytes\x18\x01 \x01(\x03R\fterrainBytes\x12\x16\n" +
 	"\x06folder\x18\x02 \x01(\tR\x06folder\x12\x0e\n" +
@@ -11479,7 +11575,7 @@ func file_api_agent_v1alpha1_channel_proto_rawDescGZIP() []byte {
 }
 
 var file_api_agent_v1alpha1_channel_proto_enumTypes = make([]protoimpl.EnumInfo, 17)
-var file_api_agent_v1alpha1_channel_proto_msgTypes = make([]protoimpl.MessageInfo, 115)
+var file_api_agent_v1alpha1_channel_proto_msgTypes = make([]protoimpl.MessageInfo, 116)
 var file_api_agent_v1alpha1_channel_proto_goTypes = []any{
 	(Result)(0),                   // 0: spawnery.agent.v1alpha1.Result
 	(GameState)(0),                // 1: spawnery.agent.v1alpha1.GameState
@@ -11518,107 +11614,108 @@ var file_api_agent_v1alpha1_channel_proto_goTypes = []any{
 	(*OwnBoost)(nil),              // 34: spawnery.agent.v1alpha1.OwnBoost
 	(*ServerReport)(nil),          // 35: spawnery.agent.v1alpha1.ServerReport
 	(*DiskUsage)(nil),             // 36: spawnery.agent.v1alpha1.DiskUsage
-	(*WorldContent)(nil),          // 37: spawnery.agent.v1alpha1.WorldContent
-	(*GameVersion)(nil),           // 38: spawnery.agent.v1alpha1.GameVersion
-	(*InstalledSoftware)(nil),     // 39: spawnery.agent.v1alpha1.InstalledSoftware
-	(*SaveResult)(nil),            // 40: spawnery.agent.v1alpha1.SaveResult
-	(*ServerOrder)(nil),           // 41: spawnery.agent.v1alpha1.ServerOrder
-	(*ServerSettings)(nil),        // 42: spawnery.agent.v1alpha1.ServerSettings
-	(*Spectators)(nil),            // 43: spawnery.agent.v1alpha1.Spectators
-	(*SaveOrder)(nil),             // 44: spawnery.agent.v1alpha1.SaveOrder
-	(*ProxyMessage)(nil),          // 45: spawnery.agent.v1alpha1.ProxyMessage
-	(*LoginClaim)(nil),            // 46: spawnery.agent.v1alpha1.LoginClaim
-	(*UpstreamSwitch)(nil),        // 47: spawnery.agent.v1alpha1.UpstreamSwitch
-	(*LoginClaimResponse)(nil),    // 48: spawnery.agent.v1alpha1.LoginClaimResponse
-	(*EvictSession)(nil),          // 49: spawnery.agent.v1alpha1.EvictSession
-	(*EvictSessionResponse)(nil),  // 50: spawnery.agent.v1alpha1.EvictSessionResponse
-	(*TicketUse)(nil),             // 51: spawnery.agent.v1alpha1.TicketUse
-	(*TicketResponse)(nil),        // 52: spawnery.agent.v1alpha1.TicketResponse
-	(*Handover)(nil),              // 53: spawnery.agent.v1alpha1.Handover
-	(*PutHandover)(nil),           // 54: spawnery.agent.v1alpha1.PutHandover
-	(*TakeHandover)(nil),          // 55: spawnery.agent.v1alpha1.TakeHandover
-	(*HandoverResponse)(nil),      // 56: spawnery.agent.v1alpha1.HandoverResponse
-	(*RelayRequest)(nil),          // 57: spawnery.agent.v1alpha1.RelayRequest
-	(*ListPlayers)(nil),           // 58: spawnery.agent.v1alpha1.ListPlayers
-	(*FindPlayer)(nil),            // 59: spawnery.agent.v1alpha1.FindPlayer
-	(*SendPlayer)(nil),            // 60: spawnery.agent.v1alpha1.SendPlayer
-	(*TellPlayers)(nil),           // 61: spawnery.agent.v1alpha1.TellPlayers
-	(*DisconnectPlayer)(nil),      // 62: spawnery.agent.v1alpha1.DisconnectPlayer
-	(*PluginPayload)(nil),         // 63: spawnery.agent.v1alpha1.PluginPayload
-	(*RelayResponse)(nil),         // 64: spawnery.agent.v1alpha1.RelayResponse
-	(*CommandRequest)(nil),        // 65: spawnery.agent.v1alpha1.CommandRequest
-	(*IdentifyBan)(nil),           // 66: spawnery.agent.v1alpha1.IdentifyBan
-	(*KickPlayer)(nil),            // 67: spawnery.agent.v1alpha1.KickPlayer
-	(*Announce)(nil),              // 68: spawnery.agent.v1alpha1.Announce
-	(*RuleChange)(nil),            // 69: spawnery.agent.v1alpha1.RuleChange
-	(*JoinRules)(nil),             // 70: spawnery.agent.v1alpha1.JoinRules
-	(*JoinRulesDelta)(nil),        // 71: spawnery.agent.v1alpha1.JoinRulesDelta
-	(*ListEdit)(nil),              // 72: spawnery.agent.v1alpha1.ListEdit
-	(*JoinRule)(nil),              // 73: spawnery.agent.v1alpha1.JoinRule
-	(*ScaleGroup)(nil),            // 74: spawnery.agent.v1alpha1.ScaleGroup
-	(*GroupName)(nil),             // 75: spawnery.agent.v1alpha1.GroupName
-	(*ServerName)(nil),            // 76: spawnery.agent.v1alpha1.ServerName
-	(*MovePlayers)(nil),           // 77: spawnery.agent.v1alpha1.MovePlayers
-	(*Everybody)(nil),             // 78: spawnery.agent.v1alpha1.Everybody
-	(*NamePlayers)(nil),           // 79: spawnery.agent.v1alpha1.NamePlayers
-	(*CommandResponse)(nil),       // 80: spawnery.agent.v1alpha1.CommandResponse
-	(*UnreachedPlayers)(nil),      // 81: spawnery.agent.v1alpha1.UnreachedPlayers
-	(*PlayerLocation)(nil),        // 82: spawnery.agent.v1alpha1.PlayerLocation
-	(*ConnectResult)(nil),         // 83: spawnery.agent.v1alpha1.ConnectResult
-	(*PartySeats)(nil),            // 84: spawnery.agent.v1alpha1.PartySeats
-	(*ProxyReport)(nil),           // 85: spawnery.agent.v1alpha1.ProxyReport
-	(*LoginOutcomes)(nil),         // 86: spawnery.agent.v1alpha1.LoginOutcomes
-	(*RefusedLogin)(nil),          // 87: spawnery.agent.v1alpha1.RefusedLogin
-	(*PassedConnections)(nil),     // 88: spawnery.agent.v1alpha1.PassedConnections
-	(*UnreachableServer)(nil),     // 89: spawnery.agent.v1alpha1.UnreachableServer
-	(*RosterDelta)(nil),           // 90: spawnery.agent.v1alpha1.RosterDelta
-	(*ResendRoster)(nil),          // 91: spawnery.agent.v1alpha1.ResendRoster
-	(*LoginOrigins)(nil),          // 92: spawnery.agent.v1alpha1.LoginOrigins
-	(*LuckPermsStatus)(nil),       // 93: spawnery.agent.v1alpha1.LuckPermsStatus
-	(*ConfigProblem)(nil),         // 94: spawnery.agent.v1alpha1.ConfigProblem
-	(*RosterEntry)(nil),           // 95: spawnery.agent.v1alpha1.RosterEntry
-	(*QueueEntry)(nil),            // 96: spawnery.agent.v1alpha1.QueueEntry
-	(*Queues)(nil),                // 97: spawnery.agent.v1alpha1.Queues
-	(*QueueState)(nil),            // 98: spawnery.agent.v1alpha1.QueueState
-	(*QueuePlace)(nil),            // 99: spawnery.agent.v1alpha1.QueuePlace
-	(*WaitingPlayers)(nil),        // 100: spawnery.agent.v1alpha1.WaitingPlayers
-	(*MoveProgress)(nil),          // 101: spawnery.agent.v1alpha1.MoveProgress
-	(*ForwardingProblem)(nil),     // 102: spawnery.agent.v1alpha1.ForwardingProblem
-	(*ProxyOrder)(nil),            // 103: spawnery.agent.v1alpha1.ProxyOrder
-	(*ConnectOrder)(nil),          // 104: spawnery.agent.v1alpha1.ConnectOrder
-	(*PartyOrder)(nil),            // 105: spawnery.agent.v1alpha1.PartyOrder
-	(*ProxySettings)(nil),         // 106: spawnery.agent.v1alpha1.ProxySettings
-	(*Upstream)(nil),              // 107: spawnery.agent.v1alpha1.Upstream
-	(*UpstreamEntry)(nil),         // 108: spawnery.agent.v1alpha1.UpstreamEntry
-	(*SessionServerLimits)(nil),   // 109: spawnery.agent.v1alpha1.SessionServerLimits
-	(*Transfer)(nil),              // 110: spawnery.agent.v1alpha1.Transfer
-	(*RateLimits)(nil),            // 111: spawnery.agent.v1alpha1.RateLimits
-	(*Commands)(nil),              // 112: spawnery.agent.v1alpha1.Commands
-	(*ProxyProtocol)(nil),         // 113: spawnery.agent.v1alpha1.ProxyProtocol
-	(*ForcedHost)(nil),            // 114: spawnery.agent.v1alpha1.ForcedHost
-	(*PermissionGroup)(nil),       // 115: spawnery.agent.v1alpha1.PermissionGroup
-	(*Directory)(nil),             // 116: spawnery.agent.v1alpha1.Directory
-	(*DirectoryProxies)(nil),      // 117: spawnery.agent.v1alpha1.DirectoryProxies
-	(*DirectoryGroup)(nil),        // 118: spawnery.agent.v1alpha1.DirectoryGroup
-	(*DelayedWorld)(nil),          // 119: spawnery.agent.v1alpha1.DelayedWorld
-	(*JoinPermission)(nil),        // 120: spawnery.agent.v1alpha1.JoinPermission
-	(*DirectoryServer)(nil),       // 121: spawnery.agent.v1alpha1.DirectoryServer
-	(*GameErrors)(nil),            // 122: spawnery.agent.v1alpha1.GameErrors
-	(*GameError)(nil),             // 123: spawnery.agent.v1alpha1.GameError
-	(*GameActivity)(nil),          // 124: spawnery.agent.v1alpha1.GameActivity
-	(*WorldUpgrade)(nil),          // 125: spawnery.agent.v1alpha1.WorldUpgrade
-	(*TickRate)(nil),              // 126: spawnery.agent.v1alpha1.TickRate
-	nil,                           // 127: spawnery.agent.v1alpha1.Connect.LabelsEntry
-	nil,                           // 128: spawnery.agent.v1alpha1.ServerReport.LabelsEntry
-	nil,                           // 129: spawnery.agent.v1alpha1.QueueState.PartiesEntry
-	nil,                           // 130: spawnery.agent.v1alpha1.ConnectOrder.LabelsEntry
-	nil,                           // 131: spawnery.agent.v1alpha1.DirectoryServer.LabelsEntry
-	(*timestamppb.Timestamp)(nil), // 132: google.protobuf.Timestamp
+	(*WorldCopy)(nil),             // 37: spawnery.agent.v1alpha1.WorldCopy
+	(*WorldContent)(nil),          // 38: spawnery.agent.v1alpha1.WorldContent
+	(*GameVersion)(nil),           // 39: spawnery.agent.v1alpha1.GameVersion
+	(*InstalledSoftware)(nil),     // 40: spawnery.agent.v1alpha1.InstalledSoftware
+	(*SaveResult)(nil),            // 41: spawnery.agent.v1alpha1.SaveResult
+	(*ServerOrder)(nil),           // 42: spawnery.agent.v1alpha1.ServerOrder
+	(*ServerSettings)(nil),        // 43: spawnery.agent.v1alpha1.ServerSettings
+	(*Spectators)(nil),            // 44: spawnery.agent.v1alpha1.Spectators
+	(*SaveOrder)(nil),             // 45: spawnery.agent.v1alpha1.SaveOrder
+	(*ProxyMessage)(nil),          // 46: spawnery.agent.v1alpha1.ProxyMessage
+	(*LoginClaim)(nil),            // 47: spawnery.agent.v1alpha1.LoginClaim
+	(*UpstreamSwitch)(nil),        // 48: spawnery.agent.v1alpha1.UpstreamSwitch
+	(*LoginClaimResponse)(nil),    // 49: spawnery.agent.v1alpha1.LoginClaimResponse
+	(*EvictSession)(nil),          // 50: spawnery.agent.v1alpha1.EvictSession
+	(*EvictSessionResponse)(nil),  // 51: spawnery.agent.v1alpha1.EvictSessionResponse
+	(*TicketUse)(nil),             // 52: spawnery.agent.v1alpha1.TicketUse
+	(*TicketResponse)(nil),        // 53: spawnery.agent.v1alpha1.TicketResponse
+	(*Handover)(nil),              // 54: spawnery.agent.v1alpha1.Handover
+	(*PutHandover)(nil),           // 55: spawnery.agent.v1alpha1.PutHandover
+	(*TakeHandover)(nil),          // 56: spawnery.agent.v1alpha1.TakeHandover
+	(*HandoverResponse)(nil),      // 57: spawnery.agent.v1alpha1.HandoverResponse
+	(*RelayRequest)(nil),          // 58: spawnery.agent.v1alpha1.RelayRequest
+	(*ListPlayers)(nil),           // 59: spawnery.agent.v1alpha1.ListPlayers
+	(*FindPlayer)(nil),            // 60: spawnery.agent.v1alpha1.FindPlayer
+	(*SendPlayer)(nil),            // 61: spawnery.agent.v1alpha1.SendPlayer
+	(*TellPlayers)(nil),           // 62: spawnery.agent.v1alpha1.TellPlayers
+	(*DisconnectPlayer)(nil),      // 63: spawnery.agent.v1alpha1.DisconnectPlayer
+	(*PluginPayload)(nil),         // 64: spawnery.agent.v1alpha1.PluginPayload
+	(*RelayResponse)(nil),         // 65: spawnery.agent.v1alpha1.RelayResponse
+	(*CommandRequest)(nil),        // 66: spawnery.agent.v1alpha1.CommandRequest
+	(*IdentifyBan)(nil),           // 67: spawnery.agent.v1alpha1.IdentifyBan
+	(*KickPlayer)(nil),            // 68: spawnery.agent.v1alpha1.KickPlayer
+	(*Announce)(nil),              // 69: spawnery.agent.v1alpha1.Announce
+	(*RuleChange)(nil),            // 70: spawnery.agent.v1alpha1.RuleChange
+	(*JoinRules)(nil),             // 71: spawnery.agent.v1alpha1.JoinRules
+	(*JoinRulesDelta)(nil),        // 72: spawnery.agent.v1alpha1.JoinRulesDelta
+	(*ListEdit)(nil),              // 73: spawnery.agent.v1alpha1.ListEdit
+	(*JoinRule)(nil),              // 74: spawnery.agent.v1alpha1.JoinRule
+	(*ScaleGroup)(nil),            // 75: spawnery.agent.v1alpha1.ScaleGroup
+	(*GroupName)(nil),             // 76: spawnery.agent.v1alpha1.GroupName
+	(*ServerName)(nil),            // 77: spawnery.agent.v1alpha1.ServerName
+	(*MovePlayers)(nil),           // 78: spawnery.agent.v1alpha1.MovePlayers
+	(*Everybody)(nil),             // 79: spawnery.agent.v1alpha1.Everybody
+	(*NamePlayers)(nil),           // 80: spawnery.agent.v1alpha1.NamePlayers
+	(*CommandResponse)(nil),       // 81: spawnery.agent.v1alpha1.CommandResponse
+	(*UnreachedPlayers)(nil),      // 82: spawnery.agent.v1alpha1.UnreachedPlayers
+	(*PlayerLocation)(nil),        // 83: spawnery.agent.v1alpha1.PlayerLocation
+	(*ConnectResult)(nil),         // 84: spawnery.agent.v1alpha1.ConnectResult
+	(*PartySeats)(nil),            // 85: spawnery.agent.v1alpha1.PartySeats
+	(*ProxyReport)(nil),           // 86: spawnery.agent.v1alpha1.ProxyReport
+	(*LoginOutcomes)(nil),         // 87: spawnery.agent.v1alpha1.LoginOutcomes
+	(*RefusedLogin)(nil),          // 88: spawnery.agent.v1alpha1.RefusedLogin
+	(*PassedConnections)(nil),     // 89: spawnery.agent.v1alpha1.PassedConnections
+	(*UnreachableServer)(nil),     // 90: spawnery.agent.v1alpha1.UnreachableServer
+	(*RosterDelta)(nil),           // 91: spawnery.agent.v1alpha1.RosterDelta
+	(*ResendRoster)(nil),          // 92: spawnery.agent.v1alpha1.ResendRoster
+	(*LoginOrigins)(nil),          // 93: spawnery.agent.v1alpha1.LoginOrigins
+	(*LuckPermsStatus)(nil),       // 94: spawnery.agent.v1alpha1.LuckPermsStatus
+	(*ConfigProblem)(nil),         // 95: spawnery.agent.v1alpha1.ConfigProblem
+	(*RosterEntry)(nil),           // 96: spawnery.agent.v1alpha1.RosterEntry
+	(*QueueEntry)(nil),            // 97: spawnery.agent.v1alpha1.QueueEntry
+	(*Queues)(nil),                // 98: spawnery.agent.v1alpha1.Queues
+	(*QueueState)(nil),            // 99: spawnery.agent.v1alpha1.QueueState
+	(*QueuePlace)(nil),            // 100: spawnery.agent.v1alpha1.QueuePlace
+	(*WaitingPlayers)(nil),        // 101: spawnery.agent.v1alpha1.WaitingPlayers
+	(*MoveProgress)(nil),          // 102: spawnery.agent.v1alpha1.MoveProgress
+	(*ForwardingProblem)(nil),     // 103: spawnery.agent.v1alpha1.ForwardingProblem
+	(*ProxyOrder)(nil),            // 104: spawnery.agent.v1alpha1.ProxyOrder
+	(*ConnectOrder)(nil),          // 105: spawnery.agent.v1alpha1.ConnectOrder
+	(*PartyOrder)(nil),            // 106: spawnery.agent.v1alpha1.PartyOrder
+	(*ProxySettings)(nil),         // 107: spawnery.agent.v1alpha1.ProxySettings
+	(*Upstream)(nil),              // 108: spawnery.agent.v1alpha1.Upstream
+	(*UpstreamEntry)(nil),         // 109: spawnery.agent.v1alpha1.UpstreamEntry
+	(*SessionServerLimits)(nil),   // 110: spawnery.agent.v1alpha1.SessionServerLimits
+	(*Transfer)(nil),              // 111: spawnery.agent.v1alpha1.Transfer
+	(*RateLimits)(nil),            // 112: spawnery.agent.v1alpha1.RateLimits
+	(*Commands)(nil),              // 113: spawnery.agent.v1alpha1.Commands
+	(*ProxyProtocol)(nil),         // 114: spawnery.agent.v1alpha1.ProxyProtocol
+	(*ForcedHost)(nil),            // 115: spawnery.agent.v1alpha1.ForcedHost
+	(*PermissionGroup)(nil),       // 116: spawnery.agent.v1alpha1.PermissionGroup
+	(*Directory)(nil),             // 117: spawnery.agent.v1alpha1.Directory
+	(*DirectoryProxies)(nil),      // 118: spawnery.agent.v1alpha1.DirectoryProxies
+	(*DirectoryGroup)(nil),        // 119: spawnery.agent.v1alpha1.DirectoryGroup
+	(*DelayedWorld)(nil),          // 120: spawnery.agent.v1alpha1.DelayedWorld
+	(*JoinPermission)(nil),        // 121: spawnery.agent.v1alpha1.JoinPermission
+	(*DirectoryServer)(nil),       // 122: spawnery.agent.v1alpha1.DirectoryServer
+	(*GameErrors)(nil),            // 123: spawnery.agent.v1alpha1.GameErrors
+	(*GameError)(nil),             // 124: spawnery.agent.v1alpha1.GameError
+	(*GameActivity)(nil),          // 125: spawnery.agent.v1alpha1.GameActivity
+	(*WorldUpgrade)(nil),          // 126: spawnery.agent.v1alpha1.WorldUpgrade
+	(*TickRate)(nil),              // 127: spawnery.agent.v1alpha1.TickRate
+	nil,                           // 128: spawnery.agent.v1alpha1.Connect.LabelsEntry
+	nil,                           // 129: spawnery.agent.v1alpha1.ServerReport.LabelsEntry
+	nil,                           // 130: spawnery.agent.v1alpha1.QueueState.PartiesEntry
+	nil,                           // 131: spawnery.agent.v1alpha1.ConnectOrder.LabelsEntry
+	nil,                           // 132: spawnery.agent.v1alpha1.DirectoryServer.LabelsEntry
+	(*timestamppb.Timestamp)(nil), // 133: google.protobuf.Timestamp
 }
 var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
 	17,  // 0: spawnery.agent.v1alpha1.ServerMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
 	35,  // 1: spawnery.agent.v1alpha1.ServerMessage.report:type_name -> spawnery.agent.v1alpha1.ServerReport
-	40,  // 2: spawnery.agent.v1alpha1.ServerMessage.save_result:type_name -> spawnery.agent.v1alpha1.SaveResult
+	41,  // 2: spawnery.agent.v1alpha1.ServerMessage.save_result:type_name -> spawnery.agent.v1alpha1.SaveResult
 	21,  // 3: spawnery.agent.v1alpha1.ServerMessage.plugin_request:type_name -> spawnery.agent.v1alpha1.PluginRequest
 	22,  // 4: spawnery.agent.v1alpha1.PluginRequest.add_boost:type_name -> spawnery.agent.v1alpha1.AddBoost
 	23,  // 5: spawnery.agent.v1alpha1.PluginRequest.list_boosts:type_name -> spawnery.agent.v1alpha1.ListBoosts
@@ -11626,10 +11723,10 @@ var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
 	31,  // 7: spawnery.agent.v1alpha1.PluginRequest.assign_world:type_name -> spawnery.agent.v1alpha1.AssignWorld
 	25,  // 8: spawnery.agent.v1alpha1.PluginRequest.retire:type_name -> spawnery.agent.v1alpha1.Retire
 	26,  // 9: spawnery.agent.v1alpha1.PluginRequest.connect:type_name -> spawnery.agent.v1alpha1.Connect
-	59,  // 10: spawnery.agent.v1alpha1.PluginRequest.find_player:type_name -> spawnery.agent.v1alpha1.FindPlayer
+	60,  // 10: spawnery.agent.v1alpha1.PluginRequest.find_player:type_name -> spawnery.agent.v1alpha1.FindPlayer
 	19,  // 11: spawnery.agent.v1alpha1.Connect.player:type_name -> spawnery.agent.v1alpha1.Player
 	28,  // 12: spawnery.agent.v1alpha1.Connect.party:type_name -> spawnery.agent.v1alpha1.Party
-	127, // 13: spawnery.agent.v1alpha1.Connect.labels:type_name -> spawnery.agent.v1alpha1.Connect.LabelsEntry
+	128, // 13: spawnery.agent.v1alpha1.Connect.labels:type_name -> spawnery.agent.v1alpha1.Connect.LabelsEntry
 	19,  // 14: spawnery.agent.v1alpha1.Party.players:type_name -> spawnery.agent.v1alpha1.Player
 	30,  // 15: spawnery.agent.v1alpha1.PartyResult.members:type_name -> spawnery.agent.v1alpha1.PartyMember
 	19,  // 16: spawnery.agent.v1alpha1.PartyMember.player:type_name -> spawnery.agent.v1alpha1.Player
@@ -11637,200 +11734,202 @@ var file_api_agent_v1alpha1_channel_proto_depIdxs = []int32{
 	0,   // 18: spawnery.agent.v1alpha1.PluginResponse.result:type_name -> spawnery.agent.v1alpha1.Result
 	34,  // 19: spawnery.agent.v1alpha1.PluginResponse.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
 	27,  // 20: spawnery.agent.v1alpha1.PluginResponse.wait:type_name -> spawnery.agent.v1alpha1.MoveWait
-	82,  // 21: spawnery.agent.v1alpha1.PluginResponse.location:type_name -> spawnery.agent.v1alpha1.PlayerLocation
+	83,  // 21: spawnery.agent.v1alpha1.PluginResponse.location:type_name -> spawnery.agent.v1alpha1.PlayerLocation
 	29,  // 22: spawnery.agent.v1alpha1.PluginResponse.party:type_name -> spawnery.agent.v1alpha1.PartyResult
 	32,  // 23: spawnery.agent.v1alpha1.PluginResponse.world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
-	132, // 24: spawnery.agent.v1alpha1.OwnBoost.expires_at:type_name -> google.protobuf.Timestamp
-	132, // 25: spawnery.agent.v1alpha1.ServerReport.sampled_at:type_name -> google.protobuf.Timestamp
+	133, // 24: spawnery.agent.v1alpha1.OwnBoost.expires_at:type_name -> google.protobuf.Timestamp
+	133, // 25: spawnery.agent.v1alpha1.ServerReport.sampled_at:type_name -> google.protobuf.Timestamp
 	1,   // 26: spawnery.agent.v1alpha1.ServerReport.game_state:type_name -> spawnery.agent.v1alpha1.GameState
 	2,   // 27: spawnery.agent.v1alpha1.ServerReport.forwarding:type_name -> spawnery.agent.v1alpha1.ForwardingState
 	19,  // 28: spawnery.agent.v1alpha1.ServerReport.players:type_name -> spawnery.agent.v1alpha1.Player
-	132, // 29: spawnery.agent.v1alpha1.ServerReport.sent_at:type_name -> google.protobuf.Timestamp
+	133, // 29: spawnery.agent.v1alpha1.ServerReport.sent_at:type_name -> google.protobuf.Timestamp
 	19,  // 30: spawnery.agent.v1alpha1.ServerReport.admitted:type_name -> spawnery.agent.v1alpha1.Player
-	128, // 31: spawnery.agent.v1alpha1.ServerReport.labels:type_name -> spawnery.agent.v1alpha1.ServerReport.LabelsEntry
-	132, // 32: spawnery.agent.v1alpha1.ServerReport.awake_until:type_name -> google.protobuf.Timestamp
+	129, // 31: spawnery.agent.v1alpha1.ServerReport.labels:type_name -> spawnery.agent.v1alpha1.ServerReport.LabelsEntry
+	133, // 32: spawnery.agent.v1alpha1.ServerReport.awake_until:type_name -> google.protobuf.Timestamp
 	3,   // 33: spawnery.agent.v1alpha1.ServerReport.reachability:type_name -> spawnery.agent.v1alpha1.Reachability
-	38,  // 34: spawnery.agent.v1alpha1.ServerReport.game:type_name -> spawnery.agent.v1alpha1.GameVersion
+	39,  // 34: spawnery.agent.v1alpha1.ServerReport.game:type_name -> spawnery.agent.v1alpha1.GameVersion
 	36,  // 35: spawnery.agent.v1alpha1.ServerReport.disk:type_name -> spawnery.agent.v1alpha1.DiskUsage
-	37,  // 36: spawnery.agent.v1alpha1.ServerReport.content:type_name -> spawnery.agent.v1alpha1.WorldContent
-	39,  // 37: spawnery.agent.v1alpha1.ServerReport.software:type_name -> spawnery.agent.v1alpha1.InstalledSoftware
-	122, // 38: spawnery.agent.v1alpha1.ServerReport.game_errors:type_name -> spawnery.agent.v1alpha1.GameErrors
-	124, // 39: spawnery.agent.v1alpha1.ServerReport.activity:type_name -> spawnery.agent.v1alpha1.GameActivity
-	126, // 40: spawnery.agent.v1alpha1.ServerReport.tick_rate:type_name -> spawnery.agent.v1alpha1.TickRate
-	18,  // 41: spawnery.agent.v1alpha1.ServerOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
-	42,  // 42: spawnery.agent.v1alpha1.ServerOrder.settings:type_name -> spawnery.agent.v1alpha1.ServerSettings
-	44,  // 43: spawnery.agent.v1alpha1.ServerOrder.save:type_name -> spawnery.agent.v1alpha1.SaveOrder
-	43,  // 44: spawnery.agent.v1alpha1.ServerOrder.spectators:type_name -> spawnery.agent.v1alpha1.Spectators
-	116, // 45: spawnery.agent.v1alpha1.ServerOrder.network:type_name -> spawnery.agent.v1alpha1.Directory
-	33,  // 46: spawnery.agent.v1alpha1.ServerOrder.plugin_response:type_name -> spawnery.agent.v1alpha1.PluginResponse
-	32,  // 47: spawnery.agent.v1alpha1.ServerSettings.private_world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
-	132, // 48: spawnery.agent.v1alpha1.ServerSettings.drain_deadline:type_name -> google.protobuf.Timestamp
-	132, // 49: spawnery.agent.v1alpha1.ServerSettings.restart_time:type_name -> google.protobuf.Timestamp
-	19,  // 50: spawnery.agent.v1alpha1.Spectators.players:type_name -> spawnery.agent.v1alpha1.Player
-	17,  // 51: spawnery.agent.v1alpha1.ProxyMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
-	85,  // 52: spawnery.agent.v1alpha1.ProxyMessage.report:type_name -> spawnery.agent.v1alpha1.ProxyReport
-	83,  // 53: spawnery.agent.v1alpha1.ProxyMessage.connect_result:type_name -> spawnery.agent.v1alpha1.ConnectResult
-	65,  // 54: spawnery.agent.v1alpha1.ProxyMessage.command_request:type_name -> spawnery.agent.v1alpha1.CommandRequest
-	46,  // 55: spawnery.agent.v1alpha1.ProxyMessage.login_claim:type_name -> spawnery.agent.v1alpha1.LoginClaim
-	50,  // 56: spawnery.agent.v1alpha1.ProxyMessage.evict_session_response:type_name -> spawnery.agent.v1alpha1.EvictSessionResponse
-	57,  // 57: spawnery.agent.v1alpha1.ProxyMessage.relay_request:type_name -> spawnery.agent.v1alpha1.RelayRequest
-	64,  // 58: spawnery.agent.v1alpha1.ProxyMessage.relay_response:type_name -> spawnery.agent.v1alpha1.RelayResponse
-	51,  // 59: spawnery.agent.v1alpha1.ProxyMessage.ticket_use:type_name -> spawnery.agent.v1alpha1.TicketUse
-	54,  // 60: spawnery.agent.v1alpha1.ProxyMessage.put_handover:type_name -> spawnery.agent.v1alpha1.PutHandover
-	55,  // 61: spawnery.agent.v1alpha1.ProxyMessage.take_handover:type_name -> spawnery.agent.v1alpha1.TakeHandover
-	19,  // 62: spawnery.agent.v1alpha1.LoginClaim.player:type_name -> spawnery.agent.v1alpha1.Player
-	4,   // 63: spawnery.agent.v1alpha1.LoginClaim.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
-	47,  // 64: spawnery.agent.v1alpha1.LoginClaim.upstream_switch:type_name -> spawnery.agent.v1alpha1.UpstreamSwitch
-	5,   // 65: spawnery.agent.v1alpha1.LoginClaimResponse.result:type_name -> spawnery.agent.v1alpha1.LoginClaimResult
-	53,  // 66: spawnery.agent.v1alpha1.LoginClaimResponse.handover:type_name -> spawnery.agent.v1alpha1.Handover
-	19,  // 67: spawnery.agent.v1alpha1.EvictSession.player:type_name -> spawnery.agent.v1alpha1.Player
-	4,   // 68: spawnery.agent.v1alpha1.EvictSession.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
-	47,  // 69: spawnery.agent.v1alpha1.EvictSession.upstream_switch:type_name -> spawnery.agent.v1alpha1.UpstreamSwitch
-	5,   // 70: spawnery.agent.v1alpha1.EvictSessionResponse.result:type_name -> spawnery.agent.v1alpha1.LoginClaimResult
-	53,  // 71: spawnery.agent.v1alpha1.EvictSessionResponse.handover:type_name -> spawnery.agent.v1alpha1.Handover
-	6,   // 72: spawnery.agent.v1alpha1.TicketResponse.state:type_name -> spawnery.agent.v1alpha1.TicketState
-	53,  // 73: spawnery.agent.v1alpha1.PutHandover.handover:type_name -> spawnery.agent.v1alpha1.Handover
-	53,  // 74: spawnery.agent.v1alpha1.HandoverResponse.handover:type_name -> spawnery.agent.v1alpha1.Handover
-	58,  // 75: spawnery.agent.v1alpha1.RelayRequest.list_players:type_name -> spawnery.agent.v1alpha1.ListPlayers
-	59,  // 76: spawnery.agent.v1alpha1.RelayRequest.find_player:type_name -> spawnery.agent.v1alpha1.FindPlayer
-	60,  // 77: spawnery.agent.v1alpha1.RelayRequest.send_player:type_name -> spawnery.agent.v1alpha1.SendPlayer
-	61,  // 78: spawnery.agent.v1alpha1.RelayRequest.tell_players:type_name -> spawnery.agent.v1alpha1.TellPlayers
-	62,  // 79: spawnery.agent.v1alpha1.RelayRequest.disconnect_player:type_name -> spawnery.agent.v1alpha1.DisconnectPlayer
-	63,  // 80: spawnery.agent.v1alpha1.RelayRequest.plugin_payload:type_name -> spawnery.agent.v1alpha1.PluginPayload
-	19,  // 81: spawnery.agent.v1alpha1.FindPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
-	19,  // 82: spawnery.agent.v1alpha1.SendPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
-	19,  // 83: spawnery.agent.v1alpha1.TellPlayers.player:type_name -> spawnery.agent.v1alpha1.Player
-	19,  // 84: spawnery.agent.v1alpha1.DisconnectPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
-	19,  // 85: spawnery.agent.v1alpha1.PluginPayload.player:type_name -> spawnery.agent.v1alpha1.Player
-	0,   // 86: spawnery.agent.v1alpha1.RelayResponse.result:type_name -> spawnery.agent.v1alpha1.Result
-	95,  // 87: spawnery.agent.v1alpha1.RelayResponse.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	19,  // 88: spawnery.agent.v1alpha1.CommandRequest.by:type_name -> spawnery.agent.v1alpha1.Player
-	74,  // 89: spawnery.agent.v1alpha1.CommandRequest.scale_group:type_name -> spawnery.agent.v1alpha1.ScaleGroup
-	74,  // 90: spawnery.agent.v1alpha1.CommandRequest.start_servers:type_name -> spawnery.agent.v1alpha1.ScaleGroup
-	75,  // 91: spawnery.agent.v1alpha1.CommandRequest.reset_group:type_name -> spawnery.agent.v1alpha1.GroupName
-	75,  // 92: spawnery.agent.v1alpha1.CommandRequest.stop_boosts:type_name -> spawnery.agent.v1alpha1.GroupName
-	76,  // 93: spawnery.agent.v1alpha1.CommandRequest.retire_server:type_name -> spawnery.agent.v1alpha1.ServerName
-	76,  // 94: spawnery.agent.v1alpha1.CommandRequest.unretire_server:type_name -> spawnery.agent.v1alpha1.ServerName
-	77,  // 95: spawnery.agent.v1alpha1.CommandRequest.move_players:type_name -> spawnery.agent.v1alpha1.MovePlayers
-	79,  // 96: spawnery.agent.v1alpha1.CommandRequest.name_players:type_name -> spawnery.agent.v1alpha1.NamePlayers
-	31,  // 97: spawnery.agent.v1alpha1.CommandRequest.assign_world:type_name -> spawnery.agent.v1alpha1.AssignWorld
-	69,  // 98: spawnery.agent.v1alpha1.CommandRequest.add_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
-	69,  // 99: spawnery.agent.v1alpha1.CommandRequest.remove_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
-	66,  // 100: spawnery.agent.v1alpha1.CommandRequest.identify_ban:type_name -> spawnery.agent.v1alpha1.IdentifyBan
-	67,  // 101: spawnery.agent.v1alpha1.CommandRequest.kick_player:type_name -> spawnery.agent.v1alpha1.KickPlayer
-	68,  // 102: spawnery.agent.v1alpha1.CommandRequest.announce:type_name -> spawnery.agent.v1alpha1.Announce
-	59,  // 103: spawnery.agent.v1alpha1.CommandRequest.find_player:type_name -> spawnery.agent.v1alpha1.FindPlayer
-	19,  // 104: spawnery.agent.v1alpha1.KickPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
-	7,   // 105: spawnery.agent.v1alpha1.RuleChange.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
-	73,  // 106: spawnery.agent.v1alpha1.JoinRules.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
-	32,  // 107: spawnery.agent.v1alpha1.JoinRules.private_worlds:type_name -> spawnery.agent.v1alpha1.PrivateWorld
-	72,  // 108: spawnery.agent.v1alpha1.JoinRulesDelta.rules_edit:type_name -> spawnery.agent.v1alpha1.ListEdit
-	73,  // 109: spawnery.agent.v1alpha1.JoinRulesDelta.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
-	72,  // 110: spawnery.agent.v1alpha1.JoinRulesDelta.private_worlds_edit:type_name -> spawnery.agent.v1alpha1.ListEdit
-	32,  // 111: spawnery.agent.v1alpha1.JoinRulesDelta.private_worlds:type_name -> spawnery.agent.v1alpha1.PrivateWorld
-	7,   // 112: spawnery.agent.v1alpha1.JoinRule.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
-	132, // 113: spawnery.agent.v1alpha1.JoinRule.expires_at:type_name -> google.protobuf.Timestamp
-	19,  // 114: spawnery.agent.v1alpha1.MovePlayers.player:type_name -> spawnery.agent.v1alpha1.Player
-	78,  // 115: spawnery.agent.v1alpha1.MovePlayers.everybody:type_name -> spawnery.agent.v1alpha1.Everybody
-	28,  // 116: spawnery.agent.v1alpha1.MovePlayers.party:type_name -> spawnery.agent.v1alpha1.Party
-	0,   // 117: spawnery.agent.v1alpha1.CommandResponse.result:type_name -> spawnery.agent.v1alpha1.Result
-	34,  // 118: spawnery.agent.v1alpha1.CommandResponse.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
-	95,  // 119: spawnery.agent.v1alpha1.CommandResponse.players:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	32,  // 120: spawnery.agent.v1alpha1.CommandResponse.world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
-	73,  // 121: spawnery.agent.v1alpha1.CommandResponse.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
-	29,  // 122: spawnery.agent.v1alpha1.CommandResponse.party:type_name -> spawnery.agent.v1alpha1.PartyResult
-	81,  // 123: spawnery.agent.v1alpha1.CommandResponse.unreached:type_name -> spawnery.agent.v1alpha1.UnreachedPlayers
-	82,  // 124: spawnery.agent.v1alpha1.CommandResponse.location:type_name -> spawnery.agent.v1alpha1.PlayerLocation
-	19,  // 125: spawnery.agent.v1alpha1.PlayerLocation.player:type_name -> spawnery.agent.v1alpha1.Player
-	0,   // 126: spawnery.agent.v1alpha1.ConnectResult.result:type_name -> spawnery.agent.v1alpha1.Result
-	84,  // 127: spawnery.agent.v1alpha1.ConnectResult.party:type_name -> spawnery.agent.v1alpha1.PartySeats
-	27,  // 128: spawnery.agent.v1alpha1.ConnectResult.wait:type_name -> spawnery.agent.v1alpha1.MoveWait
-	132, // 129: spawnery.agent.v1alpha1.ProxyReport.sampled_at:type_name -> google.protobuf.Timestamp
-	95,  // 130: spawnery.agent.v1alpha1.ProxyReport.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	100, // 131: spawnery.agent.v1alpha1.ProxyReport.waiting:type_name -> spawnery.agent.v1alpha1.WaitingPlayers
-	101, // 132: spawnery.agent.v1alpha1.ProxyReport.moves:type_name -> spawnery.agent.v1alpha1.MoveProgress
-	102, // 133: spawnery.agent.v1alpha1.ProxyReport.forwarding_problems:type_name -> spawnery.agent.v1alpha1.ForwardingProblem
-	132, // 134: spawnery.agent.v1alpha1.ProxyReport.sent_at:type_name -> google.protobuf.Timestamp
-	94,  // 135: spawnery.agent.v1alpha1.ProxyReport.config_problems:type_name -> spawnery.agent.v1alpha1.ConfigProblem
-	93,  // 136: spawnery.agent.v1alpha1.ProxyReport.luck_perms:type_name -> spawnery.agent.v1alpha1.LuckPermsStatus
-	92,  // 137: spawnery.agent.v1alpha1.ProxyReport.login_origins:type_name -> spawnery.agent.v1alpha1.LoginOrigins
-	90,  // 138: spawnery.agent.v1alpha1.ProxyReport.roster_delta:type_name -> spawnery.agent.v1alpha1.RosterDelta
-	89,  // 139: spawnery.agent.v1alpha1.ProxyReport.unreachable:type_name -> spawnery.agent.v1alpha1.UnreachableServer
-	88,  // 140: spawnery.agent.v1alpha1.ProxyReport.passed:type_name -> spawnery.agent.v1alpha1.PassedConnections
-	86,  // 141: spawnery.agent.v1alpha1.ProxyReport.login_outcomes:type_name -> spawnery.agent.v1alpha1.LoginOutcomes
-	132, // 142: spawnery.agent.v1alpha1.LoginOutcomes.played_at:type_name -> google.protobuf.Timestamp
-	87,  // 143: spawnery.agent.v1alpha1.LoginOutcomes.refused:type_name -> spawnery.agent.v1alpha1.RefusedLogin
-	132, // 144: spawnery.agent.v1alpha1.RefusedLogin.refused_at:type_name -> google.protobuf.Timestamp
-	8,   // 145: spawnery.agent.v1alpha1.RefusedLogin.cause:type_name -> spawnery.agent.v1alpha1.RefusalCause
-	95,  // 146: spawnery.agent.v1alpha1.RosterDelta.changed:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	10,  // 147: spawnery.agent.v1alpha1.LuckPermsStatus.state:type_name -> spawnery.agent.v1alpha1.LuckPermsState
-	9,   // 148: spawnery.agent.v1alpha1.ConfigProblem.part:type_name -> spawnery.agent.v1alpha1.ConfigPart
-	19,  // 149: spawnery.agent.v1alpha1.RosterEntry.player:type_name -> spawnery.agent.v1alpha1.Player
-	96,  // 150: spawnery.agent.v1alpha1.RosterEntry.queue:type_name -> spawnery.agent.v1alpha1.QueueEntry
-	98,  // 151: spawnery.agent.v1alpha1.Queues.queues:type_name -> spawnery.agent.v1alpha1.QueueState
-	99,  // 152: spawnery.agent.v1alpha1.QueueState.places:type_name -> spawnery.agent.v1alpha1.QueuePlace
-	129, // 153: spawnery.agent.v1alpha1.QueueState.parties:type_name -> spawnery.agent.v1alpha1.QueueState.PartiesEntry
-	2,   // 154: spawnery.agent.v1alpha1.ForwardingProblem.state:type_name -> spawnery.agent.v1alpha1.ForwardingState
-	18,  // 155: spawnery.agent.v1alpha1.ProxyOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
-	106, // 156: spawnery.agent.v1alpha1.ProxyOrder.settings:type_name -> spawnery.agent.v1alpha1.ProxySettings
-	116, // 157: spawnery.agent.v1alpha1.ProxyOrder.directory:type_name -> spawnery.agent.v1alpha1.Directory
-	104, // 158: spawnery.agent.v1alpha1.ProxyOrder.connect:type_name -> spawnery.agent.v1alpha1.ConnectOrder
-	80,  // 159: spawnery.agent.v1alpha1.ProxyOrder.command_response:type_name -> spawnery.agent.v1alpha1.CommandResponse
-	48,  // 160: spawnery.agent.v1alpha1.ProxyOrder.login_claim_response:type_name -> spawnery.agent.v1alpha1.LoginClaimResponse
-	49,  // 161: spawnery.agent.v1alpha1.ProxyOrder.evict_session:type_name -> spawnery.agent.v1alpha1.EvictSession
-	57,  // 162: spawnery.agent.v1alpha1.ProxyOrder.relay_request:type_name -> spawnery.agent.v1alpha1.RelayRequest
-	64,  // 163: spawnery.agent.v1alpha1.ProxyOrder.relay_response:type_name -> spawnery.agent.v1alpha1.RelayResponse
-	52,  // 164: spawnery.agent.v1alpha1.ProxyOrder.ticket_response:type_name -> spawnery.agent.v1alpha1.TicketResponse
-	70,  // 165: spawnery.agent.v1alpha1.ProxyOrder.join_rules:type_name -> spawnery.agent.v1alpha1.JoinRules
-	71,  // 166: spawnery.agent.v1alpha1.ProxyOrder.join_rules_delta:type_name -> spawnery.agent.v1alpha1.JoinRulesDelta
-	56,  // 167: spawnery.agent.v1alpha1.ProxyOrder.handover_response:type_name -> spawnery.agent.v1alpha1.HandoverResponse
-	91,  // 168: spawnery.agent.v1alpha1.ProxyOrder.resend_roster:type_name -> spawnery.agent.v1alpha1.ResendRoster
-	97,  // 169: spawnery.agent.v1alpha1.ProxyOrder.queues:type_name -> spawnery.agent.v1alpha1.Queues
-	19,  // 170: spawnery.agent.v1alpha1.ConnectOrder.player:type_name -> spawnery.agent.v1alpha1.Player
-	130, // 171: spawnery.agent.v1alpha1.ConnectOrder.labels:type_name -> spawnery.agent.v1alpha1.ConnectOrder.LabelsEntry
-	105, // 172: spawnery.agent.v1alpha1.ConnectOrder.party:type_name -> spawnery.agent.v1alpha1.PartyOrder
-	11,  // 173: spawnery.agent.v1alpha1.PartyOrder.step:type_name -> spawnery.agent.v1alpha1.PartyStep
-	95,  // 174: spawnery.agent.v1alpha1.PartyOrder.members:type_name -> spawnery.agent.v1alpha1.RosterEntry
-	12,  // 175: spawnery.agent.v1alpha1.ProxySettings.strategy:type_name -> spawnery.agent.v1alpha1.RoutingStrategy
-	115, // 176: spawnery.agent.v1alpha1.ProxySettings.permissions:type_name -> spawnery.agent.v1alpha1.PermissionGroup
-	114, // 177: spawnery.agent.v1alpha1.ProxySettings.forced_hosts:type_name -> spawnery.agent.v1alpha1.ForcedHost
-	113, // 178: spawnery.agent.v1alpha1.ProxySettings.proxy_protocol:type_name -> spawnery.agent.v1alpha1.ProxyProtocol
-	111, // 179: spawnery.agent.v1alpha1.ProxySettings.rate_limits:type_name -> spawnery.agent.v1alpha1.RateLimits
-	112, // 180: spawnery.agent.v1alpha1.ProxySettings.commands:type_name -> spawnery.agent.v1alpha1.Commands
-	110, // 181: spawnery.agent.v1alpha1.ProxySettings.transfer:type_name -> spawnery.agent.v1alpha1.Transfer
-	109, // 182: spawnery.agent.v1alpha1.ProxySettings.session_server_limits:type_name -> spawnery.agent.v1alpha1.SessionServerLimits
-	107, // 183: spawnery.agent.v1alpha1.ProxySettings.upstream:type_name -> spawnery.agent.v1alpha1.Upstream
-	108, // 184: spawnery.agent.v1alpha1.Upstream.entries:type_name -> spawnery.agent.v1alpha1.UpstreamEntry
-	121, // 185: spawnery.agent.v1alpha1.Directory.servers:type_name -> spawnery.agent.v1alpha1.DirectoryServer
-	118, // 186: spawnery.agent.v1alpha1.Directory.groups:type_name -> spawnery.agent.v1alpha1.DirectoryGroup
-	117, // 187: spawnery.agent.v1alpha1.Directory.proxies:type_name -> spawnery.agent.v1alpha1.DirectoryProxies
-	120, // 188: spawnery.agent.v1alpha1.DirectoryGroup.join_permission:type_name -> spawnery.agent.v1alpha1.JoinPermission
-	132, // 189: spawnery.agent.v1alpha1.DirectoryGroup.pinned_until:type_name -> google.protobuf.Timestamp
-	12,  // 190: spawnery.agent.v1alpha1.DirectoryGroup.strategy:type_name -> spawnery.agent.v1alpha1.RoutingStrategy
-	132, // 191: spawnery.agent.v1alpha1.DirectoryGroup.restart_time:type_name -> google.protobuf.Timestamp
-	119, // 192: spawnery.agent.v1alpha1.DirectoryGroup.delayed_worlds:type_name -> spawnery.agent.v1alpha1.DelayedWorld
-	38,  // 193: spawnery.agent.v1alpha1.DirectoryGroup.game:type_name -> spawnery.agent.v1alpha1.GameVersion
-	13,  // 194: spawnery.agent.v1alpha1.DelayedWorld.delay:type_name -> spawnery.agent.v1alpha1.WakeDelay
-	14,  // 195: spawnery.agent.v1alpha1.JoinPermission.mode:type_name -> spawnery.agent.v1alpha1.JoinMode
-	15,  // 196: spawnery.agent.v1alpha1.DirectoryServer.door:type_name -> spawnery.agent.v1alpha1.AdmissionState
-	131, // 197: spawnery.agent.v1alpha1.DirectoryServer.labels:type_name -> spawnery.agent.v1alpha1.DirectoryServer.LabelsEntry
-	132, // 198: spawnery.agent.v1alpha1.DirectoryServer.drain_deadline:type_name -> google.protobuf.Timestamp
-	123, // 199: spawnery.agent.v1alpha1.GameErrors.crash_report:type_name -> spawnery.agent.v1alpha1.GameError
-	123, // 200: spawnery.agent.v1alpha1.GameErrors.log:type_name -> spawnery.agent.v1alpha1.GameError
-	132, // 201: spawnery.agent.v1alpha1.GameError.written_at:type_name -> google.protobuf.Timestamp
-	132, // 202: spawnery.agent.v1alpha1.GameError.restarted_at:type_name -> google.protobuf.Timestamp
-	125, // 203: spawnery.agent.v1alpha1.GameActivity.upgrade:type_name -> spawnery.agent.v1alpha1.WorldUpgrade
-	132, // 204: spawnery.agent.v1alpha1.WorldUpgrade.progress_at:type_name -> google.protobuf.Timestamp
-	16,  // 205: spawnery.agent.v1alpha1.TickRate.state:type_name -> spawnery.agent.v1alpha1.TickState
-	20,  // 206: spawnery.agent.v1alpha1.Channel.ServerSession:input_type -> spawnery.agent.v1alpha1.ServerMessage
-	45,  // 207: spawnery.agent.v1alpha1.Channel.ProxySession:input_type -> spawnery.agent.v1alpha1.ProxyMessage
-	41,  // 208: spawnery.agent.v1alpha1.Channel.ServerSession:output_type -> spawnery.agent.v1alpha1.ServerOrder
-	103, // 209: spawnery.agent.v1alpha1.Channel.ProxySession:output_type -> spawnery.agent.v1alpha1.ProxyOrder
-	208, // [208:210] is the sub-list for method output_type
-	206, // [206:208] is the sub-list for method input_type
-	206, // [206:206] is the sub-list for extension type_name
-	206, // [206:206] is the sub-list for extension extendee
-	0,   // [0:206] is the sub-list for field type_name
+	38,  // 36: spawnery.agent.v1alpha1.ServerReport.content:type_name -> spawnery.agent.v1alpha1.WorldContent
+	40,  // 37: spawnery.agent.v1alpha1.ServerReport.software:type_name -> spawnery.agent.v1alpha1.InstalledSoftware
+	123, // 38: spawnery.agent.v1alpha1.ServerReport.game_errors:type_name -> spawnery.agent.v1alpha1.GameErrors
+	125, // 39: spawnery.agent.v1alpha1.ServerReport.activity:type_name -> spawnery.agent.v1alpha1.GameActivity
+	127, // 40: spawnery.agent.v1alpha1.ServerReport.tick_rate:type_name -> spawnery.agent.v1alpha1.TickRate
+	37,  // 41: spawnery.agent.v1alpha1.DiskUsage.copies:type_name -> spawnery.agent.v1alpha1.WorldCopy
+	37,  // 42: spawnery.agent.v1alpha1.DiskUsage.removed_copies:type_name -> spawnery.agent.v1alpha1.WorldCopy
+	18,  // 43: spawnery.agent.v1alpha1.ServerOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
+	43,  // 44: spawnery.agent.v1alpha1.ServerOrder.settings:type_name -> spawnery.agent.v1alpha1.ServerSettings
+	45,  // 45: spawnery.agent.v1alpha1.ServerOrder.save:type_name -> spawnery.agent.v1alpha1.SaveOrder
+	44,  // 46: spawnery.agent.v1alpha1.ServerOrder.spectators:type_name -> spawnery.agent.v1alpha1.Spectators
+	117, // 47: spawnery.agent.v1alpha1.ServerOrder.network:type_name -> spawnery.agent.v1alpha1.Directory
+	33,  // 48: spawnery.agent.v1alpha1.ServerOrder.plugin_response:type_name -> spawnery.agent.v1alpha1.PluginResponse
+	32,  // 49: spawnery.agent.v1alpha1.ServerSettings.private_world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
+	133, // 50: spawnery.agent.v1alpha1.ServerSettings.drain_deadline:type_name -> google.protobuf.Timestamp
+	133, // 51: spawnery.agent.v1alpha1.ServerSettings.restart_time:type_name -> google.protobuf.Timestamp
+	19,  // 52: spawnery.agent.v1alpha1.Spectators.players:type_name -> spawnery.agent.v1alpha1.Player
+	17,  // 53: spawnery.agent.v1alpha1.ProxyMessage.hello:type_name -> spawnery.agent.v1alpha1.Hello
+	86,  // 54: spawnery.agent.v1alpha1.ProxyMessage.report:type_name -> spawnery.agent.v1alpha1.ProxyReport
+	84,  // 55: spawnery.agent.v1alpha1.ProxyMessage.connect_result:type_name -> spawnery.agent.v1alpha1.ConnectResult
+	66,  // 56: spawnery.agent.v1alpha1.ProxyMessage.command_request:type_name -> spawnery.agent.v1alpha1.CommandRequest
+	47,  // 57: spawnery.agent.v1alpha1.ProxyMessage.login_claim:type_name -> spawnery.agent.v1alpha1.LoginClaim
+	51,  // 58: spawnery.agent.v1alpha1.ProxyMessage.evict_session_response:type_name -> spawnery.agent.v1alpha1.EvictSessionResponse
+	58,  // 59: spawnery.agent.v1alpha1.ProxyMessage.relay_request:type_name -> spawnery.agent.v1alpha1.RelayRequest
+	65,  // 60: spawnery.agent.v1alpha1.ProxyMessage.relay_response:type_name -> spawnery.agent.v1alpha1.RelayResponse
+	52,  // 61: spawnery.agent.v1alpha1.ProxyMessage.ticket_use:type_name -> spawnery.agent.v1alpha1.TicketUse
+	55,  // 62: spawnery.agent.v1alpha1.ProxyMessage.put_handover:type_name -> spawnery.agent.v1alpha1.PutHandover
+	56,  // 63: spawnery.agent.v1alpha1.ProxyMessage.take_handover:type_name -> spawnery.agent.v1alpha1.TakeHandover
+	19,  // 64: spawnery.agent.v1alpha1.LoginClaim.player:type_name -> spawnery.agent.v1alpha1.Player
+	4,   // 65: spawnery.agent.v1alpha1.LoginClaim.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
+	48,  // 66: spawnery.agent.v1alpha1.LoginClaim.upstream_switch:type_name -> spawnery.agent.v1alpha1.UpstreamSwitch
+	5,   // 67: spawnery.agent.v1alpha1.LoginClaimResponse.result:type_name -> spawnery.agent.v1alpha1.LoginClaimResult
+	54,  // 68: spawnery.agent.v1alpha1.LoginClaimResponse.handover:type_name -> spawnery.agent.v1alpha1.Handover
+	19,  // 69: spawnery.agent.v1alpha1.EvictSession.player:type_name -> spawnery.agent.v1alpha1.Player
+	4,   // 70: spawnery.agent.v1alpha1.EvictSession.precedence:type_name -> spawnery.agent.v1alpha1.Precedence
+	48,  // 71: spawnery.agent.v1alpha1.EvictSession.upstream_switch:type_name -> spawnery.agent.v1alpha1.UpstreamSwitch
+	5,   // 72: spawnery.agent.v1alpha1.EvictSessionResponse.result:type_name -> spawnery.agent.v1alpha1.LoginClaimResult
+	54,  // 73: spawnery.agent.v1alpha1.EvictSessionResponse.handover:type_name -> spawnery.agent.v1alpha1.Handover
+	6,   // 74: spawnery.agent.v1alpha1.TicketResponse.state:type_name -> spawnery.agent.v1alpha1.TicketState
+	54,  // 75: spawnery.agent.v1alpha1.PutHandover.handover:type_name -> spawnery.agent.v1alpha1.Handover
+	54,  // 76: spawnery.agent.v1alpha1.HandoverResponse.handover:type_name -> spawnery.agent.v1alpha1.Handover
+	59,  // 77: spawnery.agent.v1alpha1.RelayRequest.list_players:type_name -> spawnery.agent.v1alpha1.ListPlayers
+	60,  // 78: spawnery.agent.v1alpha1.RelayRequest.find_player:type_name -> spawnery.agent.v1alpha1.FindPlayer
+	61,  // 79: spawnery.agent.v1alpha1.RelayRequest.send_player:type_name -> spawnery.agent.v1alpha1.SendPlayer
+	62,  // 80: spawnery.agent.v1alpha1.RelayRequest.tell_players:type_name -> spawnery.agent.v1alpha1.TellPlayers
+	63,  // 81: spawnery.agent.v1alpha1.RelayRequest.disconnect_player:type_name -> spawnery.agent.v1alpha1.DisconnectPlayer
+	64,  // 82: spawnery.agent.v1alpha1.RelayRequest.plugin_payload:type_name -> spawnery.agent.v1alpha1.PluginPayload
+	19,  // 83: spawnery.agent.v1alpha1.FindPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
+	19,  // 84: spawnery.agent.v1alpha1.SendPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
+	19,  // 85: spawnery.agent.v1alpha1.TellPlayers.player:type_name -> spawnery.agent.v1alpha1.Player
+	19,  // 86: spawnery.agent.v1alpha1.DisconnectPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
+	19,  // 87: spawnery.agent.v1alpha1.PluginPayload.player:type_name -> spawnery.agent.v1alpha1.Player
+	0,   // 88: spawnery.agent.v1alpha1.RelayResponse.result:type_name -> spawnery.agent.v1alpha1.Result
+	96,  // 89: spawnery.agent.v1alpha1.RelayResponse.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	19,  // 90: spawnery.agent.v1alpha1.CommandRequest.by:type_name -> spawnery.agent.v1alpha1.Player
+	75,  // 91: spawnery.agent.v1alpha1.CommandRequest.scale_group:type_name -> spawnery.agent.v1alpha1.ScaleGroup
+	75,  // 92: spawnery.agent.v1alpha1.CommandRequest.start_servers:type_name -> spawnery.agent.v1alpha1.ScaleGroup
+	76,  // 93: spawnery.agent.v1alpha1.CommandRequest.reset_group:type_name -> spawnery.agent.v1alpha1.GroupName
+	76,  // 94: spawnery.agent.v1alpha1.CommandRequest.stop_boosts:type_name -> spawnery.agent.v1alpha1.GroupName
+	77,  // 95: spawnery.agent.v1alpha1.CommandRequest.retire_server:type_name -> spawnery.agent.v1alpha1.ServerName
+	77,  // 96: spawnery.agent.v1alpha1.CommandRequest.unretire_server:type_name -> spawnery.agent.v1alpha1.ServerName
+	78,  // 97: spawnery.agent.v1alpha1.CommandRequest.move_players:type_name -> spawnery.agent.v1alpha1.MovePlayers
+	80,  // 98: spawnery.agent.v1alpha1.CommandRequest.name_players:type_name -> spawnery.agent.v1alpha1.NamePlayers
+	31,  // 99: spawnery.agent.v1alpha1.CommandRequest.assign_world:type_name -> spawnery.agent.v1alpha1.AssignWorld
+	70,  // 100: spawnery.agent.v1alpha1.CommandRequest.add_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
+	70,  // 101: spawnery.agent.v1alpha1.CommandRequest.remove_rule:type_name -> spawnery.agent.v1alpha1.RuleChange
+	67,  // 102: spawnery.agent.v1alpha1.CommandRequest.identify_ban:type_name -> spawnery.agent.v1alpha1.IdentifyBan
+	68,  // 103: spawnery.agent.v1alpha1.CommandRequest.kick_player:type_name -> spawnery.agent.v1alpha1.KickPlayer
+	69,  // 104: spawnery.agent.v1alpha1.CommandRequest.announce:type_name -> spawnery.agent.v1alpha1.Announce
+	60,  // 105: spawnery.agent.v1alpha1.CommandRequest.find_player:type_name -> spawnery.agent.v1alpha1.FindPlayer
+	19,  // 106: spawnery.agent.v1alpha1.KickPlayer.player:type_name -> spawnery.agent.v1alpha1.Player
+	7,   // 107: spawnery.agent.v1alpha1.RuleChange.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
+	74,  // 108: spawnery.agent.v1alpha1.JoinRules.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
+	32,  // 109: spawnery.agent.v1alpha1.JoinRules.private_worlds:type_name -> spawnery.agent.v1alpha1.PrivateWorld
+	73,  // 110: spawnery.agent.v1alpha1.JoinRulesDelta.rules_edit:type_name -> spawnery.agent.v1alpha1.ListEdit
+	74,  // 111: spawnery.agent.v1alpha1.JoinRulesDelta.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
+	73,  // 112: spawnery.agent.v1alpha1.JoinRulesDelta.private_worlds_edit:type_name -> spawnery.agent.v1alpha1.ListEdit
+	32,  // 113: spawnery.agent.v1alpha1.JoinRulesDelta.private_worlds:type_name -> spawnery.agent.v1alpha1.PrivateWorld
+	7,   // 114: spawnery.agent.v1alpha1.JoinRule.type:type_name -> spawnery.agent.v1alpha1.JoinRuleType
+	133, // 115: spawnery.agent.v1alpha1.JoinRule.expires_at:type_name -> google.protobuf.Timestamp
+	19,  // 116: spawnery.agent.v1alpha1.MovePlayers.player:type_name -> spawnery.agent.v1alpha1.Player
+	79,  // 117: spawnery.agent.v1alpha1.MovePlayers.everybody:type_name -> spawnery.agent.v1alpha1.Everybody
+	28,  // 118: spawnery.agent.v1alpha1.MovePlayers.party:type_name -> spawnery.agent.v1alpha1.Party
+	0,   // 119: spawnery.agent.v1alpha1.CommandResponse.result:type_name -> spawnery.agent.v1alpha1.Result
+	34,  // 120: spawnery.agent.v1alpha1.CommandResponse.boosts:type_name -> spawnery.agent.v1alpha1.OwnBoost
+	96,  // 121: spawnery.agent.v1alpha1.CommandResponse.players:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	32,  // 122: spawnery.agent.v1alpha1.CommandResponse.world:type_name -> spawnery.agent.v1alpha1.PrivateWorld
+	74,  // 123: spawnery.agent.v1alpha1.CommandResponse.rules:type_name -> spawnery.agent.v1alpha1.JoinRule
+	29,  // 124: spawnery.agent.v1alpha1.CommandResponse.party:type_name -> spawnery.agent.v1alpha1.PartyResult
+	82,  // 125: spawnery.agent.v1alpha1.CommandResponse.unreached:type_name -> spawnery.agent.v1alpha1.UnreachedPlayers
+	83,  // 126: spawnery.agent.v1alpha1.CommandResponse.location:type_name -> spawnery.agent.v1alpha1.PlayerLocation
+	19,  // 127: spawnery.agent.v1alpha1.PlayerLocation.player:type_name -> spawnery.agent.v1alpha1.Player
+	0,   // 128: spawnery.agent.v1alpha1.ConnectResult.result:type_name -> spawnery.agent.v1alpha1.Result
+	85,  // 129: spawnery.agent.v1alpha1.ConnectResult.party:type_name -> spawnery.agent.v1alpha1.PartySeats
+	27,  // 130: spawnery.agent.v1alpha1.ConnectResult.wait:type_name -> spawnery.agent.v1alpha1.MoveWait
+	133, // 131: spawnery.agent.v1alpha1.ProxyReport.sampled_at:type_name -> google.protobuf.Timestamp
+	96,  // 132: spawnery.agent.v1alpha1.ProxyReport.roster:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	101, // 133: spawnery.agent.v1alpha1.ProxyReport.waiting:type_name -> spawnery.agent.v1alpha1.WaitingPlayers
+	102, // 134: spawnery.agent.v1alpha1.ProxyReport.moves:type_name -> spawnery.agent.v1alpha1.MoveProgress
+	103, // 135: spawnery.agent.v1alpha1.ProxyReport.forwarding_problems:type_name -> spawnery.agent.v1alpha1.ForwardingProblem
+	133, // 136: spawnery.agent.v1alpha1.ProxyReport.sent_at:type_name -> google.protobuf.Timestamp
+	95,  // 137: spawnery.agent.v1alpha1.ProxyReport.config_problems:type_name -> spawnery.agent.v1alpha1.ConfigProblem
+	94,  // 138: spawnery.agent.v1alpha1.ProxyReport.luck_perms:type_name -> spawnery.agent.v1alpha1.LuckPermsStatus
+	93,  // 139: spawnery.agent.v1alpha1.ProxyReport.login_origins:type_name -> spawnery.agent.v1alpha1.LoginOrigins
+	91,  // 140: spawnery.agent.v1alpha1.ProxyReport.roster_delta:type_name -> spawnery.agent.v1alpha1.RosterDelta
+	90,  // 141: spawnery.agent.v1alpha1.ProxyReport.unreachable:type_name -> spawnery.agent.v1alpha1.UnreachableServer
+	89,  // 142: spawnery.agent.v1alpha1.ProxyReport.passed:type_name -> spawnery.agent.v1alpha1.PassedConnections
+	87,  // 143: spawnery.agent.v1alpha1.ProxyReport.login_outcomes:type_name -> spawnery.agent.v1alpha1.LoginOutcomes
+	133, // 144: spawnery.agent.v1alpha1.LoginOutcomes.played_at:type_name -> google.protobuf.Timestamp
+	88,  // 145: spawnery.agent.v1alpha1.LoginOutcomes.refused:type_name -> spawnery.agent.v1alpha1.RefusedLogin
+	133, // 146: spawnery.agent.v1alpha1.RefusedLogin.refused_at:type_name -> google.protobuf.Timestamp
+	8,   // 147: spawnery.agent.v1alpha1.RefusedLogin.cause:type_name -> spawnery.agent.v1alpha1.RefusalCause
+	96,  // 148: spawnery.agent.v1alpha1.RosterDelta.changed:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	10,  // 149: spawnery.agent.v1alpha1.LuckPermsStatus.state:type_name -> spawnery.agent.v1alpha1.LuckPermsState
+	9,   // 150: spawnery.agent.v1alpha1.ConfigProblem.part:type_name -> spawnery.agent.v1alpha1.ConfigPart
+	19,  // 151: spawnery.agent.v1alpha1.RosterEntry.player:type_name -> spawnery.agent.v1alpha1.Player
+	97,  // 152: spawnery.agent.v1alpha1.RosterEntry.queue:type_name -> spawnery.agent.v1alpha1.QueueEntry
+	99,  // 153: spawnery.agent.v1alpha1.Queues.queues:type_name -> spawnery.agent.v1alpha1.QueueState
+	100, // 154: spawnery.agent.v1alpha1.QueueState.places:type_name -> spawnery.agent.v1alpha1.QueuePlace
+	130, // 155: spawnery.agent.v1alpha1.QueueState.parties:type_name -> spawnery.agent.v1alpha1.QueueState.PartiesEntry
+	2,   // 156: spawnery.agent.v1alpha1.ForwardingProblem.state:type_name -> spawnery.agent.v1alpha1.ForwardingState
+	18,  // 157: spawnery.agent.v1alpha1.ProxyOrder.welcome:type_name -> spawnery.agent.v1alpha1.Welcome
+	107, // 158: spawnery.agent.v1alpha1.ProxyOrder.settings:type_name -> spawnery.agent.v1alpha1.ProxySettings
+	117, // 159: spawnery.agent.v1alpha1.ProxyOrder.directory:type_name -> spawnery.agent.v1alpha1.Directory
+	105, // 160: spawnery.agent.v1alpha1.ProxyOrder.connect:type_name -> spawnery.agent.v1alpha1.ConnectOrder
+	81,  // 161: spawnery.agent.v1alpha1.ProxyOrder.command_response:type_name -> spawnery.agent.v1alpha1.CommandResponse
+	49,  // 162: spawnery.agent.v1alpha1.ProxyOrder.login_claim_response:type_name -> spawnery.agent.v1alpha1.LoginClaimResponse
+	50,  // 163: spawnery.agent.v1alpha1.ProxyOrder.evict_session:type_name -> spawnery.agent.v1alpha1.EvictSession
+	58,  // 164: spawnery.agent.v1alpha1.ProxyOrder.relay_request:type_name -> spawnery.agent.v1alpha1.RelayRequest
+	65,  // 165: spawnery.agent.v1alpha1.ProxyOrder.relay_response:type_name -> spawnery.agent.v1alpha1.RelayResponse
+	53,  // 166: spawnery.agent.v1alpha1.ProxyOrder.ticket_response:type_name -> spawnery.agent.v1alpha1.TicketResponse
+	71,  // 167: spawnery.agent.v1alpha1.ProxyOrder.join_rules:type_name -> spawnery.agent.v1alpha1.JoinRules
+	72,  // 168: spawnery.agent.v1alpha1.ProxyOrder.join_rules_delta:type_name -> spawnery.agent.v1alpha1.JoinRulesDelta
+	57,  // 169: spawnery.agent.v1alpha1.ProxyOrder.handover_response:type_name -> spawnery.agent.v1alpha1.HandoverResponse
+	92,  // 170: spawnery.agent.v1alpha1.ProxyOrder.resend_roster:type_name -> spawnery.agent.v1alpha1.ResendRoster
+	98,  // 171: spawnery.agent.v1alpha1.ProxyOrder.queues:type_name -> spawnery.agent.v1alpha1.Queues
+	19,  // 172: spawnery.agent.v1alpha1.ConnectOrder.player:type_name -> spawnery.agent.v1alpha1.Player
+	131, // 173: spawnery.agent.v1alpha1.ConnectOrder.labels:type_name -> spawnery.agent.v1alpha1.ConnectOrder.LabelsEntry
+	106, // 174: spawnery.agent.v1alpha1.ConnectOrder.party:type_name -> spawnery.agent.v1alpha1.PartyOrder
+	11,  // 175: spawnery.agent.v1alpha1.PartyOrder.step:type_name -> spawnery.agent.v1alpha1.PartyStep
+	96,  // 176: spawnery.agent.v1alpha1.PartyOrder.members:type_name -> spawnery.agent.v1alpha1.RosterEntry
+	12,  // 177: spawnery.agent.v1alpha1.ProxySettings.strategy:type_name -> spawnery.agent.v1alpha1.RoutingStrategy
+	116, // 178: spawnery.agent.v1alpha1.ProxySettings.permissions:type_name -> spawnery.agent.v1alpha1.PermissionGroup
+	115, // 179: spawnery.agent.v1alpha1.ProxySettings.forced_hosts:type_name -> spawnery.agent.v1alpha1.ForcedHost
+	114, // 180: spawnery.agent.v1alpha1.ProxySettings.proxy_protocol:type_name -> spawnery.agent.v1alpha1.ProxyProtocol
+	112, // 181: spawnery.agent.v1alpha1.ProxySettings.rate_limits:type_name -> spawnery.agent.v1alpha1.RateLimits
+	113, // 182: spawnery.agent.v1alpha1.ProxySettings.commands:type_name -> spawnery.agent.v1alpha1.Commands
+	111, // 183: spawnery.agent.v1alpha1.ProxySettings.transfer:type_name -> spawnery.agent.v1alpha1.Transfer
+	110, // 184: spawnery.agent.v1alpha1.ProxySettings.session_server_limits:type_name -> spawnery.agent.v1alpha1.SessionServerLimits
+	108, // 185: spawnery.agent.v1alpha1.ProxySettings.upstream:type_name -> spawnery.agent.v1alpha1.Upstream
+	109, // 186: spawnery.agent.v1alpha1.Upstream.entries:type_name -> spawnery.agent.v1alpha1.UpstreamEntry
+	122, // 187: spawnery.agent.v1alpha1.Directory.servers:type_name -> spawnery.agent.v1alpha1.DirectoryServer
+	119, // 188: spawnery.agent.v1alpha1.Directory.groups:type_name -> spawnery.agent.v1alpha1.DirectoryGroup
+	118, // 189: spawnery.agent.v1alpha1.Directory.proxies:type_name -> spawnery.agent.v1alpha1.DirectoryProxies
+	121, // 190: spawnery.agent.v1alpha1.DirectoryGroup.join_permission:type_name -> spawnery.agent.v1alpha1.JoinPermission
+	133, // 191: spawnery.agent.v1alpha1.DirectoryGroup.pinned_until:type_name -> google.protobuf.Timestamp
+	12,  // 192: spawnery.agent.v1alpha1.DirectoryGroup.strategy:type_name -> spawnery.agent.v1alpha1.RoutingStrategy
+	133, // 193: spawnery.agent.v1alpha1.DirectoryGroup.restart_time:type_name -> google.protobuf.Timestamp
+	120, // 194: spawnery.agent.v1alpha1.DirectoryGroup.delayed_worlds:type_name -> spawnery.agent.v1alpha1.DelayedWorld
+	39,  // 195: spawnery.agent.v1alpha1.DirectoryGroup.game:type_name -> spawnery.agent.v1alpha1.GameVersion
+	13,  // 196: spawnery.agent.v1alpha1.DelayedWorld.delay:type_name -> spawnery.agent.v1alpha1.WakeDelay
+	14,  // 197: spawnery.agent.v1alpha1.JoinPermission.mode:type_name -> spawnery.agent.v1alpha1.JoinMode
+	15,  // 198: spawnery.agent.v1alpha1.DirectoryServer.door:type_name -> spawnery.agent.v1alpha1.AdmissionState
+	132, // 199: spawnery.agent.v1alpha1.DirectoryServer.labels:type_name -> spawnery.agent.v1alpha1.DirectoryServer.LabelsEntry
+	133, // 200: spawnery.agent.v1alpha1.DirectoryServer.drain_deadline:type_name -> google.protobuf.Timestamp
+	124, // 201: spawnery.agent.v1alpha1.GameErrors.crash_report:type_name -> spawnery.agent.v1alpha1.GameError
+	124, // 202: spawnery.agent.v1alpha1.GameErrors.log:type_name -> spawnery.agent.v1alpha1.GameError
+	133, // 203: spawnery.agent.v1alpha1.GameError.written_at:type_name -> google.protobuf.Timestamp
+	133, // 204: spawnery.agent.v1alpha1.GameError.restarted_at:type_name -> google.protobuf.Timestamp
+	126, // 205: spawnery.agent.v1alpha1.GameActivity.upgrade:type_name -> spawnery.agent.v1alpha1.WorldUpgrade
+	133, // 206: spawnery.agent.v1alpha1.WorldUpgrade.progress_at:type_name -> google.protobuf.Timestamp
+	16,  // 207: spawnery.agent.v1alpha1.TickRate.state:type_name -> spawnery.agent.v1alpha1.TickState
+	20,  // 208: spawnery.agent.v1alpha1.Channel.ServerSession:input_type -> spawnery.agent.v1alpha1.ServerMessage
+	46,  // 209: spawnery.agent.v1alpha1.Channel.ProxySession:input_type -> spawnery.agent.v1alpha1.ProxyMessage
+	42,  // 210: spawnery.agent.v1alpha1.Channel.ServerSession:output_type -> spawnery.agent.v1alpha1.ServerOrder
+	104, // 211: spawnery.agent.v1alpha1.Channel.ProxySession:output_type -> spawnery.agent.v1alpha1.ProxyOrder
+	210, // [210:212] is the sub-list for method output_type
+	208, // [208:210] is the sub-list for method input_type
+	208, // [208:208] is the sub-list for extension type_name
+	208, // [208:208] is the sub-list for extension extendee
+	0,   // [0:208] is the sub-list for field type_name
 }
 
 func init() { file_api_agent_v1alpha1_channel_proto_init() }
@@ -11854,7 +11953,7 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*PluginRequest_FindPlayer)(nil),
 	}
 	file_api_agent_v1alpha1_channel_proto_msgTypes[18].OneofWrappers = []any{}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[24].OneofWrappers = []any{
+	file_api_agent_v1alpha1_channel_proto_msgTypes[25].OneofWrappers = []any{
 		(*ServerOrder_Welcome)(nil),
 		(*ServerOrder_Settings)(nil),
 		(*ServerOrder_Save)(nil),
@@ -11862,8 +11961,8 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*ServerOrder_Network)(nil),
 		(*ServerOrder_PluginResponse)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[25].OneofWrappers = []any{}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[28].OneofWrappers = []any{
+	file_api_agent_v1alpha1_channel_proto_msgTypes[26].OneofWrappers = []any{}
+	file_api_agent_v1alpha1_channel_proto_msgTypes[29].OneofWrappers = []any{
 		(*ProxyMessage_Hello)(nil),
 		(*ProxyMessage_Report)(nil),
 		(*ProxyMessage_ConnectResult)(nil),
@@ -11876,7 +11975,7 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*ProxyMessage_PutHandover)(nil),
 		(*ProxyMessage_TakeHandover)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[40].OneofWrappers = []any{
+	file_api_agent_v1alpha1_channel_proto_msgTypes[41].OneofWrappers = []any{
 		(*RelayRequest_ListPlayers)(nil),
 		(*RelayRequest_FindPlayer)(nil),
 		(*RelayRequest_SendPlayer)(nil),
@@ -11884,8 +11983,8 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*RelayRequest_DisconnectPlayer)(nil),
 		(*RelayRequest_PluginPayload)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[47].OneofWrappers = []any{}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[48].OneofWrappers = []any{
+	file_api_agent_v1alpha1_channel_proto_msgTypes[48].OneofWrappers = []any{}
+	file_api_agent_v1alpha1_channel_proto_msgTypes[49].OneofWrappers = []any{
 		(*CommandRequest_ScaleGroup)(nil),
 		(*CommandRequest_StartServers)(nil),
 		(*CommandRequest_ResetGroup)(nil),
@@ -11902,13 +12001,13 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*CommandRequest_Announce)(nil),
 		(*CommandRequest_FindPlayer)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[60].OneofWrappers = []any{
+	file_api_agent_v1alpha1_channel_proto_msgTypes[61].OneofWrappers = []any{
 		(*MovePlayers_Player)(nil),
 		(*MovePlayers_Server)(nil),
 		(*MovePlayers_Everybody)(nil),
 		(*MovePlayers_Party)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[86].OneofWrappers = []any{
+	file_api_agent_v1alpha1_channel_proto_msgTypes[87].OneofWrappers = []any{
 		(*ProxyOrder_Welcome)(nil),
 		(*ProxyOrder_Settings)(nil),
 		(*ProxyOrder_Directory)(nil),
@@ -11925,16 +12024,16 @@ func file_api_agent_v1alpha1_channel_proto_init() {
 		(*ProxyOrder_ResendRoster)(nil),
 		(*ProxyOrder_Queues)(nil),
 	}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[89].OneofWrappers = []any{}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[101].OneofWrappers = []any{}
-	file_api_agent_v1alpha1_channel_proto_msgTypes[104].OneofWrappers = []any{}
+	file_api_agent_v1alpha1_channel_proto_msgTypes[90].OneofWrappers = []any{}
+	file_api_agent_v1alpha1_channel_proto_msgTypes[102].OneofWrappers = []any{}
+	file_api_agent_v1alpha1_channel_proto_msgTypes[105].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_agent_v1alpha1_channel_proto_rawDesc), len(file_api_agent_v1alpha1_channel_proto_rawDesc)),
 			NumEnums:      17,
-			NumMessages:   115,
+			NumMessages:   116,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -3971,8 +3971,8 @@ spec:
                           minimum: 0
                           type: integer
                         reason:
-                          description: reason is ClaimLost or WorldShrunk. Later versions
-                            may add values.
+                          description: reason is ClaimLost, WorldShrunk, WorldNotOnClaim
+                            or EarlierWorldExists. Later versions may add values.
                           maxLength: 64
                           minLength: 1
                           type: string

@@ -40,6 +40,15 @@ rules:
 - apiGroups:
   - ""
   resourceNames:
+  - spawnery-assignments
+  resources:
+  - configmaps
+  verbs:
+  - get
+  - patch
+- apiGroups:
+  - ""
+  resourceNames:
   - spawnery-channel
   resources:
   - configmaps

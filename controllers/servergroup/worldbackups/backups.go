@@ -71,7 +71,7 @@ func (w Writer) Act(ctx context.Context, s *State, decided *backups.Plan) result
 		}
 	}
 	drillOutcome, s.drillRefusal = w.createRuns(ctx, s.Group, drillRuns, decided.Drills.Create)
-	return result.Join(result.FromError(errors.Join(errs...)), backupOutcome, drillOutcome)
+	return result.Join(result.FromError(errors.Join(errs...)), backupOutcome, drillOutcome, w.actOnSearch(ctx, s))
 }
 
 // createRuns stops at the first error. The returned string is the API server's refusal.

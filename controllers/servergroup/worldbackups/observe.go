@@ -48,6 +48,7 @@ type State struct {
 	update int64
 	// backupRefusal and drillRefusal are set after the API server has refused a run in this reconcile.
 	backupRefusal, drillRefusal string
+	search                      search
 }
 
 func (s *State) hasPolicy() bool { return s.Group.Spec.Backup.Repository.SecretRef.Name != "" }

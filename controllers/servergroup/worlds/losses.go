@@ -23,6 +23,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/status"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/world/worldmark"
 )
 
@@ -77,6 +78,10 @@ func (s *State) DescribeLosses(backups map[string]*v1alpha1.Backup) []losses.Obs
 		o := &ordinals[i]
 		if o.Record, o.Use = record, s.useOf(i); o.Use == losses.Wanted {
 			o.World = s.describeForLosses(&s.Worlds[i], backups)
+			// The cache lacks a claim that has only lost its label.
+			if s.liveClaims[s.Worlds[i].Next.Claim] == nil {
+				o.World.Earlier = s.survey.Earlier(&s.Worlds[i], record)
+			}
 		}
 		o.World.Acknowledged, o.World.Resets, o.World.Mods = acknowledged[i], resets, mods
 	}
@@ -121,6 +126,10 @@ func (s *State) describeForLosses(world *claims.World, backups map[string]*v1alp
 	// Without its pod, a Server may describe a claim that has since been replaced.
 	if object, server := s.Find(world.Name); object != nil && s.Pods[types.UID(object.Status.PodUID)] != nil {
 		seen.Running, seen.Outdated = object.Status.Content, world.Next.Existing && server.Spec == model.SpecOld
+		seen.Pod, seen.OffClaim = worldmark.Digest(object.Status.PodUID), server.Disk.OffClaim
+		if podstatus.Finished(s.Pods[types.UID(object.Status.PodUID)]) {
+			seen.Pod = ""
+		}
 		if seen.State == losses.Blank && object.Status.Phase == v1alpha1.ServerReady {
 			seen.State = losses.InUse
 		}
@@ -160,6 +169,12 @@ func (s *State) reportLosses(conditions *status.Conditions, records []losses.Rec
 	// The oldest loss gives the reason, so that a further one does not look like its end.
 	first := slices.MinFunc(lost, func(a, b v1alpha1.WorldLoss) int { return a.Time.Compare(b.Time.Time) })
 	message := claims.DescribeLoss(s.Group, first)
+	if earlier := s.survey.CheckEarlier(&s.Worlds[*first.Ordinal], records[*first.Ordinal]); earlier.Found() {
+		message = earlier.Message
+		if first.Reason == v1alpha1.ReasonClaimLost {
+			message = "a claim was deleted or replaced (noticed at " + model.FormatTime(first.Time.Time) + "). " + message
+		}
+	}
 	if len(lost) > 1 {
 		names := make([]string, len(lost))
 		for i, loss := range lost {
@@ -174,15 +189,16 @@ func (s *State) reportLosses(conditions *status.Conditions, records []losses.Rec
 // reportUnusedClaims names the worlds whose games keep their data somewhere else.
 func (s *State) reportUnusedClaims(conditions *status.Conditions) {
 	var names []string
-	for _, object := range s.Objects {
-		if ptr.Deref(object.Status.Disk.Unused, false) {
-			names = append(names, object.Name)
+	for i := range s.Servers {
+		if s.Servers[i].Disk.OffClaim {
+			names = append(names, s.Servers[i].Name)
 		}
 	}
 	if len(names) > 0 {
 		conditions.False(v1alpha1.ConditionWorldsIntact, v1alpha1.ReasonWorldNotOnClaim, fmt.Sprintf(
-			"the game of %s has written nothing to its claim, so the next restart loses its world, and no backup has it. Set server.dataDir to "+
-				"the folder in which the game runs, usually the image's working directory. That edit replaces the pod, so first copy the world "+
-				"out of it: kubectl cp -n %s -c server %s:FOLDER world", shorten.Join(names, maxListedServers), s.Group.Namespace, names[0]))
+			"the game of %s has written nothing to its claim, so only its pod has its world, and the operator does not replace that pod. Copy the world "+
+				"out of it: kubectl cp -n %s -c server %s:FOLDER world. Then set server.dataDir to the folder in which the game runs, and restart the "+
+				"server with --force-stop. If the game keeps no world, annotate the group with %s=true",
+			shorten.Join(names, maxListedServers), s.Group.Namespace, names[0], v1alpha1.AnnotationWorldResets))
 	}
 }

@@ -73,6 +73,7 @@ type State struct {
 	// Worlds is sorted by ordinal, and has every ordinal below replicas.
 	Worlds []claims.World
 
+	survey *claims.Survey
 	claims ordinals.Claims
 	pool   claims.Pool
 	// records has those of the status by ordinal, and covers at least replicas.
@@ -94,7 +95,7 @@ func (r Observer) Observe(ctx context.Context, members Members) (*State, error) 
 	if err != nil {
 		return nil, err
 	}
-	s := &State{Members: members, Worlds: survey.Worlds(), pool: survey.Pool(), assignmentsKnown: r.Assignments.Available()}
+	s := &State{Members: members, Worlds: survey.Worlds(), survey: survey, pool: survey.Pool(), assignmentsKnown: r.Assignments.Available()}
 	s.checkPrivacy()
 	if restart := &s.Group.Spec.ScheduledRestart; restart.Schedule != "" {
 		s.restarts, s.invalidRestarts = cron.Parse(restart.Schedule, restart.TimeZone)

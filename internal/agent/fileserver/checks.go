@@ -8,12 +8,13 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
+	"strings"
 	"syscall"
 
 	"github.com/dustin/go-humanize"
 
 	"github.com/spawnery/spawnery-operator/internal/agent/mountpoints"
-	"github.com/spawnery/spawnery-operator/internal/base/volume"
+	"github.com/spawnery/spawnery-operator/internal/agent/worldcopy"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
@@ -27,17 +28,31 @@ const (
 
 // checkSpace refuses a copy that does not fit. needs is the start of the error, with a verb for the size.
 func (s *server) checkSpace(needs string, bytes int64) error {
-	free, known := volume.FreeBytes(s.dir.Root.Name())
+	disk := s.disk()
+	space := disk.Space()
+	free, known := space.Free.Bytes, space.Size.Bytes > 0
 	if s.DryRun {
 		// The real run first removes what a killed one has left.
 		left, _ := s.dir.Describe(datadir.ImportDir)
 		free += left.Size
 	}
 	if known && free < bytes {
-		return fmt.Errorf(needs+", and the claim has %s free. Nothing was changed; free some space with the files rm command, or raise storage.size",
-			humanize.IBytes(uint64(bytes)), humanize.IBytes(uint64(free)))
+		return fmt.Errorf(needs+", and the claim has %s free. Nothing was changed; free some space with the files rm command, or raise storage.size%s",
+			humanize.IBytes(uint64(bytes)), humanize.IBytes(uint64(free)), listCopies(disk))
 	}
 	return nil
+}
+
+func (s *server) disk() worldcopy.Disk {
+	return worldcopy.Disk{Dir: s.dir, Measure: s.measure, ClaimBytes: s.ClaimBytes, Now: s.clock.Now()}
+}
+
+func listCopies(disk worldcopy.Disk) string {
+	var list strings.Builder
+	for _, kept := range disk.Kept() {
+		list.WriteString(". " + kept.Describe(disk.Now) + " takes room")
+	}
+	return list.String()
 }
 
 // checkWritable finds out whether files can be created in a folder, which need not exist yet. It accepts

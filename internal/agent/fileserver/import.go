@@ -49,11 +49,22 @@ func (s *server) importWorld(ctx context.Context) error {
 		return err
 	}
 	if s.DryRun {
-		return s.stream.Send(files.Reply{})
+		return s.endImportDryRun(needed)
 	}
 	r := s.newReplacement(path.Join(receivedDir, files.ImportedWorld), world)
 	r.keep = s.pluginWorlds(s.dir.Inspect(world))
 	return r.run(ctx, s.receiveWorld)
+}
+
+// endImportDryRun keeps a running world from being stopped for one whose start would be held.
+func (s *server) endImportDryRun(size int64) error {
+	if s.Converts && !s.Force {
+		needed := size + s.disk().Space().ForCopy(volume.Amount{Bytes: size}, s.ClaimBytes).Bytes
+		if err := s.checkSpace("the world and the copy that precedes its conversion to the server's version need %s", needed); err != nil {
+			return fmt.Errorf("%w. To import it anyway, and then confirm its start without a copy, add --force", err)
+		}
+	}
+	return s.stream.Send(files.Reply{})
 }
 
 // destination returns the world that an import or an undo replaces.

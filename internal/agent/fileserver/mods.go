@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 	"github.com/spawnery/spawnery-operator/internal/world/lastrun"
 )
@@ -46,5 +47,18 @@ func (s *server) noteMods() func() {
 		noted := lastrun.Notes{Jars: slices.Concat(jars, lastrun.ReadNotes(s.dir.FS()).Jars)}
 		expected = slices.DeleteFunc(expected, func(jar string) bool { return !slices.Contains(noted.Jars, jar) })
 		expect(noted.MissingJars(s.dir.FS()))
+	}
+}
+
+// predictCopy tells the plugin if a dry run would leave the world without room for the copy that its next start needs.
+// change makes the operation's changes to the digests of the jars.
+func (s *server) predictCopy(change func(jars map[string]string)) {
+	if !s.DryRun {
+		return
+	}
+	jars := lastrun.Jars(s.dir.FS())
+	change(jars)
+	if lost, disk := lastrun.LostMods(s.dir.FS(), jars, s.OtherVolumes), s.disk(); lost != "" && disk.LacksRoomForCopy() {
+		s.tell(files.Message{Shortage: &files.Shortage{LostMods: lost, Copies: disk.Kept()}})
 	}
 }

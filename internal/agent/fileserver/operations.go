@@ -3,9 +3,7 @@
 package fileserver
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"io/fs"
@@ -116,39 +114,4 @@ func (s *server) getFolder() error {
 		return err
 	}
 	return packer.Close()
-}
-
-// remove checks all paths before it removes the first. It writes nothing, so it works on a full disk.
-func (s *server) remove(context.Context) error {
-	var found []string
-	for _, name := range s.Paths {
-		switch err := s.checkRemoval(name); {
-		case err == nil:
-			found = append(found, name)
-		case !s.IgnoreMissing || !errors.Is(err, fs.ErrNotExist):
-			return err
-		}
-	}
-	if s.DryRun {
-		return s.stream.Send(files.Reply{})
-	}
-	for i, name := range found {
-		found[i] = files.Escape(name)
-		if err := s.takeAway(name, s.dir.Root.RemoveAll); err != nil {
-			return err
-		}
-	}
-	return s.stream.Send(files.Reply{Paths: found})
-}
-
-func (s *server) checkRemoval(name string) error {
-	switch info, err := s.dir.Root.Lstat(name); {
-	case err != nil:
-		return err
-	case name == ".":
-		return errors.New("the whole directory cannot be removed; specify the files and folders inside it")
-	case info.IsDir() && !s.Folder:
-		return fmt.Errorf("%s is a folder; add -r to remove it with all its files", name)
-	}
-	return cmp.Or(s.dir.MayChange(name), s.checkMods(name))
 }

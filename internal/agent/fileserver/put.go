@@ -34,6 +34,8 @@ type delivery struct {
 	stages bool
 	// growth is the space that the files checked so far add, and peak the most that they take at one time.
 	growth, peak int64
+	// otherJars are the jars that get a content of another size.
+	otherJars []string
 }
 
 func (s *server) put(ctx context.Context) error {
@@ -46,6 +48,11 @@ func (s *server) put(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	s.predictCopy(func(jars map[string]string) {
+		for _, jar := range d.otherJars {
+			jars[jar] = "replaced"
+		}
+	})
 	if d.stages {
 		unlock, err := volume.Lock(s.dir.Root, unix.LOCK_EX)
 		if err != nil {

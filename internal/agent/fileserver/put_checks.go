@@ -49,9 +49,19 @@ func (d *delivery) checkList() (files.Reply, error) {
 		case !d.isSkipped(entry.Name):
 			err = d.checkPath(entry)
 			d.count(entry)
+			d.noteJar(entry)
 		}
 	}
 	return files.Reply{}, err
+}
+
+func (d *delivery) noteJar(entry files.Entry) {
+	if path.Ext(entry.Name) != ".jar" {
+		return
+	}
+	if old, err := d.dir.Root.Stat(entry.Name); err == nil && old.Size() != entry.Size {
+		d.otherJars = append(d.otherJars, entry.Name)
+	}
 }
 
 func wouldMix(world string) error {

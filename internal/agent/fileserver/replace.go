@@ -105,7 +105,11 @@ func (s *server) undoImport(ctx context.Context, world string) error {
 		return err
 	}
 	old, current := s.dir.Inspect(from), s.dir.Inspect(world)
-	if err := cmp.Or(s.checkReplacement(from), s.CheckVersion(old.Version(), s.note)); err != nil {
+	// A dimension records no version.
+	if err = s.checkReplacement(from); err == nil && old.Version() != "" {
+		err = s.CheckVersion(old.Version(), s.note)
+	}
+	if err != nil {
 		return err
 	}
 	if s.DryRun {
@@ -118,12 +122,18 @@ func (s *server) undoImport(ctx context.Context, world string) error {
 	// The file is missing if nothing came with the world.
 	brought, _ := recordLimit.ReadRegular(s.dir.FS(), record)
 	r.keep = slices.DeleteFunc(r.keep, func(folder string) bool { return slices.Contains(strings.Split(string(brought), "\n"), folder) })
-	r.cleanUp = swap{{Action: discard, From: record}, {Action: discard, From: s.Replaced}}
+	r.cleanUp = swap{{Action: discard, From: record}}
+	for folder := path.Dir(from); folder != datadir.ReplacedDir; folder = path.Dir(folder) {
+		r.cleanUp = append(r.cleanUp, step{Action: discard, From: folder})
+	}
 	return r.run(ctx, func() error { return nil })
 }
 
 // findReplaced returns the earlier version of a world. put keeps a world's whole path, and import only its name.
 func (s *server) findReplaced(world string) (string, error) {
+	if s.Replaced == serverspec.CopyDir && !s.dir.Exists(s.Replaced) {
+		return "", s.withoutLastCopy()
+	}
 	if path.Dir(s.Replaced) != datadir.ReplacedDir || !s.dir.IsFolder(s.Replaced) {
 		return "", fmt.Errorf("%s is not a world that an import or an update replaced, or it has already been brought back; set --undo to a folder that the "+
 			"files ls command shows in %s, as %[2]s/NAME",

@@ -5,9 +5,11 @@ package fileserver
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"path"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spawnery/spawnery-operator/internal/agent/worldcopy"
@@ -52,10 +54,27 @@ func (s *server) goBack(ctx context.Context, copied worldcopy.Record, main strin
 	if err != nil {
 		return err
 	}
+	if copied.Serial != 0 {
+		s.note("The world is now as it was before " + describeUpdate(copied) + ".")
+	}
 	for _, older := range s.olderThan(copied) {
-		s.note(fmt.Sprintf("A copy from before the update of %s UTC is in %s.", time.Unix(older.Serial, 0).UTC().Format(time.DateTime), older.Folder))
+		s.note("A copy from before " + describeUpdate(older) + " is in " + older.Folder + ".")
 	}
 	return s.stream.Send(files.Reply{Paths: []string{files.Escape(main), aside}})
+}
+
+func describeUpdate(copied worldcopy.Record) string {
+	return "the update of " + time.Unix(copied.Serial, 0).UTC().Format(time.DateTime) + " UTC"
+}
+
+// withoutLastCopy explains that serverspec.CopyDir is missing, and names the copies that lead further back.
+func (s *server) withoutLastCopy() error {
+	sentences := []string{"the claim has no copy from before the last update: that update had a backup instead, or its copy has expired or " +
+		"has been brought back. To list the backups, use the backups command"}
+	for _, older := range slices.Backward(worldcopy.List(s.dir.FS())) {
+		sentences = append(sentences, "To go further back, to before "+describeUpdate(older)+", use --undo "+older.Folder)
+	}
+	return errors.New(strings.Join(sentences, ". "))
 }
 
 func (s *server) checkWayBack(copied worldcopy.Record, folders []string) error {
@@ -133,7 +152,7 @@ func (s *server) setAllAside(worlds []string, aside string) (swap, error) {
 
 // discardEmptied removes what is left of a copy whose worlds have moved out.
 func discardEmptied(folder string, worlds []string) swap {
-	plan := swap{{Action: discard, From: path.Join(folder, worldcopy.RecordFile)}}
+	plan := swap{{Action: discard, From: path.Join(folder, worldcopy.RecordFile)}, {Action: discard, From: path.Join(folder, worldcopy.ReadyFile)}}
 	for _, name := range worlds {
 		for ; name != "."; name = path.Dir(name) {
 			plan = append(plan, step{Action: discard, From: path.Join(folder, path.Dir(name))})

@@ -74,7 +74,7 @@ func TestGoingBackNamesAnOlderCopy(t *testing.T) {
 			must(t, worldcopy.Record{Paths: []string{"plugins/Plots/plots", "world"}, Serial: serial}.Write(dir.Root, name+"/"+worldcopy.RecordFile))
 		}
 		messages := request(t, dir, files.Request{Operation: files.Import, Replaced: folder})
-		if strings.Contains(messages, "1970-01-01 00:00:01 UTC is in "+older) != want || (messages != "") != want || dir.Exists(folder) {
+		if strings.Contains(messages, "1970-01-01 00:00:01 UTC is in "+older) != want || !strings.Contains(messages, "now as it was before") || dir.Exists(folder) {
 			t.Errorf("going back to %s prints %q, want the older copy: %t", folder, messages, want)
 		}
 	}

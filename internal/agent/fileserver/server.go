@@ -19,6 +19,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/spawnery/spawnery-operator/internal/base/remedy"
+	"github.com/spawnery/spawnery-operator/internal/base/volume"
 	"github.com/spawnery/spawnery-operator/internal/files"
 )
 
@@ -27,15 +28,18 @@ type Config struct {
 	In       io.Reader
 	Out, Err io.Writer
 	Clock    clock.WithTicker
+	// Measure replaces volume.Measure, unless it is nil.
+	Measure func(directory string) volume.Space
 }
 
 // server answers one request.
 type server struct {
 	files.Request
 
-	stream files.Stream
-	dir    *files.Dir
-	clock  clock.WithTicker
+	stream  files.Stream
+	dir     *files.Dir
+	clock   clock.WithTicker
+	measure func(directory string) volume.Space
 
 	mu       sync.Mutex
 	messages *json.Encoder
@@ -44,7 +48,10 @@ type server struct {
 // Serve answers one request. It reports a failure to the plugin, and returns when the plugin closes
 // the input. An earlier exit could end the connection before the plugin has read everything.
 func Serve(ctx context.Context, cfg Config) {
-	s := &server{stream: files.NewStream(cfg.In, cfg.Out), clock: cfg.Clock, messages: json.NewEncoder(cfg.Err)}
+	s := &server{stream: files.NewStream(cfg.In, cfg.Out), clock: cfg.Clock, messages: json.NewEncoder(cfg.Err), measure: cfg.Measure}
+	if s.measure == nil {
+		s.measure = volume.Measure
+	}
 	if err := s.serve(ctx); err != nil {
 		parts, _ := errors.AsType[remedy.Error](err)
 		s.tell(files.Message{Error: files.Escape(s.explain(err)), Cause: files.Escape(parts.Cause), Remedy: files.Escape(parts.Remedy)})

@@ -115,6 +115,7 @@ func (c *claim) convert(version, terrain string) *claim {
 func (c *claim) play(version, terrain string) *claim {
 	c.t.Helper()
 	c.Spec.Safeguard.LastReady = c.Spec.Safeguard.Serial
+	must(c.t, worldcopy.MarkAllReady(c.Spec.DataDir, time.Now()))
 	return c.convert(version, terrain)
 }
 
@@ -123,6 +124,9 @@ func (c *claim) wait(duration time.Duration) *claim {
 	c.t.Helper()
 	for _, copied := range worldcopy.List(os.DirFS(c.Spec.DataDir)) {
 		must(c.t, os.Chtimes(c.path(copied.Folder+"/"+worldcopy.RecordFile), time.Time{}, copied.Updated.Add(-duration)))
+		if !copied.ReadyAt.IsZero() {
+			must(c.t, os.Chtimes(c.path(copied.Folder+"/"+worldcopy.ReadyFile), time.Time{}, copied.ReadyAt.Add(-duration)))
+		}
 	}
 	return c
 }

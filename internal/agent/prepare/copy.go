@@ -30,35 +30,53 @@ import (
 
 const progressInterval = 2 * time.Second
 
-// copyPlan says what a change needs, given the copies that exist.
-type copyPlan struct {
-	needed bool
-	// replaceable has the expendable copies after which a game has been Ready.
-	replaceable []worldcopy.Record
+// servingCopy returns the newest copy if it makes next unnecessary. If no game has been Ready since that copy, no
+// player has changed the world, and it may be half converted. In doubt, there is a new copy, and the old one stays.
+func servingCopy(existing []worldcopy.Record, next worldcopy.Record, guard serverspec.Safeguard) (worldcopy.Record, bool) {
+	if len(existing) == 0 {
+		return worldcopy.Record{}, false
+	}
+	old, knownSince := existing[len(existing)-1], max(guard.LastReady, guard.WatchedSince)
+	unplayed := old.ReadyAt.IsZero() && old.Serial > guard.LastReady && knownSince != 0 && old.Serial >= knownSince
+	untouched := old.Fingerprint == next.Fingerprint && len(old.Paths) == len(next.Paths)
+	return old, old.Mark == next.Mark && (unplayed || untouched)
 }
 
-// planCopy decides whether next must be made. If no game has been Ready since the last copy, no player has
-// changed the world, and it may be half converted. In doubt, there is a new copy, and the old one stays.
-func planCopy(existing []worldcopy.Record, next worldcopy.Record, guard serverspec.Safeguard) copyPlan {
-	plan := copyPlan{needed: true}
-	knownSince := max(guard.LastReady, guard.WatchedSince)
-	expendable := worldcopy.Expendable(existing, time.Unix(guard.Serial, 0))
-	for _, old := range existing {
-		wasReady := guard.LastReady != 0 && old.Serial <= guard.LastReady
-		unplayed := !wasReady && knownSince != 0 && old.Serial >= knownSince
-		untouched := old.Fingerprint == next.Fingerprint && len(old.Paths) == len(next.Paths)
-		plan.needed = old.Mark != next.Mark || !unplayed && !untouched
-		if wasReady && slices.ContainsFunc(expendable, old.Is) {
-			plan.replaceable = append(plan.replaceable, old)
+func (d dataDir) diskOf(dir *files.Dir) worldcopy.Disk {
+	return worldcopy.Disk{Dir: dir, Measure: d.measure, ClaimBytes: d.spec.Safeguard.ClaimBytes, Now: d.clock.Now()}
+}
+
+// makeRoom removes expired copies if space is short, and returns what a world's disk still lacks for a save.
+func (d dataDir) makeRoom(log logr.Logger) preflight.Room {
+	dir, err := files.Open(d.spec.DataDir)
+	if err != nil {
+		return preflight.Room{}
+	}
+	defer dir.Close()
+	disk, lastReady := d.diskOf(dir), d.spec.Safeguard.LastReady
+	for _, old := range worldcopy.List(dir.FS()) {
+		// The agent of 0.8.0 has not marked its copies.
+		if lastReady != 0 && (old.Serial < lastReady || old.Serial == lastReady && !old.Late) {
+			err = errors.Join(err, old.MarkReady(dir, old.Updated))
 		}
 	}
-	return plan
+	if d.spec.Ordinal != nil {
+		err = errors.Join(err, disk.Reclaim(d.runDir))
+	}
+	if err != nil {
+		log.Info("the expired copies of the world were not removed", "cause", err.Error())
+	}
+	room := preflight.Room{ForSave: worldcopy.MissingForSave(disk.Space(), disk.ClaimBytes, disk.WasFull())}
+	if disk.SetFull(room.ForSave != ""); room.ForSave != "" {
+		room.Copies = disk.Kept()
+	}
+	return room
 }
 
 // protect copies the worlds if the start needs that. It returns a preflight.Hold if there is no room, but an
 // update alone is given up, so that the world still starts.
 func (d dataDir) protect(ctx context.Context, s *start) error {
-	if s.verdict.Need != preflight.Copy || d.spec.Ordinal == nil {
+	if s.verdict.Change == "" || s.isGuarded || d.spec.Ordinal == nil {
 		return nil
 	}
 	err := d.copyBefore(ctx, s)
@@ -81,32 +99,48 @@ func (d dataDir) copyBefore(ctx context.Context, s *start) error {
 		return err
 	}
 	defer unlock()
-	if err := d.copyIfNeeded(ctx, dir, s); err != nil {
-		return err
+	if s.verdict.Need == preflight.Copy {
+		if err := d.copyIfNeeded(ctx, dir, s); err != nil || s.verdict.Need == preflight.Copy {
+			return err
+		}
 	}
-	if err := worldcopy.NoteUpdate(dir); err != nil {
-		logr.FromContextOrDiscard(ctx).Info("the time of the update was not recorded in the world's copy", "cause", err.Error())
+	if err := d.outdateCopies(dir); err != nil {
+		logr.FromContextOrDiscard(ctx).Info("the copies of earlier updates were left as they are", "cause", err.Error())
 	}
 	return nil
+}
+
+// outdateCopies is for an update without a copy of its own. serverspec.CopyDir must not lead further back than that update.
+func (d dataDir) outdateCopies(dir *files.Dir) error {
+	disk := d.diskOf(dir)
+	var err error
+	for _, old := range worldcopy.List(dir.FS()) {
+		if old.IsExpired(disk.Now) {
+			err = errors.Join(err, disk.Discard(old, d.runDir))
+		} else if old.Folder == serverspec.CopyDir && !old.ReadyAt.IsZero() {
+			err = errors.Join(err, worldcopy.Supersede(dir))
+		}
+	}
+	return err
 }
 
 func (d dataDir) copyIfNeeded(ctx context.Context, dir *files.Dir, s *start) error {
 	mark, change := worldmark.Load(dir.FS()), s.verdict.Change
 	next := worldcopy.Record{
-		Paths: worldcopy.Paths(dir, s.World.Folder), Serial: d.spec.Safeguard.Serial, Version: s.World.Version,
+		Paths: worldcopy.Paths(dir, s.World.Folder), Serial: d.spec.Safeguard.Serial, Late: s.Last.Serial == d.spec.Safeguard.Serial, Version: s.World.Version,
 		Mark: serverspec.Digest(s.World.Folder, mark.ID, mark.Edit), Fingerprint: datadir.Fingerprint(dir.FS()),
 	}
-	plan := planCopy(worldcopy.List(dir.FS()), next, d.guardAfter(s.Last))
-	if len(next.Paths) == 0 || !plan.needed {
-		return nil
+	existing := worldcopy.List(dir.FS())
+	var err error
+	switch old, serves := servingCopy(existing, next, d.guardAfter(s.Last)); {
+	case len(next.Paths) == 0:
+	case serves:
+		err = worldcopy.Renew(dir, old, next)
+	default:
+		job := copyJob{dataDir: d, disk: d.diskOf(dir), start: s, change: change, record: next}
+		job.chooseReplaced(existing)
+		err = job.run(ctx)
 	}
-	if s.isLate {
-		// The new copy may already lack their blocks.
-		plan.replaceable = nil
-	}
-	plan.replaceable = slices.DeleteFunc(plan.replaceable, func(old worldcopy.Record) bool { return d.returnsTo(old, s) })
-	job := copyJob{dataDir: d, dir: dir, start: s, change: change, record: next, replaceable: plan.replaceable}
-	err := job.run(ctx)
 	if _, held := errors.AsType[preflight.Hold](err); err != nil && !held {
 		return fmt.Errorf("copying the world to %s before %s: %w", serverspec.CopyDir, change, d.permissionError(failedPath(err), err))
 	}
@@ -136,29 +170,43 @@ func failedPath(err error) string {
 type copyJob struct {
 	dataDir
 
-	dir         *files.Dir
-	start       *start
-	change      string
-	record      worldcopy.Record
-	replaceable []worldcopy.Record
+	disk   worldcopy.Disk
+	start  *start
+	change string
+	record worldcopy.Record
+	// replaced are removed when the new copy is complete, and yielding before it if it needs their room.
+	replaced, yielding []worldcopy.Record
 }
 
-// run keeps the old copies until the new one is complete, unless it needs their room.
-func (j copyJob) run(ctx context.Context) error {
-	size, err := worldcopy.Size(j.dir.Root, j.record.Paths...)
+// chooseReplaced spares a copy that may be the only intact one, as long as its lifetime or the room allows.
+func (j *copyJob) chooseReplaced(existing []worldcopy.Record) {
+	for _, old := range worldcopy.Expendable(existing, j.disk.Now) {
+		// A late copy may already lack the blocks of the lost mods.
+		isSpared := j.start.isLate || j.returnsTo(old, j.start)
+		if !isSpared {
+			j.replaced = append(j.replaced, old)
+		}
+		if !isSpared || old.IsExpired(j.disk.Now) {
+			j.yielding = append(j.yielding, old)
+		}
+	}
+}
+
+func (j *copyJob) run(ctx context.Context) error {
+	size, err := worldcopy.Size(j.disk.Dir.Root, j.record.Paths...)
 	if err != nil {
 		return err
 	}
-	if j.missing(size) != "" {
-		if missing := j.missing(size.Minus(j.replaceableSize())); missing != "" {
+	if j.disk.MissingForCopy(size) != "" {
+		if missing := j.disk.MissingForCopy(size, j.yielding...); missing != "" {
 			return j.withoutRoom(ctx, missing)
 		}
-		if err := j.removeReplaceable(); err != nil {
+		if err := j.remove(j.yielding); err != nil {
 			return err
 		}
 	}
 	progress, stop := logProgress(ctx, j.change, size.Bytes)
-	err = worldcopy.Make(ctx, j.dir, worldcopy.Job{Record: j.record, Amend: j.recordPast, Progress: progress})
+	err = worldcopy.Make(ctx, j.disk.Dir, worldcopy.Job{Record: j.record, Amend: j.recordPast, Progress: progress})
 	stop()
 	switch {
 	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
@@ -168,12 +216,12 @@ func (j copyJob) run(ctx context.Context) error {
 		return err
 	}
 	logr.FromContextOrDiscard(ctx).Info("copied the world", "before", j.change, "folder", serverspec.CopyDir)
-	return j.removeReplaceable()
+	return j.remove(j.replaced)
 }
 
-func (j copyJob) withoutRoom(ctx context.Context, missing string) error {
+func (j *copyJob) withoutRoom(ctx context.Context, missing string) error {
 	s := j.start
-	s.Room.LacksCopy, s.Room.ForCopy = true, missing
+	s.Room = preflight.Room{LacksCopy: true, ForCopy: missing, Copies: j.disk.Kept()}
 	if s.verdict = preflight.Check(s.Facts); s.verdict.Hold.Found() {
 		return s.verdict.Hold
 	}
@@ -181,21 +229,11 @@ func (j copyJob) withoutRoom(ctx context.Context, missing string) error {
 	return nil
 }
 
-// replaceableSize leaves out a copy that cannot be read.
-func (j copyJob) replaceableSize() volume.Amount {
-	var sum volume.Amount
-	for _, old := range j.replaceable {
-		size, _ := worldcopy.Size(j.dir.Root, old.Folder)
-		sum = sum.Plus(size)
-	}
-	return sum
-}
-
-// removeReplaceable lists the copies again, because a new copy renames the one before it.
-func (j copyJob) removeReplaceable() error {
-	for _, old := range worldcopy.List(j.dir.FS()) {
-		if !old.Is(j.record) && slices.ContainsFunc(j.replaceable, old.Is) {
-			if err := worldcopy.Remove(j.dir, old.Folder); err != nil {
+// remove lists the copies again, because a new copy renames the one before it.
+func (j *copyJob) remove(copies []worldcopy.Record) error {
+	for _, old := range worldcopy.List(j.disk.Dir.FS()) {
+		if !old.Is(j.record) && slices.ContainsFunc(copies, old.Is) {
+			if err := j.disk.Discard(old, j.runDir); err != nil {
 				return err
 			}
 		}
@@ -205,7 +243,7 @@ func (j copyJob) removeReplaceable() error {
 
 // recordPast stores with the copy what has run it. If the owner goes back and keeps the new spec, the next
 // start then finds the same change. It repeats neither an update nor a confirmation.
-func (j copyJob) recordPast(copied *os.Root) error {
+func (j *copyJob) recordPast(copied *os.Root) error {
 	run := j.start.Last
 	run.Origin, run.Used = preflight.FromCopy, j.start.used()
 	return cmp.Or(lastrun.Record{Started: run}.Store(copied), lastrun.ReadNotes(j.root.FS()).Store(copied))

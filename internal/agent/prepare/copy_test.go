@@ -190,7 +190,7 @@ func TestSeriesOfUpdatesKeepsTheCopyFromBeforeTheFirst(t *testing.T) {
 		run("neoforge", "third")
 		c.expectCopies("intact, second").wait(6 * day)
 		run("mohist", "fourth")
-		c.expectCopies("intact, third").wait(8 * day)
+		c.expectCopies("second, third").wait(8 * day)
 		run("magma", "last")
 		c.expectCopies("fourth")
 	})
@@ -200,10 +200,15 @@ func TestSeriesOfUpdatesKeepsTheCopyFromBeforeTheFirst(t *testing.T) {
 func (c *claim) serve(request files.Request) string {
 	c.t.Helper()
 	var input, messages bytes.Buffer
-	request.Mount = c.Spec.DataDir
+	request.Mount, request.ClaimBytes = c.Spec.DataDir, c.Spec.Safeguard.ClaimBytes
 	must(c.t, files.NewStream(nil, &input).Send(request))
-	fileserver.Serve(c.t.Context(), fileserver.Config{In: &input, Out: io.Discard, Err: &messages, Clock: clock.RealClock{}})
+	fileserver.Serve(c.t.Context(), fileserver.Config{In: &input, Out: io.Discard, Err: &messages, Clock: clock.RealClock{}, Measure: c.Measure})
 	return messages.String()
+}
+
+// isRolledBack reports whether the messages of a request only confirm a rollback.
+func isRolledBack(messages string) bool {
+	return strings.HasPrefix(messages, `{"note":"The world is now as it was before the update of `) && strings.Count(messages, "\n") == 1
 }
 
 func TestRollbackAfterAnUndoLeadsToTheIntactWorld(t *testing.T) {
@@ -218,7 +223,7 @@ func TestRollbackAfterAnUndoLeadsToTheIntactWorld(t *testing.T) {
 		if rollback.Force = true; c.serve(rollback) != "" {
 			c.t.Error("--force is refused")
 		}
-		if got := c.serve(files.Request{Operation: files.Import, Replaced: intact}); got != "" || read(c.t, c.path(region)) != "intact" {
+		if got := c.serve(files.Request{Operation: files.Import, Replaced: intact}); !isRolledBack(got) || read(c.t, c.path(region)) != "intact" {
 			c.t.Fatalf("going back to %s prints %q, and gives the world %q", intact, got, read(c.t, c.path(region)))
 		}
 		// The damaged copy is left over, and must not count as the first of the next series.
@@ -278,7 +283,7 @@ func TestUpdateWithoutACopyOfItsOwnContinuesTheSeries(t *testing.T) {
 		"the game before it was never Ready": func(c *claim) { c.wait(30 * day).edit(variables{"TYPE": "FORGE"}).mustStart() },
 		"the owner has confirmed it": func(c *claim) {
 			c.limitDisk(9 * mebibyte)
-			c.play("1.21.4", "y"+terrain).wait(6 * day).edit(variables{"TYPE": "FORGE"})
+			c.play("1.21.4", "y"+terrain).edit(variables{"TYPE": "FORGE"})
 			c.Spec.Safeguard.Confirmed = []string{c.expectHold(preflight.HoldNoRoomForCopy).Confirmation}
 			c.mustStart().Measure = nil
 		},
@@ -292,13 +297,13 @@ func TestUpdateWithoutACopyOfItsOwnContinuesTheSeries(t *testing.T) {
 	}
 }
 
-func TestUndoneUpdateDoesNotTakeTheRoomOfTheCopyFromBeforeIt(t *testing.T) {
+func TestUndoneUpdateDoesNotTakeTheRoomOfTheCopyFromBeforeItUntilThatExpires(t *testing.T) {
 	terrain := strings.Repeat("x", 4*mebibyte)
 	c := newClaim(t, paper).play("1.21.4", terrain)
 	c.limitDisk(9 * mebibyte)
 	c.edit(variables{"TYPE": "FABRIC"}).mustStart().play("1.21.4", "y"+terrain)
-	_ = c.wait(8 * day).edit(variables{"TYPE": "PAPER"}).expectHold(preflight.HoldNoRoomForCopy)
-	c.expectCopies(terrain)
+	_ = c.wait(6 * day).edit(variables{"TYPE": "PAPER"}).expectHold(preflight.HoldNoRoomForCopy)
+	c.expectCopies(terrain).wait(2 * day).mustStart().expectCopies("y" + terrain)
 }
 
 func TestCopyThatTheOwnerHasRenamedStays(t *testing.T) {
@@ -337,7 +342,7 @@ func TestChangeWithoutRoomIsHeldUntilThereIsRoomOrAConfirmation(t *testing.T) {
 	c.mustStart().expectCopies(terrain).play("26.1", "y"+terrain)
 	c.wait(8*day).edit(variables{"VERSION": "26.2"}).mustStart().expectCopies("y"+terrain).play("26.2", terrain+terrain[:mebibyte/2])
 
-	c.wait(8 * day).edit(variables{"VERSION": "26.3"})
+	c.edit(variables{"VERSION": "26.3"})
 	c.Spec.Safeguard.Confirmed = []string{hold.Confirmation}
 	c.Spec.Safeguard.Confirmed = []string{c.expectHold(preflight.HoldNoRoomForCopy).Confirmation}
 	c.expectCopies("y" + terrain).mustStart().expectCopies("y" + terrain)

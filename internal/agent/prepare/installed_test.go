@@ -208,8 +208,8 @@ func TestUpdateThatCannotBeMadeStartsWhatIsInstalled(t *testing.T) {
 func TestRollbackRunsTheBuildsOfTheCopy(t *testing.T) {
 	s := newServer(t, variables{"PLUGINS": ""}).expectPod("paper 26.3-1, greeter 26.3-1").publish()
 	s.update().expectPod("paper 26.3-2, greeter 26.3-2")
-	if refusal := s.serve(files.Request{Operation: files.Import, Replaced: serverspec.CopyDir}); refusal != "" {
-		t.Fatal(refusal)
+	if messages := s.serve(files.Request{Operation: files.Import, Replaced: serverspec.CopyDir}); !isRolledBack(messages) {
+		t.Fatal(messages)
 	}
 	// The first pod ends before its game's container starts.
 	s.mustStart()

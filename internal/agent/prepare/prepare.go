@@ -88,9 +88,10 @@ func Run(ctx context.Context, cfg Config) error {
 		return err
 	}
 	defer dir.close()
+	room := dir.makeRoom(logr.FromContextOrDiscard(ctx))
 	// A full disk is reported before the write that it has refused.
 	unrecorded := dir.recordWorldDir()
-	s := dir.observeStart(dir.nextWorld(overlays), asked)
+	s := dir.observeStart(dir.nextWorld(overlays), asked, room)
 	if s.verdict.Hold.Found() {
 		return s.verdict.Hold
 	}
@@ -149,6 +150,7 @@ func collectSecrets(cfg Config) (gameconfig.Secrets, error) {
 // links in the user's files.
 type dataDir struct {
 	root    *os.Root
+	runDir  string
 	spec    serverspec.Spec
 	measure func(directory string) volume.Space
 	clock   clock.PassiveClock
@@ -159,7 +161,7 @@ func (cfg Config) open() (dataDir, error) {
 	if err != nil {
 		return dataDir{}, fmt.Errorf("opening the data directory: %w", err)
 	}
-	dir := dataDir{root: root, spec: cfg.Spec, measure: cfg.Measure, clock: cmp.Or[clock.PassiveClock](cfg.Clock, clock.RealClock{})}
+	dir := dataDir{root: root, runDir: cfg.RunDir, spec: cfg.Spec, measure: cfg.Measure, clock: cmp.Or[clock.PassiveClock](cfg.Clock, clock.RealClock{})}
 	if dir.measure == nil {
 		dir.measure = volume.Measure
 	}

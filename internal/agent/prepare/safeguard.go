@@ -10,15 +10,12 @@ import (
 	"path"
 	"reflect"
 	"slices"
-	"strconv"
 	"strings"
 
-	"github.com/dustin/go-humanize"
 	"github.com/go-logr/logr"
 
 	"github.com/spawnery/spawnery-operator/internal/agent/installer"
 	"github.com/spawnery/spawnery-operator/internal/agent/upgrademark"
-	"github.com/spawnery/spawnery-operator/internal/base/volume"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/itzg"
 	"github.com/spawnery/spawnery-operator/internal/world/datadir"
@@ -55,8 +52,8 @@ func withSources(asked preflight.Run, envFrom itzg.Env, environment []string) pr
 	return asked
 }
 
-// observeStart runs before anything else is written, so that it sees what the last run has left.
-func (d dataDir) observeStart(folder string, asked preflight.Run) start {
+// observeStart runs before any of the game's files is written, so that it sees what the last run has left.
+func (d dataDir) observeStart(folder string, asked preflight.Run, room preflight.Room) start {
 	if d.spec.Ordinal == nil && !asked.IsKnown() {
 		return start{World: preflight.World{Folder: folder}, Next: preflight.Run{Game: d.spec.Install.Version}}
 	}
@@ -77,9 +74,9 @@ func (d dataDir) observeStart(folder string, asked preflight.Run) start {
 		s.Next = record.Started.Then(asked, s.World)
 		s.Next.SameSelection = sameSelection
 	}
-	s.Next.Jars = s.expectedJars(lastrun.Jars(data))
+	s.Next.Jars = lastrun.ExpectedJars(s.Last, lastrun.Jars(data), s.World.Mounts)
 	d.excuseLateJars(&s, record.Guarded)
-	s.Unadmitted, s.OtherUUIDs, s.Room.ForSave = guard.Unadmitted, d.otherUUIDs(), d.missing(volume.Amount{})
+	s.Unadmitted, s.OtherUUIDs, s.Room = guard.Unadmitted, d.otherUUIDs(), room
 	s.verdict = preflight.Check(s.Facts)
 	return s
 }
@@ -127,27 +124,6 @@ func (d dataDir) ranWithout(world string, jars []string) bool {
 	return lockErr == nil && modsErr == nil && lock.ModTime().After(mods.ModTime())
 }
 
-// expectedJars completes the jars that this container finds. It cannot see the game's mounts, and the installer brings
-// back a missing jar that it manages. The check after the set-up makes sure of both.
-func (s start) expectedJars(found map[string]string) map[string]string {
-	isMounted := func(jar, _ string) bool {
-		return slices.ContainsFunc(s.World.Mounts, func(point string) bool { return datadir.Within(jar, point) })
-	}
-	maps.DeleteFunc(found, isMounted)
-	managed := map[string]bool{}
-	for _, step := range s.Last.Steps {
-		for _, jar := range step.Jars {
-			managed[jar] = s.Last.Watched
-		}
-	}
-	for jar, digest := range s.Last.Jars {
-		if _, isFound := found[jar]; !isFound && (managed[jar] || isMounted(jar, "")) {
-			found[jar] = digest
-		}
-	}
-	return found
-}
-
 // otherUUIDs returns preflight.Facts.OtherUUIDs. The group and the Network ask for a confirmation themselves, but they
 // forget the mode when they are deleted.
 func (d dataDir) otherUUIDs() string {
@@ -156,19 +132,6 @@ func (d dataDir) otherUUIDs() string {
 		return ""
 	}
 	return uuids
-}
-
-// missing returns how much the disk lacks to take an amount and then start the game. It returns "" if there is room.
-func (d dataDir) missing(amount volume.Amount) string {
-	space := d.measure(d.spec.DataDir)
-	switch needed := amount.Plus(space.StartReserve(d.spec.Safeguard.ClaimBytes)); {
-	case space.Fits(needed):
-		return ""
-	case needed.Bytes > space.Free.Bytes:
-		return humanize.IBytes(uint64(needed.Bytes - space.Free.Bytes))
-	default:
-		return strconv.FormatInt(needed.Files-space.Free.Files, 10) + " inodes"
-	}
 }
 
 // used returns the next value of preflight.Run.Used.

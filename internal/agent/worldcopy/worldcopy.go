@@ -32,29 +32,26 @@ const (
 	RecordFile     = serverspec.InternalFileMarker + "copy"
 	maxRecordBytes = 1 << 20
 
-	// An unfinished copy and a half removed one are in datadir.ImportDir, which the next start removes.
+	// An unfinished copy is in datadir.ImportDir, which the next start removes.
 	draftDir = datadir.ImportDir + "/copy"
-	trashDir = datadir.ImportDir + "/trash"
 
 	// WorldDepth is how far below the data directory worlds are looked for. It reaches plugins/NAME/WORLD,
 	// and spares the millions of tiles of a web map.
 	WorldDepth = 3
-
-	// SeriesGap is the time without an update that ends a series of updates. An owner who notices damage
-	// often tries another update first, and the copy before that one is damaged too.
-	SeriesGap = 7 * 24 * time.Hour
 )
 
 // Record describes a folder that holds all worlds of a data directory, each at its own path.
 type Record struct {
 	// Folder is the path of that folder.
 	Folder string `json:"-"`
-	// Updated is the time of the last update for which this was the newest copy. Only List sets it.
-	Updated time.Time `json:"-"`
+	// Updated is the time of the copy's update. ReadyAt is when a game was first Ready after that, or zero. Only List sets them.
+	Updated, ReadyAt time.Time `json:"-"`
 	// Paths are the worlds' folders, as files.Escape returns them.
 	Paths []string `json:"paths"`
 	// Serial is the serverspec.Safeguard.Serial of the pod that made the copy.
 	Serial int64 `json:"serial,omitempty"`
+	// Late is true if a game of that pod had run before, so that its Server may have been Ready before the update.
+	Late bool `json:"late,omitempty"`
 	// Version is the version of Minecraft that had saved the main world, or empty.
 	Version string `json:"version,omitempty"`
 	// Mark changes when the owner replaces or edits the main world, and Fingerprint with any write to it.
@@ -99,10 +96,8 @@ func List(data fs.FS) []Record {
 	// Without the folder, there is no copy.
 	for _, name := range folders.Select(data, datadir.ReplacedDir, func(entry fs.DirEntry) bool { return !entry.Type().IsRegular() }) {
 		folder := path.Join(datadir.ReplacedDir, name)
-		if record, found := Read(data, folder); found && (folder == serverspec.CopyDir || folder == earlierName(record.Serial)) {
-			if info, err := fs.Stat(data, path.Join(folder, RecordFile)); err == nil {
-				record.Updated = info.ModTime()
-			}
+		if record, found := Read(data, folder); found && record.hasOwnName() {
+			record.Updated, record.ReadyAt = modified(data, path.Join(folder, RecordFile)), modified(data, path.Join(folder, ReadyFile))
 			records = append(records, record)
 		}
 	}
@@ -110,34 +105,17 @@ func List(data fs.FS) []Record {
 	return records
 }
 
-// Expendable returns those copies of a List that a new one may replace. During a series of updates, that
-// excludes the oldest copy of each Mark, because a rollback or an import brings terrain that no earlier copy has.
-func Expendable(copies []Record, now time.Time) []Record {
-	if !slices.ContainsFunc(copies, func(r Record) bool { return now.Sub(r.Updated) < SeriesGap }) {
-		return copies
+// modified returns zero if a file is missing.
+func modified(data fs.FS, name string) time.Time {
+	if info, err := fs.Stat(data, name); err == nil {
+		return info.ModTime()
 	}
-	var expendable []Record
-	for i, copied := range copies {
-		if slices.ContainsFunc(copies[:i], func(older Record) bool { return older.Mark == copied.Mark }) {
-			expendable = append(expendable, copied)
-		}
-	}
-	return expendable
+	return time.Time{}
 }
 
-// NoteUpdate records an update, which may not have made a copy of its own.
-func NoteUpdate(dir *files.Dir) error {
-	copies := List(dir.FS())
-	if len(copies) == 0 {
-		return nil
-	}
-	// Some file servers refuse to set a time, so the file is written again.
-	name := path.Join(copies[len(copies)-1].Folder, RecordFile)
-	content, err := dir.Root.ReadFile(name)
-	if err != nil {
-		return err
-	}
-	return volume.Replace(dir.Root, name, content)
+func (r Record) hasOwnName() bool {
+	repeats, isEarlier := strings.CutPrefix(r.Folder, earlierName(r.Serial))
+	return r.Folder == serverspec.CopyDir || isEarlier && strings.ReplaceAll(repeats, "-0", "") == ""
 }
 
 func earlierName(serial int64) string {
@@ -203,7 +181,7 @@ func Make(ctx context.Context, dir *files.Dir, job Job) error {
 		err = cmp.Or(volume.Sync(ctx, dir.Root.Name()), dir.Root.MkdirAll(datadir.ReplacedDir, 0o777))
 	}
 	if err == nil {
-		err = publish(ctx, dir, job.Record.Serial)
+		err = cmp.Or(publish(dir, draftDir), volume.Sync(ctx, dir.Root.Name()))
 	}
 	return errors.Join(err, dir.Root.RemoveAll(datadir.ImportDir))
 }
@@ -228,27 +206,37 @@ func (j Job) fillDraft(ctx context.Context, dir *files.Dir) error {
 	return cmp.Or(j.Amend(draft), record.Write(draft, RecordFile))
 }
 
-func publish(ctx context.Context, dir *files.Dir, serial int64) error {
-	if dir.Exists(serverspec.CopyDir) {
-		earlier, _ := Read(dir.FS(), serverspec.CopyDir)
-		name := earlierName(earlier.Serial)
-		for dir.Exists(name) {
-			name += "-" + strconv.FormatInt(serial, 10)
-		}
-		if err := dir.Root.Rename(serverspec.CopyDir, name); err != nil {
-			return err
-		}
+// publish makes a folder the copy of the last update.
+func publish(dir *files.Dir, folder string) error {
+	if folder == serverspec.CopyDir {
+		return nil
 	}
-	if err := dir.Root.Rename(draftDir, serverspec.CopyDir); err != nil {
+	if err := Supersede(dir); err != nil {
 		return err
 	}
-	return volume.Sync(ctx, dir.Root.Name())
+	return dir.Root.Rename(folder, serverspec.CopyDir)
 }
 
-// Remove deletes a copy. It first moves it, so that no part of it can pass for a whole copy.
-func Remove(dir *files.Dir, folder string) error {
-	if err := dir.Root.MkdirAll(datadir.ImportDir, 0o777); err != nil {
+// Supersede gives the copy in serverspec.CopyDir, if there is one, the name of an earlier copy.
+func Supersede(dir *files.Dir) error {
+	if !dir.Exists(serverspec.CopyDir) {
+		return nil
+	}
+	earlier, _ := Read(dir.FS(), serverspec.CopyDir)
+	name := earlierName(earlier.Serial)
+	// A pod can make several copies.
+	for dir.Exists(name) {
+		name += "-0"
+	}
+	return dir.Root.Rename(serverspec.CopyDir, name)
+}
+
+// Renew lets a copy that has the present worlds serve for the update of next too. Its lifetime begins again.
+func Renew(dir *files.Dir, old, next Record) error {
+	old.Serial, old.Late = next.Serial, next.Late
+	content, err := json.Marshal(old)
+	if err := cmp.Or(err, publish(dir, old.Folder)); err != nil {
 		return err
 	}
-	return errors.Join(dir.Root.Rename(folder, trashDir), dir.Root.RemoveAll(datadir.ImportDir))
+	return cmp.Or(volume.Replace(dir.Root, path.Join(serverspec.CopyDir, RecordFile), content), dir.Root.RemoveAll(path.Join(serverspec.CopyDir, ReadyFile)))
 }

@@ -247,10 +247,17 @@ func (b *backup) copyWhilePaused(ctx context.Context, before files) (pass, error
 	return made, err
 }
 
-// measure returns the sizes of a pass. after lists the files at its end.
+// measure returns the sizes of a pass, without the worlds that no game opens. after lists the files at its end.
 func (b *backup) measure(p pass, after files) sizes {
 	level, _ := b.layout.trace(b.layout.levelName())
-	return sizes{bytesKey: p.Bytes, terrainKey: after.terrainBytes("."), mainTerrainKey: after.terrainBytes(level)}
+	measured := sizes{
+		bytesKey: max(0, p.Bytes-after.replacedBytes), terrainKey: after.terrainBytes(".") - after.terrainBytes(datadir.ReplacedDir),
+		mainTerrainKey: after.terrainBytes(level), replacedKey: 0,
+	}
+	if _, exists := after.folders[datadir.ReplacedDir]; exists {
+		measured[replacedKey] = 1
+	}
+	return measured
 }
 
 // check returns why a pass is no good copy, or nil. after lists the files at its end.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
@@ -22,9 +23,12 @@ type exclude struct {
 	negation string
 }
 
-// newExcludes adds lostAndFound and the remains of an import to the owner's patterns.
+// newExcludes adds lostAndFound, the remains of an import and the copies from before updates to the owner's patterns.
 func newExcludes(patterns []string) excludes {
-	return parseExcludes(append(slices.Clone(patterns), "/"+lostAndFound, "/"+datadir.ImportDir)...)
+	return parseExcludes(slices.Concat(patterns, []string{
+		"/" + lostAndFound, "/" + datadir.ImportDir, "/" + serverspec.CopyDir, "/" + serverspec.CopyDir + "-[0-9]*",
+		path.Join("/", datadir.ReplacedDir, serverspec.InternalFileMarker+"*"),
+	})...)
 }
 
 func parseExcludes(patterns ...string) excludes {

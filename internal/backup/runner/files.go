@@ -34,6 +34,8 @@ type files struct {
 	// terrain holds the sizes of the files with terrain.
 	terrain      map[string]int64
 	count, bytes int64
+	// replacedBytes is the part of bytes that is in datadir.ReplacedDir.
+	replacedBytes int64
 }
 
 // folder lists the files directly in one directory. A web map has millions, so each is only a name, a
@@ -145,7 +147,9 @@ func (s *scanner) addFile(parent int, name string) (uint64, error) {
 	if err != nil {
 		return 0, &fs.PathError{Op: "read", Path: filepath.Join(s.root, name), Err: err}
 	}
-	s.bytes += stat.Size
+	if s.bytes += stat.Size; datadir.Within(name, datadir.ReplacedDir) {
+		s.replacedBytes += stat.Size
+	}
 	if datadir.HoldsTerrain(name, stat.Size) {
 		s.terrain[name] = stat.Size
 	}

@@ -13,12 +13,16 @@ const (
 	bytesKey       = "bytes"
 	terrainKey     = "terrain"
 	mainTerrainKey = "main-terrain"
+	// replacedKey is 1 if the claim has datadir.ReplacedDir. The totals of a receipt without this tag include that folder.
+	replacedKey = "replaced"
 )
 
 // measures lists the sizes in the order in which they are compared, with their names in messages.
 var measures = []struct{ key, name string }{
 	{bytesKey, "world"}, {terrainKey, "terrain"}, {mainTerrainKey, "main world's terrain"},
 }
+
+var sizeKeys = []string{bytesKey, terrainKey, mainTerrainKey, replacedKey}
 
 // sizes holds bytes by the key of their tag. Older receipts have only bytesKey.
 type sizes map[string]int64
@@ -29,9 +33,9 @@ func (s snapshot) sizes() sizes {
 	if s.receipt == nil {
 		return found
 	}
-	for _, measure := range measures {
-		if n, err := strconv.ParseInt(s.receipt.tag(measure.key), 10, 64); err == nil {
-			found[measure.key] = n
+	for _, key := range sizeKeys {
+		if n, err := strconv.ParseInt(s.receipt.tag(key), 10, 64); err == nil {
+			found[key] = n
 		}
 	}
 	return found
@@ -39,8 +43,8 @@ func (s snapshot) sizes() sizes {
 
 func (s sizes) tags() []string {
 	var tags []string
-	for _, measure := range measures {
-		tags = append(tags, fmt.Sprintf("%s=%d", measure.key, s[measure.key]))
+	for _, key := range sizeKeys {
+		tags = append(tags, fmt.Sprintf("%s=%d", key, s[key]))
 	}
 	return tags
 }
@@ -81,6 +85,10 @@ func (c catalog) olderThan(s snapshot) catalog {
 func (c catalog) findLoss(now sizes) (loss, bool) {
 	for _, s := range c {
 		then := s.sizes()
+		if _, leavesOut := then[replacedKey]; !leavesOut && now[replacedKey] == 1 && then[mainTerrainKey] > 0 {
+			// Only this size has never included the copies.
+			then = sizes{mainTerrainKey: then[mainTerrainKey]}
+		}
 		for _, measure := range measures {
 			if left, known := now[measure.key]; known && then[measure.key] > 2*left {
 				return loss{larger: s, name: measure.name, had: then[measure.key], left: left}, true

@@ -81,7 +81,7 @@ func TestNextStep(t *testing.T) {
 		"needs no change if the group names the claim":   {nextStep{group: waiting}, []string{"already gives the claim to smp-3"}},
 		"explains a stopped ordinal":                     {nextStep{group: group, ordinal: new(int32(2))}, []string{"smp-2 starts when replicas is at least 3"}},
 		"does not guess the ordinal":                     {nextStep{group: group}, []string{"{ordinal: ORDINAL, name: \"new\"}"}},
-		"warns if the group has to exist":                {nextStep{ordinal: new(int32(0))}, []string{"An ordinal without an entry gets an empty world"}},
+		"warns if the group has to exist":                {nextStep{ordinal: new(int32(0))}, []string{"Add the entries of the group's other worlds"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			row.step.name, row.step.claim = "smp", "new"

@@ -75,7 +75,7 @@ func (n nextStep) claimOnly() string {
 	text := fmt.Sprintf("No server uses the claim yet. To start %s on it, put this into the manifest of ServerGroup %s:\n\n%s\n",
 		server, n.name, render(entries))
 	if n.group == nil {
-		return text + "Add the entries of the group's other worlds before you apply the manifest. An ordinal without an entry gets an empty world.\n"
+		return text + "Add the entries of the group's other worlds before you apply the manifest.\n"
 	}
 	patch := fmt.Sprintf("patch servergroup %s --type merge -p %s", n.name,
 		quoteJSON(map[string]any{"spec": map[string]any{"storage": map[string]any{"existingClaims": entries}}}))

@@ -47,7 +47,7 @@ func ownerKind(pod *corev1.Pod) string {
 		return "ProxyGroup"
 	case naming.RoleExternal:
 		return "ExternalServer"
-	case naming.RoleServer:
+	case naming.RoleServer, naming.RoleTrial:
 	}
 	return "ServerGroup"
 }

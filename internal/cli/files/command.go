@@ -6,6 +6,7 @@ package files
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 
 	"github.com/spf13/cobra"
@@ -17,6 +18,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 // NewCommand returns the files command.
@@ -88,6 +90,9 @@ type invocation struct {
 	// check carries out a dry run that needs more than one Reply. It may be nil.
 	check func(*remote.Session, files.Request) error
 
+	// shortage is the result of the dry run, and may be nil.
+	shortage *files.Shortage
+
 	// stderr orders the notes of several connections and the progress.
 	stderr sync.Mutex
 }
@@ -139,7 +144,7 @@ func (in *invocation) change(ctx context.Context, request files.Request, work fu
 	}
 	err := in.with(ctx, remote.Write, work)
 	switch {
-	case err != nil, world == nil:
+	case err != nil, world == nil, request.Operation == files.Remove && !slices.ContainsFunc(request.Paths, isInUse):
 	case world.IsStopped():
 		in.say("To start the world: %s", in.hint("start", world.Name()))
 	case in.target.Upgrading:
@@ -159,7 +164,7 @@ func (in *invocation) whileStopped(ctx context.Context, request files.Request, w
 		// Not even --force-stop could make this change.
 		return fmt.Errorf("%w\nTo stop the server and lose the world: %s", err, in.hint("stop", in.target.World.Name(), "--force-stop"))
 	}
-	return in.restart.Around(ctx, in.connector.Client, *in.target.World, lifecycle.Work{Cause: cause, Run: func(stop func() error) error {
+	return in.restart.Around(ctx, in.connector.Client, *in.target.World, lifecycle.Work{Cause: cause, Shortage: in.shortage, Run: func(stop func() error) error {
 		session, err := in.connector.OpenAfter(ctx, in.target.Name, stop)
 		if err != nil {
 			return err
@@ -180,3 +185,5 @@ func receivePaths(stream files.Stream, count int) ([]string, error) {
 	}
 	return reply.Paths, nil
 }
+
+func isInUse(name string) bool { return !datadir.Within(name, datadir.ReplacedDir) }

@@ -28,6 +28,7 @@ func (in *invocation) dryRun(ctx context.Context, request files.Request) error {
 		return ctx.Err()
 	}
 	defer session.Close(ctx)
+	defer func() { in.shortage = session.Shortage() }()
 	request.DryRun = true
 	if in.check != nil {
 		return in.check(session, request)

@@ -88,6 +88,12 @@ func (in *invocation) checkVersion(request files.Request, saved string) error {
 	return request.CheckVersion(saved, in.note)
 }
 
+// converts reports whether the next start would convert an imported main world, and so needs a copy of it.
+func (in *invocation) converts(request files.Request, saved string) bool {
+	target := in.target.World
+	return target != nil && len(request.Paths) == 0 && protocol.IsNewer(cmp.Or(request.Version, target.Group.Status.Game.Version), saved)
+}
+
 // importWorld first makes the checks that need no pod, because some claims cannot be read before the stop.
 func (in *invocation) importWorld(ctx context.Context, request files.Request, world *worldsource.World) error {
 	if world.Total.IsDimension && len(request.Paths) == 0 && !request.Force {
@@ -96,7 +102,7 @@ func (in *invocation) importWorld(ctx context.Context, request files.Request, wo
 	if err := in.checkVersion(request, world.Version); err != nil {
 		return err
 	}
-	request.Sources = []files.Entry{world.Total}
+	request.Sources, request.Converts = []files.Entry{world.Total}, in.converts(request, world.Version)
 	return in.checkAndChange(ctx, request, func(s *remote.Session, request files.Request) error {
 		if err := requireRevision(ctx, s); err != nil {
 			return err
@@ -153,13 +159,6 @@ func (in *invocation) sayReplaced(request files.Request, replaced string) {
 	if replaced == "" {
 		return
 	}
-	undo := []string{"files", "import", in.target.Name, "--undo", replaced}
-	if into := cmp.Or(request.Paths...); into != "" {
-		undo = append(undo, "--into", into)
-	}
-	if in.target.World != nil {
-		undo = append(undo, "--restart")
-	}
 	which := "The old world"
 	if request.Replaced != "" {
 		which = "The world that it replaces"
@@ -167,6 +166,18 @@ func (in *invocation) sayReplaced(request files.Request, replaced string) {
 	in.say("%s is kept in %s.", which, replaced)
 	if strings.HasPrefix(path.Clean(request.Replaced), serverspec.CopyDir) {
 		in.say("If that world ran with other software, set that in the group before you go back to it.")
+	}
+	in.sayWayBack(replaced, cmp.Or(request.Paths...))
+}
+
+// sayWayBack prints the commands for a folder of replaced-worlds. into is empty for the main world.
+func (in *invocation) sayWayBack(replaced, into string) {
+	undo := []string{"files", "import", in.target.Name, "--undo", replaced}
+	if into != "" {
+		undo = append(undo, "--into", into)
+	}
+	if in.target.World != nil {
+		undo = append(undo, "--restart")
 	}
 	in.say("To go back: %s", in.hint(undo...))
 	in.say("To free its space: %s", in.hint("files", "rm", "-r", in.target.Name, replaced))

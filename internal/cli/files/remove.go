@@ -16,7 +16,9 @@ func removeCommand(in *invocation) (*cobra.Command, action) {
 	cmd := &cobra.Command{
 		Use:   "rm TARGET PATH...",
 		Short: "Remove files or folders",
-		Long: "Permanently removes the paths. If one of them is missing or in use, nothing is removed.\nThe command works even if the disk is full.\n" +
+		Long: "Permanently removes the paths. If one of them is missing or in use, nothing is removed.\n" +
+			"A folder with a world or a dimension is moved to replaced-worlds/ instead. Remove it there to free its space.\n" +
+			"The command works even if the disk is full.\n" +
 			"A mod is removed only while the game is stopped. The world is then copied before its next start.",
 		Example: "  kubectl spawnery files rm survival mods/broken.jar --restart",
 		Args:    arguments(math.MaxInt, "TARGET", "PATH"),
@@ -38,7 +40,12 @@ func removeCommand(in *invocation) (*cobra.Command, action) {
 			for _, name := range reply.Paths {
 				in.say("Removed %s from %s.", name, in.target.Name)
 			}
-			if len(reply.Paths) == 0 {
+			for _, name := range reply.Kept {
+				in.say("Moved %s of %s to %s, because it holds terrain.", name, in.target.Name, reply.Aside)
+			}
+			if len(reply.Kept) > 0 {
+				in.sayWayBack(reply.Aside, reply.Kept[0])
+			} else if len(reply.Paths) == 0 {
 				in.say("None of these paths exists in %s.", in.target.Name)
 			}
 			return nil

@@ -182,7 +182,8 @@ func TestNameThatIsNotUTF8IsCopiedListedAndRemoved(t *testing.T) {
 	h.succeeds("put survival world copy\xff", `Copied 3 files (6 B) to /copy\xff`)
 	h.succeeds("ls survival world", `H\xf6hle/`)
 	h.succeeds(`cat survival copy\xff/H\xf6hle/a`, "cave")
-	h.succeeds(`rm -r survival as\xe4typed copy\xff`+" world/H\xf6hle", `Removed world/H\xf6hle`)
+	h.succeeds(`rm -r survival as\xe4typed copy\xff`+" world/H\xf6hle", `Moved copy\xff of`)
+	h.succeeds("rm -r survival replaced-worlds", "Removed replaced-worlds")
 	tree{"world/level.dat": "l"}.Expect(t, h.claim)
 }
 

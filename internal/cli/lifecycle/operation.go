@@ -13,9 +13,11 @@ import (
 
 	"github.com/spf13/cobra"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/base/waiting"
 	"github.com/spawnery/spawnery-operator/internal/cli/await"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
@@ -69,11 +71,27 @@ func (o *operation) checkStop(ctx context.Context, why ordinals.Cause, servers .
 		return nil
 	}
 	for i := range servers {
-		if err := worlds.CheckStop(ctx, o.Client, &servers[i], why); err != nil {
+		if err := o.checkAfterTrial(ctx, why, &servers[i]); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// checkAfterTrial waits while the manager tries an edit.
+func (o *operation) checkAfterTrial(ctx context.Context, why ordinals.Cause, server *v1alpha1.Server) error {
+	for isFirst := true; ; isFirst = false {
+		err := worlds.CheckStop(ctx, o.Client, server, why)
+		if _, isTried := errors.AsType[worlds.TrialError](err); !isTried {
+			return err
+		}
+		if isFirst {
+			o.Say("Waiting until the group's last edit has been tried. To skip that, add --force-stop.")
+		}
+		if waiting.Sleep(ctx, clock.RealClock{}, time.Second) != nil {
+			return err
+		}
+	}
 }
 
 // RiskError ends a command that needs a confirmation, and has no terminal to ask for it.

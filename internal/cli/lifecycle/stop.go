@@ -77,11 +77,7 @@ func (o *operation) stopWorld(ctx context.Context, world cluster.World) error {
 		if err := o.deleteServer(ctx, server); err != nil {
 			return err
 		}
-		consequence := "Its claim is being deleted, so its world will be lost."
-		if prospect.Claim != model.ClaimTerminating {
-			consequence = "This interrupts its world upgrade. If the world does not start again, restore a backup."
-		}
-		o.Say("Stopping %s.%s %s", world.Name(), fateOfPlayers(server), consequence)
+		o.Say("Stopping %s.%s %s", world.Name(), fateOfPlayers(server), consequenceOfForce(prospect))
 	} else if changed {
 		o.announceStop(world, cmp.Or(server, &v1alpha1.Server{}), prospect)
 	}
@@ -192,4 +188,14 @@ func (o *operation) warnOfGitOps(group *v1alpha1.ServerGroup) {
 	if gitops.Tracks(group) {
 		o.Cmd.PrintErrf("Warning: a GitOps tool or Helm tracks %s, and may undo this. Change spec.stoppedOrdinals in that tool's manifests too.\n", group.Name)
 	}
+}
+
+func consequenceOfForce(prospect ordinals.Prospect) string {
+	switch {
+	case prospect.OffClaim:
+		return "Its world is not on its claim, so it will be lost."
+	case prospect.Claim == model.ClaimTerminating:
+		return "Its claim is being deleted, so its world will be lost."
+	}
+	return "This interrupts its world upgrade. If the world does not start again, restore a backup."
 }

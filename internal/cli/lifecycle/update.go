@@ -102,7 +102,7 @@ func (o *operation) checkUpdate(ctx context.Context, group *v1alpha1.ServerGroup
 			return err
 		}
 		if hold := stopcheck.NextHold(requested, server, pod); hold.Found() {
-			return fmt.Errorf("nothing was changed: %s\nTo restart the group anyway, add --force-stop", starts.Describe(server, hold))
+			return fmt.Errorf("nothing was changed: %s\nTo restart the group anyway, add --force-stop", starts.Describe(server, hold, time.Now()))
 		}
 	}
 	return nil

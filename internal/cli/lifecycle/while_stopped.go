@@ -8,9 +8,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/worlds"
+	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
+	"github.com/spawnery/spawnery-operator/internal/manager/starts"
 )
 
 // Restart lets another command stop a world for its work. It edits no spec: it deletes the Server, and the
@@ -25,8 +28,20 @@ type Restart struct {
 // Work is what a command does while a world is stopped.
 type Work struct {
 	Cause ordinals.Cause
+	// Shortage is what a dry run of the work has found, and may be nil.
+	Shortage *files.Shortage
 	// Run creates the files pod, calls stop, does the work, and deletes the pod.
 	Run func(stop func() error) error
+}
+
+// after returns a Server with the disk that its agent would report after the work. Without a shortage, the work may be
+// what brings a lost mod back.
+func (w Work) after(server v1alpha1.Server) v1alpha1.Server {
+	disk := &server.Status.Disk
+	if disk.LostMods = ""; w.Shortage != nil {
+		disk.LacksRoomForCopy, disk.LostMods, disk.Copies = new(true), w.Shortage.LostMods, starts.CopiesToAPI(w.Shortage.Copies)
+	}
+	return server
 }
 
 // AddFlags adds --restart, --yes and --force-stop.
@@ -43,7 +58,7 @@ func (r *Restart) Around(ctx context.Context, c *cluster.Client, world cluster.W
 	o.Client = c
 	server, err := o.serverOf(ctx, world)
 	if server != nil {
-		err = o.approveStop(ctx, work.Cause, *server)
+		err = o.approveStop(ctx, work.Cause, work.after(*server))
 	}
 	if err != nil {
 		return err
@@ -52,7 +67,7 @@ func (r *Restart) Around(ctx context.Context, c *cluster.Client, world cluster.W
 	err = work.Run(func() error {
 		return o.expectSaved(ctx, stops{world.Group.Name, world.Name()}, func() error {
 			var err error
-			stopped, err = o.interrupt(ctx, world, work.Cause)
+			stopped, err = o.interrupt(ctx, world, work)
 			return err
 		})
 	})
@@ -77,7 +92,7 @@ func (r *Restart) Around(ctx context.Context, c *cluster.Client, world cluster.W
 
 // interrupt deletes the Server of a world, and reports whether it did. It checks again, because the
 // confirmation can take any time.
-func (o *operation) interrupt(ctx context.Context, world cluster.World, why ordinals.Cause) (bool, error) {
+func (o *operation) interrupt(ctx context.Context, world cluster.World, work Work) (bool, error) {
 	if err := worlds.Retry(ctx, o.Client, world); err != nil {
 		return false, err
 	}
@@ -85,7 +100,7 @@ func (o *operation) interrupt(ctx context.Context, world cluster.World, why ordi
 	if server == nil {
 		return false, err
 	}
-	if err := o.checkStop(ctx, why, *server); err != nil {
+	if err := o.checkStop(ctx, work.Cause, work.after(*server)); err != nil {
 		return false, err
 	}
 	if err := o.deleteServer(ctx, server); err != nil {

@@ -11,13 +11,16 @@ import (
 
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/base/shorten"
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/installation"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
+	"github.com/spawnery/spawnery-operator/internal/objects/savedworlds"
 )
 
 const pollInterval = 500 * time.Millisecond
@@ -83,12 +86,37 @@ func (r *removal) removeNetworks(ctx context.Context, s *survey, approved []obje
 	if err := r.waitFor(ctx, func(ctx context.Context) (string, error) { return r.drain(ctx, s) }); err != nil {
 		return err
 	}
+	// No group is left that would take them back at once.
+	if err := r.saveAssignments(ctx, ofKind(approved, "WorldAssignment")); err != nil {
+		return err
+	}
 	// The proxies get their list of servers from the Network, so it outlives them. A JoinRule that is deleted
 	// before its Network would count as lifted.
 	if err := r.removeAll(ctx, slices.Concat(ofKind(approved, "Network"), ofKind(approved, "ScaleBoost", "JoinRule", "WorldAssignment"))); err != nil {
 		return err
 	}
 	return r.waitUntilGone(ctx, where(approved, func(o object) bool { return !isWorkload(o) }))
+}
+
+// saveAssignments keeps the members of private worlds, which exist only in the cluster.
+func (r *removal) saveAssignments(ctx context.Context, assignments []object) error {
+	namespaces := sets.New[string]()
+	for _, assignment := range assignments {
+		namespaces.Insert(assignment.Namespace)
+	}
+	for _, namespace := range sets.List(namespaces) {
+		var list v1alpha1.WorldAssignmentList
+		err := r.client.List(ctx, &list, client.InNamespace(namespace))
+		if err == nil && len(list.Items) > 0 {
+			err = savedworlds.Save(ctx, r.client, list.Items)
+		}
+		if err != nil {
+			return fmt.Errorf("no WorldAssignment was deleted, because those of namespace %s could not be saved; "+
+				"export and delete them yourself, and repeat the command: %w", namespace, err)
+		}
+		r.say("Saved the WorldAssignments in ConfigMap " + namespace + "/" + savedworlds.ConfigMap + ".")
+	}
+	return nil
 }
 
 // drain deletes the Servers, and after them the pods that are left. It returns what it waits for.

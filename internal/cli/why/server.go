@@ -216,8 +216,11 @@ func (s serverExplainer) drainEffect() string {
 	return authentication.DrainEffect(s.object.Status.Authentication)
 }
 
-// suggestStop suggests a command that ends the pod, unless that would delete the world.
+// suggestStop suggests a command that ends the pod, unless that would delete or strand the world.
 func (s serverExplainer) suggestStop(text, arguments string) {
+	if s.group != nil && conditionOf(s.group.Status.Conditions, v1alpha1.ConditionAccepted).Reason == v1alpha1.ReasonTrialFailed {
+		text, arguments = "The server is kept, because it would not start with its group's new spec.", "spawnery status "+s.group.Name
+	}
 	if s.isClaimDeleted() {
 		text, arguments = "The server's claim is being deleted, so the world will be lost when the pod stops. Save the world now.", "spawnery files export "+s.Name
 	}

@@ -185,6 +185,8 @@ func (g groupExplainer) suggestForBlockedStart() {
 		if crashed := g.object.Status.RecentCrashes; len(crashed) > 0 && !g.object.IsEphemeral() {
 			g.suggest("If a file caused the crash, read the crash report with the files cat command, and remove the faulty file with the files rm command.", "spawnery files ls "+crashed[0].Server)
 		}
+	case blocked.Reason == v1alpha1.ReasonServerNotAccepted && !g.object.IsEphemeral():
+		g.change("The message of the cause above names its remedy.")
 	case blocked.Reason == v1alpha1.ReasonOutdatedStart:
 		g.change("A server is still starting with the old spec. The new spec is applied after the current start has finished. Delete the Server only if its log shows that the game is stuck.")
 	case blocked.Reason == v1alpha1.ReasonServerFailed:

@@ -5,6 +5,7 @@ package worlds
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/spf13/cobra"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -23,7 +24,7 @@ func AddForceFlag(cmd *cobra.Command, force *bool) {
 
 // ProspectOf reads whether the world of a Server could come back after a stop.
 func ProspectOf(ctx context.Context, c client.Client, server *v1alpha1.Server) (ordinals.Prospect, error) {
-	return stopcheck.Observer{Client: c, Live: c, Try: func(ctx context.Context, next stopcheck.Replacement) (stopcheck.Problem, error) {
+	return stopcheck.Observer{Client: c, Live: c, Now: time.Now(), Try: func(ctx context.Context, next stopcheck.Replacement) (stopcheck.Problem, error) {
 		return tryAsUser(ctx, c, next)
 	}}.Observe(ctx, server)
 }
@@ -38,6 +39,9 @@ func tryAsUser(ctx context.Context, c client.Client, next stopcheck.Replacement)
 	return refusal, nil
 }
 
+// TrialError is a refusal that ends by itself.
+type TrialError struct{ error }
+
 // CheckStop refuses a command that would lose, damage or strand the world of a Server.
 func CheckStop(ctx context.Context, c client.Client, server *v1alpha1.Server, why ordinals.Cause) error {
 	if server.DeletionTimestamp != nil {
@@ -50,6 +54,11 @@ func CheckStop(ctx context.Context, c client.Client, server *v1alpha1.Server, wh
 	case prospect.Claim == model.ClaimTerminating:
 		return fmt.Errorf("%s was not stopped, because %s. %s\nTo stop the server and lose the world, add --force-stop",
 			server.Name, obstacle, claims.Rescue(server.Namespace, server.Name))
+	case prospect.OffClaim:
+		return fmt.Errorf("%s was not stopped, because %s. To copy the world out of the pod, run: kubectl cp -n %s -c server %[1]s:FOLDER world\n"+
+			"To stop the server and lose the world in it, add --force-stop", server.Name, obstacle, server.Namespace)
+	case obstacle == prospect.Trial.Wait:
+		return TrialError{fmt.Errorf("%s was not stopped, because %s. Wait until that has ended.\nTo continue anyway, add --force-stop", server.Name, obstacle)}
 	case prospect.Upgrading:
 		return fmt.Errorf("%s was not stopped, because %s. Wait until the server is ready.\nTo interrupt the upgrade, add --force-stop", server.Name, obstacle)
 	default:

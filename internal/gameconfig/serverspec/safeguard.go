@@ -126,3 +126,6 @@ func (s Spec) UUIDs() string {
 func (s Spec) GameMounts() []string {
 	return slices.DeleteFunc(slices.Clone(s.MountPoints), func(point string) bool { return slices.Contains(s.SidecarPoints, point) })
 }
+
+// IdleCommand is the agent's command that does nothing. It lets the kubelet create a container without running its program.
+const IdleCommand = "idle"

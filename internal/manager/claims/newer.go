@@ -26,14 +26,20 @@ func (s *Survey) isLeftOver(claim *corev1.PersistentVolumeClaim) bool {
 	return !used
 }
 
-// CheckNewer keeps a recreated group from opening an older world, because its manifest lacks a later change of
-// storage.existingClaims. It applies until the group has a record of the ordinal. title is that of a private world.
-func (s *Survey) CheckNewer(w *World, title string) Problem {
-	if len(s.leftOver) == 0 {
+// CheckOthers finds out whether another claim, or the repository, has a better world than the one that the next pod of an
+// ordinal would open. title is that of a private world.
+func (s *Survey) CheckOthers(w *World, title string) Problem {
+	if w.NextClaim != nil && len(s.leftOver) == 0 {
 		return Problem{}
 	}
 	record := losses.RecordOf(s.group, w.Ordinal)
-	if record.Claim != "" || w.Next.Existing && w.Next.Claim == naming.DataClaimName(w.Next.Server) {
+	return cmp.Or(s.CheckEarlier(w, record), s.checkNewer(w, record, title))
+}
+
+// checkNewer keeps a recreated group from opening an older world, because its manifest lacks a later change of
+// storage.existingClaims. It applies until the group has a record of the ordinal.
+func (s *Survey) checkNewer(w *World, record losses.Record, title string) Problem {
+	if record.Claim != "" || record.Afresh || w.Next.Existing && w.Next.Claim == naming.DataClaimName(w.Next.Server) {
 		return Problem{}
 	}
 	var newest *corev1.PersistentVolumeClaim
@@ -41,7 +47,7 @@ func (s *Survey) CheckNewer(w *World, title string) Problem {
 		if TitleOf(claim) != title || !s.mayBeFor(claim.Name, w.Ordinal, record.Unchecked) || !mayBeNewer(claim, w) {
 			continue
 		}
-		if newest == nil || cmp.Or(claim.CreationTimestamp.Compare(newest.CreationTimestamp.Time), cmp.Compare(claim.Name, newest.Name)) > 0 {
+		if isNewer(claim, newest) {
 			newest = claim
 		}
 	}

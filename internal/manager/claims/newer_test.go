@@ -30,7 +30,7 @@ func TestRecreatedGroupDoesNotOpenAnOlderWorld(t *testing.T) {
 		"the way to choose the default claim":   {created: map[string]int{own: 1, first: 2}, want: "{ordinal: 0, name: " + own + "}"},
 		"the newest of two restores":            {created: map[string]int{own: 1, first: 2, second: 3}, want: "continue on " + second},
 		"a second restore after the manifest's": {created: map[string]int{first: 2, second: 3}, entry: first, want: "kubectl label pvc " + second},
-		"a claim that was handed over":          {created: map[string]int{"mc-world": 1}, want: "continue on mc-world"},
+		"a claim that was handed over":          {created: map[string]int{"mc-world": 1}, want: "claim mc-world has its earlier world"},
 		"one that is older than the default":    {created: map[string]int{"mc-world": 1, own: 2}, want: "continue on mc-world"},
 		"the choice of the restored claim":      {created: map[string]int{own: 1, first: 2, second: 3}, entry: second},
 		"the choice of the default claim":       {created: map[string]int{own: 1, first: 2}, entry: own},

@@ -65,6 +65,8 @@ type Survey struct {
 	titled map[string]*corev1.PersistentVolumeClaim
 	// leftOver has the claims that an earlier group with this name may have used, and that no ordinal uses.
 	leftOver []*corev1.PersistentVolumeClaim
+	// unused has the group's complete claims that no ordinal below replicas gets.
+	unused []*corev1.PersistentVolumeClaim
 }
 
 // NewSurvey takes the assignments of a group, and claims that may include those of other groups. Add the
@@ -89,11 +91,13 @@ func (s *Survey) AddClaim(claim *corev1.PersistentVolumeClaim) {
 	if s.isLeftOver(claim) {
 		s.leftOver = append(s.leftOver, claim)
 	}
-	title := TitleOf(claim)
-	if title == "" || naming.GroupOfClaim(claim) != s.group.Name || IsRestoring(claim) || claim.DeletionTimestamp != nil {
+	if naming.GroupOfClaim(claim) != s.group.Name || IsRestoring(claim) || claim.DeletionTimestamp != nil {
 		return
 	}
-	if other := s.titled[title]; other == nil || cmp.Or(claim.CreationTimestamp.Compare(other.CreationTimestamp.Time), cmp.Compare(claim.Name, other.Name)) > 0 {
+	if ordinal, used := s.ordinalOf(claim.Name); !used || ordinal >= replicas(s.group) {
+		s.unused = append(s.unused, claim)
+	}
+	if title := TitleOf(claim); title != "" && isNewer(claim, s.titled[title]) {
 		s.titled[title] = claim
 	}
 }
@@ -126,7 +130,7 @@ func (s *Survey) World(ordinal int32) World {
 		w.Problem = cmp.Or(w.Problem, CheckVolume(w.NextClaim))
 	}
 	if w.Wanted && w.Mounted != w.Next.Claim && !w.Problem.Found() {
-		w.Problem = s.CheckNewer(&w, cmp.Or(w.Assignment, &v1alpha1.WorldAssignment{}).Spec.Title)
+		w.Problem = s.CheckOthers(&w, cmp.Or(w.Assignment, &v1alpha1.WorldAssignment{}).Spec.Title)
 	}
 	return w
 }

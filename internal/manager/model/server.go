@@ -138,6 +138,8 @@ const (
 type Disk struct {
 	UsedPercent int32
 	Shared      bool
+	// OffClaim is true if the game runs, and its pod has the only copy of its world.
+	OffClaim bool
 }
 
 // ChannelHealth is the overall health of the connections from the agents to the manager.

@@ -13,7 +13,7 @@ import (
 )
 
 // Nodes returns a view of the cluster's nodes. drainTaints are additional taint keys that mark a
-// node as leaving. The reader must be a cache.
+// node as leaving. Frequent callers must pass a cache.
 func Nodes(ctx context.Context, reader client.Reader, drainTaints []string) (nodes.View, error) {
 	var list corev1.NodeList
 	// Skip the deep copy, because the view is read-only and a cluster can have thousands of nodes.

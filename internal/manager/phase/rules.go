@@ -146,7 +146,7 @@ var rules = []Rule{
 	},
 	{
 		"the server's claim cannot be mounted", from(pending), pending, 0, v1alpha1.ReasonGameNotReady,
-		podIs(PodClaimUnavailable), staticNote("The claim that stores the world cannot be mounted. Waiting until the claim is available."),
+		podIs(PodClaimUnavailable), staticNote("The claim that stores the world cannot be used yet. The Accepted condition has the cause and the remedy."),
 	},
 	{
 		"the server's pod is not running yet", from(pending), pending, 0, v1alpha1.ReasonGameNotReady,

@@ -56,6 +56,8 @@ type Input struct {
 	NextPodProblem string
 	// NextPodPassed names the servers to which NextPodProblem does not apply.
 	NextPodPassed []string
+	// Trials has, by name, the running worlds for which an edit is being tried or has failed.
+	Trials map[string]ordinals.Trial
 	// Stranded names the servers of an ephemeral group that are on leaving nodes and for which no
 	// node could run a replacement. Standby names the servers that have naming.AnnotationStandby.
 	Stranded, Standby []string
@@ -241,6 +243,7 @@ func (p *Plan) planPersistent(in Input) {
 		InvalidSpec:    in.InvalidSpec,
 		NextPodProblem: in.NextPodProblem,
 		NextPodPassed:  in.NextPodPassed,
+		Trials:         in.Trials,
 		Claims:         in.Claims,
 		Deferral:       DeferralOf(in.Group),
 		Backups:        p.planBackups(in),

@@ -72,3 +72,12 @@ func WithTitle(claim *corev1.PersistentVolumeClaim, title string) *corev1.Persis
 	}
 	return claim
 }
+
+// ClaimBytes returns a group's storage.size, or 0.
+func ClaimBytes(group *v1alpha1.ServerGroup) int64 {
+	if size := group.Spec.Storage.Size; size != nil {
+		// Value may change its receiver, which can be in the cache.
+		return new(size.DeepCopy()).Value()
+	}
+	return 0
+}

@@ -3,10 +3,12 @@
 package podspec
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
@@ -57,4 +59,29 @@ func DrilledOrdinal(restore *v1alpha1.Restore) (int32, bool) {
 		return 0, false
 	}
 	return *source.Ordinal, true
+}
+
+// annotationSearch marks the listing with which a group looks for earlier worlds. It holds a digest of the repository.
+const annotationSearch = naming.Prefix + "search"
+
+func searchKey(group *v1alpha1.ServerGroup) string {
+	return shortHash(string(group.UID) + group.Spec.Backup.Repository.Key())
+}
+
+// BuildSearch builds that listing. Its name follows from the ordinal and from an earlier attempt, whose UID may be empty.
+func BuildSearch(group *v1alpha1.ServerGroup, from int32, after types.UID) *v1alpha1.Restore {
+	search := BuildListing(group, from)
+	search.Name = group.Name + "-search-" + shortHash(fmt.Sprint(searchKey(group), from, after))[:8]
+	search.Annotations = map[string]string{annotationSearch: searchKey(group)}
+	return search
+}
+
+// IsSearch reports whether a Restore is a result of BuildSearch.
+func IsSearch(restore *v1alpha1.Restore) bool {
+	return restore.ListsWorlds() && restore.Annotations[annotationSearch] != ""
+}
+
+// IsSearchOf is IsSearch for the present repository of a group.
+func IsSearchOf(restore *v1alpha1.Restore, group *v1alpha1.ServerGroup) bool {
+	return IsSearch(restore) && restore.Annotations[annotationSearch] == searchKey(group)
 }

@@ -36,9 +36,13 @@ func (p serverPod) checksImage() bool {
 	if p.Server.Spec.Ordinal == nil || strings.Contains(p.image, "@") {
 		return false
 	}
-	_, tag, _ := strings.Cut(path.Base(p.image), ":")
-	pullsAlways := p.extension.PullPolicy == corev1.PullAlways || p.extension.PullPolicy == "" && cmp.Or(tag, "latest") == "latest"
-	return !itzg.IsImage(p.image) || pullsAlways && !p.isPinned()
+	return !itzg.IsImage(p.image) || p.pullsAlways() && !p.isPinned()
+}
+
+// pullsAlways reports whether the kubelet asks the registry for the spec's image, even if the node has it.
+func (in Inputs) pullsAlways() bool {
+	_, tag, _ := strings.Cut(path.Base(in.image), ":")
+	return in.extension.PullPolicy == corev1.PullAlways || in.extension.PullPolicy == "" && cmp.Or(tag, "latest") == "latest"
 }
 
 // imageContainers returns that container, if the pod has it. No program from the game's image is run.

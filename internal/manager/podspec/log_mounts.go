@@ -10,21 +10,21 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/spawnery/spawnery-operator/internal/itzg"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 var variableReference = regexp.MustCompile(`\$\(([^)]+)\)`)
 
 // withLogMounts gives one of the operator's containers the user's mounts that hold the game's log or crash
-// reports. The agent reads them. Its data volume is read-only, so the runtime cannot create mount points
+// reports. The agent reads them. Its data volume may be read-only, so the runtime cannot create mount points
 // there, and must do so for the prepare container.
 func (p serverPod) withLogMounts(container corev1.Container) corev1.Container {
-	data := container.VolumeMounts[slices.IndexFunc(container.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == volumeData })]
 	var expressions string
 	for _, mount := range p.extension.VolumeMounts {
 		// The variables of envFrom are for the game alone, and a missing one would keep the container from starting.
 		if _, defined := p.variablesFor(mount.SubPathExpr); p.holdsLogs(mount) && (defined || len(p.extension.EnvFrom) == 0) {
-			mount.ReadOnly = mount.ReadOnly || data.ReadOnly
+			mount.ReadOnly = mount.ReadOnly || container.Name == naming.ContainerAgent
 			container.VolumeMounts, expressions = append(container.VolumeMounts, mount), expressions+mount.SubPathExpr
 		}
 	}

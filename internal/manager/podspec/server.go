@@ -240,8 +240,8 @@ func (p serverPod) agentContainer() corev1.Container {
 			readOnly(volumeForwarding, serverspec.ForwardingDir),
 			readOnly(volumeChannel, serverspec.ChannelDir),
 			readOnly(volumeToken, path.Dir(serverspec.TokenFile)),
-			// "agent rcon" reads the RCON password from server.properties.
-			readOnly(volumeData, p.dataDir),
+			// "agent rcon" reads the RCON password from server.properties. The agent of a world also removes expired copies.
+			{Name: volumeData, MountPath: p.dataDir, ReadOnly: p.Server.Spec.Ordinal == nil},
 		},
 	}
 }

@@ -7,8 +7,10 @@ package starts
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/base/shorten"
@@ -68,7 +70,7 @@ func Reason(hold preflight.Hold) string {
 }
 
 // Describe explains a hold with its remedies. It returns "" for none.
-func Describe(server *v1alpha1.Server, hold preflight.Hold) string {
+func Describe(server *v1alpha1.Server, hold preflight.Hold, now time.Time) string {
 	for _, text := range []*string{&hold.Subject, &hold.Missing, &hold.Confirmation, &hold.From, &hold.To} {
 		*text = shorten.Bytes(*text, maxQuoteBytes)
 	}
@@ -77,6 +79,10 @@ func Describe(server *v1alpha1.Server, hold preflight.Hold) string {
 	}
 	makeRoom := fmt.Sprintf("Raise spec.storage.size, or delete files with kubectl spawnery files rm. To list them: kubectl spawnery files ls %s -n %s",
 		server.Name, server.Namespace)
+	makeRoom += DescribeCopies(server, CopiesToAPI(hold.Copies), now)
+	if ptr.Deref(server.Status.Disk.Shared, false) {
+		makeRoom = "The disk is shared, so a copy must leave a sixth of it free, and a larger claim may not help. " + makeRoom
+	}
 	if hold.Missing != "" {
 		makeRoom = "It needs " + hold.Missing + " more. " + makeRoom
 	}
@@ -104,7 +110,7 @@ func Describe(server *v1alpha1.Server, hold preflight.Hold) string {
 		return fmt.Sprintf("%s is stopped, because its disk has no room for a save. It starts by itself when there is room. %s", server.Name, makeRoom)
 	case preflight.HoldNoRoomForCopy:
 		return fmt.Sprintf("%s is held for %s, because it cannot be undone, and the claim has no room for a copy of the world. "+
-			"If the last update was less than a week ago, the earlier copy stays too. %s. You can also undo the change. To continue without a copy, run: %s",
+			"You can undo the change, or make room. %s. To continue without a copy, for example after a backup, run: %s",
 			hold.Subject, server.Name, makeRoom, annotate(v1alpha1.AnnotationConfirmNoCopy, hold.Confirmation))
 	}
 	return ""

@@ -5,6 +5,7 @@ package starts
 import (
 	"cmp"
 	"path"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
@@ -24,18 +25,21 @@ func Predict(group *v1alpha1.ServerGroup, server *v1alpha1.Server, pod *corev1.P
 	if pod == nil || server.Status.ReadySince == nil || podspec.CurrentClaim(server, pod) != podspec.NextClaim(group, server) {
 		return preflight.Verdict{}
 	}
-	return preflight.Check(factsOf(group, server, pod))
+	facts := factsOf(group, server, pod)
+	// The manager makes a backup only for a change that the spec shows.
+	facts.BackedUp = facts.BackedUp && (facts.LostMods == "" || Changes(group, server, pod))
+	return preflight.Check(facts)
 }
 
 // Obstacle explains why the next pod of a world would not start, or returns "". The old game then keeps running.
 // An update that has no room is no obstacle, because the world starts without it.
-func Obstacle(group *v1alpha1.ServerGroup, server *v1alpha1.Server, pod *corev1.Pod) string {
+func Obstacle(group *v1alpha1.ServerGroup, server *v1alpha1.Server, pod *corev1.Pod, now time.Time) string {
 	// Most rollouts meet no hold, and this spares them the pod's spec.
 	if pod == nil || !lacksRoom(server) && podspec.StartOf(pod).Version == podspec.VersionOf(group) {
 		return ""
 	}
 	if hold := Predict(group, server, pod).Hold; hold.Subject != preflight.AnUpdate {
-		return Describe(server, hold)
+		return Describe(server, hold, now)
 	}
 	return ""
 }
@@ -44,7 +48,7 @@ func Obstacle(group *v1alpha1.ServerGroup, server *v1alpha1.Server, pod *corev1.
 func Changes(group *v1alpha1.ServerGroup, server *v1alpha1.Server, pod *corev1.Pod) bool {
 	facts := factsOf(group, server, pod)
 	// A hold would end the check before it has found the change.
-	facts.World, facts.Room = preflight.World{}, preflight.Room{}
+	facts.World, facts.Room, facts.LostMods = preflight.World{}, preflight.Room{}, ""
 	return preflight.Check(facts).Change != ""
 }
 
@@ -66,8 +70,12 @@ func factsOf(group *v1alpha1.ServerGroup, server *v1alpha1.Server, pod *corev1.P
 	if !world.Replaced {
 		world.Exists, world.Version = last.Game != "", last.Game
 	}
+	room := preflight.Room{LacksCopy: lacksRoom(server)}
+	for _, copied := range server.Status.Disk.Copies {
+		room.Copies = append(room.Copies, CopyOf(copied))
+	}
 	return preflight.Facts{
-		Last: last, Next: last.Then(preflight.Asked(next), world), World: world, Room: preflight.Room{LacksCopy: lacksRoom(server)},
+		Last: last, Next: last.Then(preflight.Asked(next), world), World: world, Room: room, LostMods: server.Status.Disk.LostMods,
 		BackedUp: group.Spec.Backup.GuardsChanges(), Confirmed: Confirmations(group),
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -34,6 +35,7 @@ var ErrNoAnswer = errors.New("the dry run says nothing about the pod")
 type Observer struct {
 	// Client may be a cache, and Live must not be.
 	Client, Live client.Reader
+	Now          time.Time
 	// DrainTaints are additional taint keys that mark a node as about to be removed.
 	DrainTaints []string
 	// Try calls Replacement.Try with the caller's client and image. If it is nil, there is no dry run.
@@ -50,7 +52,7 @@ func (o Observer) Observe(ctx context.Context, server *v1alpha1.Server) (ordinal
 	if err != nil {
 		return ordinals.Prospect{}, fmt.Errorf("checking whether %s could start again: %w", server.Name, err)
 	}
-	return w.prospect(), nil
+	return w.prospect(o.Now), nil
 }
 
 func (o Observer) read(ctx context.Context, server *v1alpha1.Server) (*world, error) {
@@ -65,7 +67,7 @@ func (o Observer) read(ctx context.Context, server *v1alpha1.Server) (*world, er
 	if err := o.readGroup(ctx, w); err != nil {
 		return w, err
 	}
-	return w, ignoreForbidden(o.readNext(ctx, w))
+	return w, errors.Join(ignoreForbidden(o.readTrial(ctx, w)), ignoreForbidden(o.readNext(ctx, w)))
 }
 
 // readGroup checks that the group would create the next pod, and that the API server would accept it.

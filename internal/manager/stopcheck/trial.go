@@ -3,89 +3,97 @@
 package stopcheck
 
 import (
-	"cmp"
 	"context"
-	"fmt"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/base/shorten"
-	"github.com/spawnery/spawnery-operator/internal/manager/dryrun"
-	"github.com/spawnery/spawnery-operator/internal/manager/kube/rejection"
 	"github.com/spawnery/spawnery-operator/internal/manager/observe"
+	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/status/causes"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
 
-// RetryInterval is how long the manager trusts a refusal. Its repair may change no object that the
-// manager watches.
-const RetryInterval = time.Minute
+// A trial that takes longer than this holds no edit. A scheduler answers within milliseconds.
+const (
+	maxScheduling = 30 * time.Second
+	maxTrial      = 15 * time.Minute
+)
 
-// maxQuote leaves room for the rest of the message in an event and in status.startProblem.
-const maxQuote = 800
-
-// Trial is the result of a dry run of a world's next pod.
-type Trial struct {
-	Server, PodHash string
-	At              time.Time
-	Refusal         Problem
-	// OfGroup is true for a refusal that a dry run of another world's pod cannot disprove.
-	OfGroup bool
+// Verdict is what the pod of a trial has shown. The zero value lets the edit go ahead.
+type Verdict struct {
+	ordinals.Trial
+	// Deadline is when a wait ends without a result.
+	Deadline time.Time
 }
 
-// Holds reports whether the result is recent, and about the spec with podHash.
-func (t Trial) Holds(podHash string, now time.Time) bool {
-	return t.PodHash == podHash && now.Sub(t.At) < RetryInterval
+// Pending returns the verdict for a trial whose pod has not ended, or does not exist yet.
+func Pending(pod string) Verdict {
+	return Verdict{Wait: "the edit is being tried in pod " + pod}
 }
 
-// Replacement is the next pod of a world.
-type Replacement struct {
-	Network *v1alpha1.Network
-	// Group has the settings that are in effect.
-	Group  *v1alpha1.ServerGroup
-	Server *v1alpha1.Server
-	// OperatorImage is the image of the new agent. If it is empty, the old pod's image stands in.
-	OperatorImage string
-}
-
-// Try submits the pod as a dry run, and returns the API server's refusal. An error means that the API
-// server has given no answer about the pod. The old pod is read live, because a cached one has no resources.
-func (r Replacement) Try(ctx context.Context, c client.Writer, live client.Reader) (Problem, error) {
-	old, err := observe.Get[corev1.Pod](ctx, live, "pod", client.ObjectKeyFromObject(r.Server))
-	if old == nil {
-		return Problem{}, err
-	}
-	err = dryrun.NextServerPod(ctx, c, podspec.ResolveServer(r.Network.DeepCopy(), r.Group.DeepCopy()), podspec.Runtime{
-		Server: r.Server, OperatorImage: cmp.Or(r.OperatorImage, agentImage(old)), ExistingClaim: podspec.ExistingClaimOf(r.Group, r.Server.Spec.Ordinal),
-	}, old)
-	return Refusal("the next pod of "+r.Server.Name, err)
-}
-
-func agentImage(pod *corev1.Pod) string {
-	for i := range pod.Spec.InitContainers {
-		if container := &pod.Spec.InitContainers[i]; container.Name == naming.ContainerAgent {
-			return container.Image
+// Judge holds an edit only for evidence that the world's next pod would fail too.
+func Judge(pod *corev1.Pod, now time.Time) Verdict {
+	statuses := slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses)
+	// An injected sidecar never ends, so only the pod's own containers count.
+	open, expected := 0, len(pod.Status.ContainerStatuses) > 0
+	for i := range statuses {
+		cause, ended := causes.OfTrial(pod, &statuses[i])
+		switch isOwn := slices.Contains(naming.Listed(pod, naming.AnnotationTrialContainers), statuses[i].Name); {
+		case cause.Found():
+			return Verdict{Failure: "the trial of the edit has failed, so running worlds are kept: " + cause.Message()}
+		case !ended && isOwn:
+			open++
 		}
 	}
-	return ""
+	verdict := Pending(pod.Name)
+	verdict.Deadline = pod.CreationTimestamp.Add(maxTrial)
+	if pod.Spec.NodeName == "" {
+		verdict.Deadline = pod.CreationTimestamp.Add(maxScheduling)
+	}
+	if expected && open == 0 || isStuck(pod) || !now.Before(verdict.Deadline) {
+		return Verdict{}
+	}
+	return verdict
 }
 
-// Refusal describes the error of a dry run. It returns the error itself if that is no refusal.
-func Refusal(object string, err error) (Problem, error) {
-	if err == nil {
-		return Problem{}, nil
+// isStuck reports whether the containers of a trial will not run, for a cause that says nothing about the edit.
+func isStuck(pod *corev1.Pod) bool {
+	prepare, ended := podstatus.LastEnd(pod, podstatus.Container(pod.Status.InitContainerStatuses, naming.ContainerPrepare))
+	return ended && prepare.ExitCode != 0 || podstatus.Finished(pod) || podstatus.Condition(pod, corev1.PodScheduled).Status == corev1.ConditionFalse
+}
+
+// For returns the part of a verdict that keeps a Server with an old spec running. A world that is down waits for no trial, but
+// one that the kubelet restarts with its old spec does not exchange that for a spec that has failed.
+func (v Verdict) For(server *v1alpha1.Server) ordinals.Trial {
+	switch status := &server.Status; {
+	case status.Phase == v1alpha1.ServerReady:
+		return v.Trial
+	case status.ReadySince != nil && status.Phase != v1alpha1.ServerFailed:
+		return ordinals.Trial{Failure: v.Failure}
 	}
-	if !dryrun.IsRefusal(err) {
-		return Problem{}, fmt.Errorf("submit %s as a dry run: %w", object, err)
+	return ordinals.Trial{}
+}
+
+// ReadTrial returns the pod that tries an edit of a group, or nil.
+func ReadTrial(ctx context.Context, reader client.Reader, group *v1alpha1.ServerGroup) (*corev1.Pod, error) {
+	return observe.Get[corev1.Pod](ctx, reader, "pod", client.ObjectKey{Namespace: group.Namespace, Name: podspec.TrialName(group)})
+}
+
+// readTrial relies on the group's controller, which deletes the pod as soon as it holds nothing.
+func (o Observer) readTrial(ctx context.Context, w *world) error {
+	hash := w.group.Status.ObservedPodHash
+	if w.server.Spec.PodHash == podspec.ServerDigest(hash, w.group, w.server) {
+		return nil
 	}
-	reason := rejection.Reason(err)
-	if reason == "" || reason == v1alpha1.ReasonNamespaceNotPrepared {
-		reason = v1alpha1.ReasonPodRefused
+	pod, err := ReadTrial(ctx, o.Client, w.group)
+	if pod != nil && pod.Annotations[naming.AnnotationTrialOf] == hash {
+		w.trial = Judge(pod, o.Now).For(w.server)
 	}
-	return Problem{Reason: reason, Message: fmt.Sprintf(
-		"a dry run of %s has failed, so running worlds are kept: %s", object, shorten.Bytes(err.Error(), maxQuote),
-	)}, nil
+	return err
 }

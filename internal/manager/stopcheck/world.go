@@ -5,6 +5,7 @@ package stopcheck
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
@@ -17,6 +18,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/backoff"
 	"github.com/spawnery/spawnery-operator/internal/manager/plan/ordinals"
 	"github.com/spawnery/spawnery-operator/internal/manager/starts"
+	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 	"github.com/spawnery/spawnery-operator/internal/world/preflight"
 )
 
@@ -32,6 +34,7 @@ type world struct {
 	state   GroupState
 	// refusal explains why the API server would refuse the next pod, or is empty.
 	refusal string
+	trial   ordinals.Trial
 }
 
 // IsWanted reports whether the owner expects the world with an ordinal back after a stop.
@@ -47,9 +50,10 @@ func NextHold(group *v1alpha1.ServerGroup, server *v1alpha1.Server, pod *corev1.
 
 func (w *world) isWanted() bool { return w.group != nil && IsWanted(w.group, *w.server.Spec.Ordinal) }
 
-func (w *world) prospect() ordinals.Prospect {
+func (w *world) prospect(now time.Time) ordinals.Prospect {
 	prospect := ordinals.Prospect{
 		Claim: observe.ClaimStateOf(w.server), ClaimProblem: w.problem.Message, Node: w.node, Upgrading: observe.IsUpgrading(&w.server.Status),
+		OffClaim: IsOffClaim(w.group, w.server, w.pod), Trial: w.trial,
 	}
 	if w.claim != nil && w.claim.DeletionTimestamp != nil {
 		prospect.Claim = model.ClaimTerminating
@@ -59,7 +63,7 @@ func (w *world) prospect() ordinals.Prospect {
 	}
 	group, _ := joinable.Recorded(w.group)
 	prospect.InvalidSpec = cmp.Or(w.state.Problem, w.refusal)
-	prospect.NextStart = starts.Obstacle(group.ServerGroup, w.server, w.pod)
+	prospect.NextStart = starts.Obstacle(group.ServerGroup, w.server, w.pod, now)
 	prospect.PartlyPublic = !w.group.HasPrivateWorlds() &&
 		slices.ContainsFunc(w.group.Status.Worlds, func(world v1alpha1.WorldStatus) bool { return world.Title != "" })
 	if w.hasNoAttemptLeft() {
@@ -75,4 +79,10 @@ func (w *world) hasNoAttemptLeft() bool {
 		failures = own.Failures
 	}
 	return failures >= backoff.GiveUpAfter && (!w.group.Sleeps() || own.FailedAt != nil)
+}
+
+// IsOffClaim reports whether the pod of a Server has the only copy of its world. A group can declare that it keeps none.
+func IsOffClaim(group *v1alpha1.ServerGroup, server *v1alpha1.Server, pod *corev1.Pod) bool {
+	return ptr.Deref(server.Status.Disk.Unused, false) && pod != nil && !podstatus.Finished(pod) &&
+		(group == nil || group.Annotations[v1alpha1.AnnotationWorldResets] != "true")
 }

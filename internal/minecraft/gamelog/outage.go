@@ -3,6 +3,7 @@
 package gamelog
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 )
@@ -84,4 +85,40 @@ func lastStep(output string) string {
 
 func isOfGame(line string) bool {
 	return parseLine(line).level != "" && !strings.HasPrefix(line, "[init]") && !matchesAny(noise, line)
+}
+
+// localFailures are in the errors of the installer that are about files on the server, which another pod may lack.
+var localFailures = []string{
+	"ocal ", "irectory", "manual", "Manual", "ile does", "file '", "like a file", "NoSuchFile", "FileNotFound", "Unable to read", "OutOfMemory", " /", "'/",
+}
+
+// ServiceFailure returns why a container's output shows that a download service has failed or has refused a request,
+// or "". It names only the host of an address, because the rest may be a token.
+func ServiceFailure(output string) string {
+	excerpt := ErrorLine(output)
+	lines := strings.Split(excerpt, "\n")
+	at := slices.IndexFunc(lines, func(line string) bool { return CauseOf(line) == DownloadFailed })
+	var words []string
+	if at >= 0 && CauseOf(excerpt) == DownloadFailed {
+		words = strings.Fields(lines[at])
+	}
+	for i, word := range words {
+		if _, address, isAddress := strings.Cut(word, "://"); isAddress {
+			address = address[strings.LastIndex(address, "@")+1:]
+			words[i] = address[:strings.IndexAny(address+"/", "/?#")]
+		}
+	}
+	line := strings.Join(words, " ")
+	if _, message, found := strings.Cut(line, " : "); found && strings.HasPrefix(line, "[mc-image-helper]") {
+		// The time would differ at each attempt.
+		line = message
+	}
+	if ShowsOutage(output) {
+		return cmp.Or(line, "a download service is unavailable")
+	}
+	// The line may be only a summary of the installer's error.
+	if slices.ContainsFunc(localFailures, func(text string) bool { return strings.Contains(lastStep(output), text) }) {
+		return ""
+	}
+	return line
 }

@@ -111,3 +111,6 @@ func WriteFiles(folder string, files map[string]string) error {
 	}
 	return err
 }
+
+// IsTrial reports whether a pod tries an edit before a world is stopped. It ends by itself.
+func IsTrial(pod *corev1.Pod) bool { return pod.Labels[naming.LabelRole] == string(naming.RoleTrial) }

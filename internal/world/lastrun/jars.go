@@ -7,11 +7,14 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"path"
+	"slices"
 
 	"github.com/spawnery/spawnery-operator/internal/base/folders"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/world/datadir"
+	"github.com/spawnery/spawnery-operator/internal/world/preflight"
 )
 
 // tailBytes is the part of a jar that is read. A zip file ends with the checksums and offsets of its entries.
@@ -56,4 +59,38 @@ func FileDigest(data fs.FS, name string) string {
 		return ""
 	}
 	return fmt.Sprintf("%.6x%x", digest.Sum(nil), info.Size())
+}
+
+// ExpectedJars completes the jars that a container finds, for the start after last. That container cannot see the game's
+// mounts, and the installer brings back a missing jar that it manages. The check after the set-up makes sure of both.
+func ExpectedJars(last preflight.Run, found map[string]string, mounts []string) map[string]string {
+	isMounted := func(jar, _ string) bool {
+		return slices.ContainsFunc(mounts, func(point string) bool { return datadir.Within(jar, point) })
+	}
+	maps.DeleteFunc(found, isMounted)
+	managed := map[string]bool{}
+	for _, step := range last.Steps {
+		for _, jar := range step.Jars {
+			managed[jar] = last.Watched
+		}
+	}
+	for jar, digest := range last.Jars {
+		if _, isFound := found[jar]; !isFound && (managed[jar] || isMounted(jar, "")) {
+			found[jar] = digest
+		}
+	}
+	return found
+}
+
+// LostMods returns preflight.Facts.LostMods for the next start, if the claim then has the jars in found.
+func LostMods(data fs.FS, found map[string]string, mounts []string) string {
+	last, _ := Load(data).Last(data)
+	// The command that removes a mod notes it, even if the game has not been seen with it.
+	known := map[string]string{}
+	for _, jar := range datadir.Jars(data) {
+		known[jar] = ""
+	}
+	maps.Copy(known, last.Jars)
+	last.Jars = known
+	return last.LostDigest(preflight.Run{Jars: ExpectedJars(last, found, mounts)})
 }

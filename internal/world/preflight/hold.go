@@ -6,6 +6,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"strings"
+	"time"
+
+	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
 
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 )
@@ -45,6 +49,28 @@ type Hold struct {
 	Missing string `json:"missing,omitempty"`
 	// Confirmation is the value with which the owner can end the hold, or empty.
 	Confirmation string `json:"confirmation,omitempty"`
+	// Copies is Room.Copies, if space is missing.
+	Copies []KeptCopy `json:"copies,omitempty"`
+}
+
+// MaxCopies is the length of a list of copies that fits into a termination message.
+const MaxCopies = 16
+
+// KeptCopy is a folder with worlds that an update, an import, a restore or a removal has kept.
+type KeptCopy struct {
+	Folder string `json:"folder"`
+	Bytes  int64  `json:"bytes"`
+	// MadeAt is in Unix seconds.
+	MadeAt int64 `json:"madeAt"`
+}
+
+// Describe returns a text such as "replaced-worlds/before-update (27 MiB, 9 days old)". It changes once a day.
+func (c KeptCopy) Describe(now time.Time) string {
+	age := "less than a day"
+	if days := int(now.Sub(time.Unix(c.MadeAt, 0)) / (24 * time.Hour)); days > 0 {
+		age = english.Plural(days, "day", "")
+	}
+	return fmt.Sprintf("%s (%s, %s old)", c.Folder, humanize.IBytes(uint64(max(0, c.Bytes))), age)
 }
 
 // Found reports whether there is a hold.

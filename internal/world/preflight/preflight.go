@@ -21,6 +21,8 @@ type Facts struct {
 	Unadmitted bool
 	// OtherUUIDs is the serverspec.Spec.UUIDs of Next, if Last had the other value and nothing else guards it.
 	OtherUUIDs string
+	// LostMods replaces Last.LostDigest(Next) for a caller that cannot see the jars.
+	LostMods string
 	// Confirmed has the values of the owner's annotations.
 	Confirmed []string
 }
@@ -44,6 +46,8 @@ type Room struct {
 	// LacksCopy is true if it cannot take a copy. ForCopy may be empty even then.
 	LacksCopy bool
 	ForCopy   string
+	// Copies are the largest ones that take room on the claim.
+	Copies []KeptCopy
 }
 
 // Need is what protects a world before a start.

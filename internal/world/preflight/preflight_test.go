@@ -3,6 +3,7 @@
 package preflight_test
 
 import (
+	"reflect"
 	"testing"
 
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
@@ -24,7 +25,7 @@ func TestParseHoldReadsBothExitCodes(t *testing.T) {
 		"a game with the other": {3, "out-to-lunch", preflight.Hold{}},
 		"another code":          {1, full.Encode(), preflight.Hold{}},
 	} {
-		if got := preflight.ParseHold(test.code, test.message); got != test.want {
+		if got := preflight.ParseHold(test.code, test.message); !reflect.DeepEqual(got, test.want) {
 			t.Errorf("%s: got %s, want %s", name, got.Encode(), test.want.Encode())
 		}
 	}

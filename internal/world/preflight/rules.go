@@ -3,6 +3,7 @@
 package preflight
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -37,7 +38,7 @@ var Rules = []Rule{
 	{When: "`VERSION` is unset, and neither the world nor the claim names a version.", Cause: HoldUnknownVersion, hold: findUnknownVersion},
 	{When: "The world would be upgraded to 26.1 or later, and has a mount inside its folder.", Cause: HoldMountInWorld, hold: findMount},
 	{When: "The players would get other UUIDs, after the group or its Network was recreated.", Cause: HoldOtherUUIDs, hold: findOtherUUIDs},
-	{When: "The disk has less than twice its reserve free.", Cause: HoldDiskFull, hold: findFullDisk},
+	{When: "The disk has less than its reserve free, or less than twice that after it has been full.", Cause: HoldDiskFull, hold: findFullDisk},
 
 	{When: "The version of Minecraft differs from the one that has saved the world.", change: findOtherVersion},
 	{When: "`TYPE`, the modpack, or another variable that selects the software has changed.", change: findOtherVariable},
@@ -96,14 +97,18 @@ func findOtherUUIDs(f Facts, _ Verdict) (Hold, bool) {
 }
 
 func findFullDisk(f Facts, _ Verdict) (Hold, bool) {
-	return Hold{Missing: f.Room.ForSave}, f.Room.ForSave != ""
+	return Hold{Missing: f.Room.ForSave, Copies: f.Room.Copies}, f.Room.ForSave != ""
 }
 
-// findNoRoom asks for a confirmation that the manager can compute too, unless only the claim shows the change.
+// findNoRoom asks for a confirmation that the manager can compute too.
 func findNoRoom(f Facts, verdict Verdict) (Hold, bool) {
-	lost := f.Last.LostMods(f.Next)
-	confirmation := serverspec.Digest(fmt.Sprint(f.Next.Software), f.Next.SpecMods, strings.Join(lost, "/"))
-	return Hold{Subject: verdict.Change, Missing: f.Room.ForCopy, Confirmation: confirmation}, verdict.Need == Copy && f.Room.LacksCopy
+	confirmation := serverspec.Digest(fmt.Sprint(f.Next.Software), f.Next.SpecMods, f.lostMods())
+	hold := Hold{Subject: verdict.Change, Missing: f.Room.ForCopy, Confirmation: confirmation, Copies: f.Room.Copies}
+	return hold, verdict.Need == Copy && f.Room.LacksCopy
+}
+
+func (f Facts) lostMods() string {
+	return cmp.Or(f.LostMods, f.Last.LostDigest(f.Next))
 }
 
 // hasRun reports whether the next game has already run the world. Some software ignores VERSION, so the world can differ from it for good.
@@ -140,7 +145,7 @@ func findUnlistedMod(f Facts) string {
 	return when(f.Last.Mods != nil && f.Next.Mods.Lacks(f.Last.Mods), ModRemoval)
 }
 
-func findLostMod(f Facts) string { return when(len(f.Last.LostMods(f.Next)) > 0, ModRemoval) }
+func findLostMod(f Facts) string { return when(f.lostMods() != "", ModRemoval) }
 
 func findEarlierWorld(f Facts) string {
 	digest, wasLeft := f.Last.Left[f.World.Folder]

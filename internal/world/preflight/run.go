@@ -204,6 +204,9 @@ func (r Run) modJars() map[string]string {
 // LostMods returns the mods of r that next lacks, or has with other content.
 func (r Run) LostMods(next Run) []string { return lostJars(r.modJars(), next.Jars) }
 
+// LostDigest identifies the result of LostMods. It is empty if no mod is lost.
+func (r Run) LostDigest(next Run) string { return serverspec.Mods(r.LostMods(next)).Digest() }
+
 // lostJars returns nothing if the later jars are unknown.
 func lostJars(before, after map[string]string) []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(before)), func(jar string) bool {

@@ -160,6 +160,7 @@ var _ = Describe("uninstall", Ordered, ContinueOnFailure, orderUninstall, func()
 			Expect(exists(ctx, object)).To(Equal(object.GetKind() == "Namespace"), "%s %s", object.GetKind(), object.GetName())
 		}
 		expectIntact(ctx, claim(), core("Secret", "production-forwarding"), ref("v1", "Namespace", "", system), ref("v1", "Namespace", "", minecraft))
+		expectIntact(ctx, core("ConfigMap", "spawnery-assignments"))
 		Expect(spawnery(ctx, "uninstall")).To(HavePrefix("There is nothing to delete."))
 	})
 })

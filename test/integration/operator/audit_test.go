@@ -94,6 +94,8 @@ func unusedGrants() []string {
 		"ClusterRole: create subjectaccessreviews.authorization.k8s.io",
 		"ClusterRole: patch configmaps spawnery-channel",
 		"ClusterRole: patch configmaps spawnery-join-rules",
+		"ClusterRole: get configmaps spawnery-assignments",
+		"ClusterRole: patch configmaps spawnery-assignments",
 		"ClusterRole: get configmaps spawnery-crashes",
 		"ClusterRole: patch configmaps spawnery-crashes",
 		"ClusterRole: delete services",

@@ -66,6 +66,9 @@ func (k *fakeKubelet) syncPods(ctx context.Context) {
 			}
 		case pod.Spec.NodeName == "":
 			k.schedule(ctx, pod)
+		case pod.Status.Phase == corev1.PodPending && kubelet.IsTrial(pod):
+			kubelet.SetEnded(pod, corev1.ContainerStateTerminated{})
+			_ = k.client.Status().Update(ctx, pod)
 		case pod.Status.Phase == corev1.PodPending:
 			if !k.holdPending.Load() {
 				kubelet.SetReady(pod, "127.0.0.1")

@@ -175,10 +175,10 @@ var editRows = []editRow{
 		of: theWorld, meanwhile: func() { f.admission.limitPodMemory() }, edit: `maxPlayers: 21`, wrong: "maximum memory usage",
 		stays: []exception{{`^ServerGroup survival status\.(Accepted|Stalled|StartBlocked)$`, "The LimitRange also refuses the pod of the earlier spec."}},
 	},
-	{of: theWorld, edit: `image: example.test/no-such`, hidden: kubeletFindsIt},
-	{of: theWorld, edit: `mounts: [{mountPath: /keys, secret: {name: no-such}}]`, hidden: kubeletFindsIt},
-	{of: theWorld, edit: `envFrom: [{configMapRef: {name: no-such}}]`, hidden: kubeletFindsIt},
-	{of: theWorld, edit: `volumes: [{name: maps, persistentVolumeClaim: {claimName: no-such}}]`, hidden: "Only the scheduler looks for a pod's other claims."},
+	{of: theWorld, edit: `image: example.test/no-such`, wrong: noSuch},
+	{of: theWorld, edit: `mounts: [{mountPath: /keys, secret: {name: no-such}}]`, wrong: noSuch},
+	{of: theWorld, edit: `envFrom: [{configMapRef: {name: no-such}}]`, wrong: noSuch},
+	{of: theWorld, edit: `volumes: [{name: maps, persistentVolumeClaim: {claimName: no-such}}]`, wrong: noSuch},
 	{of: theWorld, edit: `configOverlay: [{configMap: {name: own}, items: [{key: typo, path: a.yml}]}]`, hidden: "Only the prepare container reads an overlay."},
 
 	// An Ephemeral group.

@@ -76,7 +76,7 @@ type simulatedProxy struct {
 }
 
 func newSimulation() *simulation {
-	f.kubernetesVersion = fmt.Sprintf("v1.%d.0", env.MinorVersion(GinkgoTB()))
+	f.kubernetesVersion, f.holdsTrials = fmt.Sprintf("v1.%d.0", env.MinorVersion(GinkgoTB())), true
 	return &simulation{claims: map[string]string{}, emptyDirs: map[types.UID]string{}, proxies: map[types.UID]*simulatedProxy{}}
 }
 
@@ -177,6 +177,10 @@ func (s *simulation) start(pod *corev1.Pod) {
 	GinkgoHelper()
 	if strings.Contains(pod.Spec.String(), noSuch) {
 		f.kubelet.setWaiting(pod.Name, pod.Spec.Containers[0].Name, "CreateContainerConfigError", noSuch+" not found")
+		return
+	}
+	if kubelet.IsTrial(pod) {
+		f.kubelet.setPodStatus(pod.Name, func(pod *corev1.Pod) { kubelet.SetEnded(pod, corev1.ContainerStateTerminated{}) })
 		return
 	}
 	if roleOf(pod) == naming.RoleServer {

@@ -18,6 +18,7 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/manager/kube/result"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/kubelet"
 )
@@ -314,4 +315,43 @@ func (f *fixture) finishRetirement(name string, others map[string]int32) {
 	f.removeServerPod(name)
 	Expect(f.isGone(serverKind, name)).To(BeTrue())
 	f.reconcileUntilStable(serverGroupKind, "hub")
+}
+
+// passTrial ends the pod that tries an edit of a group. It returns false if there is none.
+func (f *fixture) passTrial(group *v1alpha1.ServerGroup) bool {
+	GinkgoHelper()
+	var pod corev1.Pod
+	if f.Client.Get(f.ctx, f.key(podspec.TrialName(group)), &pod) != nil || pod.Status.Phase != corev1.PodPending {
+		return false
+	}
+	kubelet.SetEnded(&pod, corev1.ContainerStateTerminated{})
+	Expect(f.Client.Status().Update(f.ctx, &pod)).To(Succeed())
+	return true
+}
+
+// openSearch returns the unfinished listing with which a group looks for earlier worlds, or nil.
+func (f *fixture) openSearch(group *v1alpha1.ServerGroup) *v1alpha1.Restore {
+	GinkgoHelper()
+	var restores v1alpha1.RestoreList
+	Expect(f.Client.List(f.ctx, &restores, client.InNamespace(f.namespace))).To(Succeed())
+	for i := range restores.Items {
+		if search := &restores.Items[i]; podspec.IsSearchOf(search, group) && !search.Status.Phase.Ended() {
+			return search
+		}
+	}
+	return nil
+}
+
+// answerSearch lets that listing find no world. It returns false if there is none.
+func (f *fixture) answerSearch(group *v1alpha1.ServerGroup) bool {
+	GinkgoHelper()
+	if group.Spec.Backup.Repository.SecretRef.Name == "" {
+		return false
+	}
+	search := f.openSearch(group)
+	if search != nil {
+		search.Status.Phase = v1alpha1.RunSucceeded
+		Expect(f.Client.Status().Update(f.ctx, search)).To(Succeed())
+	}
+	return search != nil
 }

@@ -92,6 +92,9 @@ type fixture struct {
 	handler     *requests.Handler
 	sweeper     *gc.Sweeper
 
+	// These leave the trial of an edit and the search of a repository to the spec. Otherwise, they find no obstacle.
+	holdsTrials, holdsSearches bool
+
 	randomCalls int
 }
 
@@ -198,6 +201,15 @@ func (f *fixture) tryReconcile(kind client.Object, name string) (ctrl.Result, er
 	object := kind.DeepCopyObject().(client.Object)
 	if f.Client.Get(f.ctx, key, object) == nil {
 		recordConditions(object)
+	}
+	if group, isGroup := object.(*v1alpha1.ServerGroup); isGroup && err == nil && group.Spec.Type == v1alpha1.GroupPersistent {
+		if !f.holdsTrials && f.passTrial(group) {
+			_, err = f.reconcilers[reflect.TypeOf(kind)].Reconcile(f.ctx, ctrl.Request{NamespacedName: key})
+			Expect(err).NotTo(HaveOccurred())
+		} else if f.holdsSearches || !f.answerSearch(group) {
+			return result, nil
+		}
+		return f.tryReconcile(kind, name)
 	}
 	return result, err
 }

@@ -205,19 +205,44 @@ var _ = Describe("A world whose owner sets no option", Label("servergroup", "per
 	It("is an Error while its game writes nothing to the claim", func() {
 		start(asIs)
 		sendAndReconcile(&report{Disk: &agentv1alpha1.DiskUsage{UsedPercent: 1, Unused: true}})
-		Expect(f.get.groupCondition("survival", "WorldsIntact")).To(MatchRegexp("^False WorldNotOnClaim: .*Set server.dataDir"))
+		Expect(f.get.groupCondition("survival", "WorldsIntact")).To(MatchRegexp("^False WorldNotOnClaim: .*set server.dataDir"))
 		sendAndReconcile(&report{Disk: &agentv1alpha1.DiskUsage{UsedPercent: 1}})
 		Expect(get[v1alpha1.ServerGroup]("survival").Status.Conditions).NotTo(ContainElement(HaveField("Type", "WorldsIntact")))
 	})
 
-	It("waits for its owner's choice if an earlier group has left another claim", func() {
+	It("keeps the pod that has its only copy, and is lost if that pod ends", func() {
+		start(asIs)
+		sendAndReconcile(&report{Disk: &agentv1alpha1.DiskUsage{UsedPercent: 1, Unused: true}})
+		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.Server.DataDir = "/srv" })
+		Expect(f.get.terminatingServers()).To(BeEmpty())
+		Expect(f.get.groupCondition("survival", "Progressing")).To(ContainSubstring("its world will be lost when its pod is deleted"))
+		Expect(checkRestart(f.Client)).To(MatchError(ContainSubstring("WorldNotOnClaim")))
+
+		f.kubelet.releasePod(get[corev1.Pod](world))
+		f.reconcileAll()
+		f.reconcileAfter(10*time.Second, serverGroupKind, "survival")
+		Expect(f.get.groupStatus("survival").Integrity.Losses).To(ConsistOf(HaveField("Reason", "WorldNotOnClaim")))
+	})
+
+	It("takes edits without using its claim if its group asks for resets", func() {
+		start(asIs)
+		annotate(v1alpha1.AnnotationWorldResets, "true")
+		sendAndReconcile(&report{Disk: &agentv1alpha1.DiskUsage{UsedPercent: 1, Unused: true}})
+		f.editSurvival(func(spec *v1alpha1.ServerGroupSpec) { spec.Server.DataDir = "/srv" })
+		Expect(f.get.terminatingServers()).To(ConsistOf(world))
+	})
+
+	DescribeTable("waits for its owner's choice if an earlier group has left another claim", func(hasDefaultClaim bool, reason string) {
 		const left = "survival-0-restored-x7k2"
+		if hasDefaultClaim {
+			f.create(podspec.BuildDataClaim(newPersistentGroup(1), 0))
+		}
 		f.foreign.createClaim(left, "survival")
 		// The API server's times are whole seconds, and the claim must be older than the group.
 		time.Sleep(time.Until(get[corev1.PersistentVolumeClaim](left).CreationTimestamp.Add(time.Second)))
 		f.createPersistentGroup()
 		f.reconcileUntilStable(serverKind, world)
-		Expect(f.get.serverCondition(world, "Accepted")).To(And(HavePrefix("False NewerWorldExists"), ContainSubstring("{ordinal: 0, name: "+left+"}")))
+		Expect(f.get.serverCondition(world, "Accepted")).To(And(HavePrefix("False "+reason), ContainSubstring("{ordinal: 0, name: "+left+"}")))
 		Expect(f.get.pods(naming.RoleServer)).To(BeEmpty())
 
 		By("still explaining the wait after an edit that does not end it")
@@ -232,7 +257,10 @@ var _ = Describe("A world whose owner sets no option", Label("servergroup", "per
 		})
 		f.reconcileUntilStable(serverKind, world)
 		Expect(podspec.WorldClaim(get[corev1.Pod](world))).To(Equal(left))
-	})
+	},
+		Entry("beside the default one", true, "NewerWorldExists"),
+		Entry("alone", false, "EarlierWorldExists"),
+	)
 
 	DescribeTable("is not lost if its group asks for a reset",
 		func(env []v1alpha1.EnvVar, resets string, wantLosses int) {

@@ -5,6 +5,7 @@
 package reconcilers
 
 import (
+	"strings"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -48,6 +49,23 @@ var _ = Describe("The disk of a world", Label("server", "storage"), func() {
 		f.reportDisk(250, gibibyte)
 		Expect(f.get.serverStatus("survival-0").Disk).To(Equal(v1alpha1.DiskUsage{UsedPercent: 100}))
 		Expect(f.reportDisk(50, gibibyte)).To(HavePrefix("True"))
+	})
+
+	It("has each of its copies named, and each removal reported once", func() {
+		made := f.clock.Now().Add(-50 * time.Hour).Unix()
+		disk := &agentv1alpha1.DiskUsage{
+			UsedPercent: 95, SizeBytes: gibibyte, RemovedCopies: []*agentv1alpha1.WorldCopy{{Folder: "replaced-worlds/before-update-1", Bytes: 1 << 20, MadeAt: 1}},
+			Copies: []*agentv1alpha1.WorldCopy{{Folder: "replaced-worlds/before-update", Bytes: 300 << 20, MadeAt: made}, {Folder: "world", Bytes: 1, MadeAt: made}},
+		}
+		for range 2 {
+			f.clock.Step(30 * time.Second)
+			f.agents.send("survival-0", &agentv1alpha1.ServerReport{GameState: agentv1alpha1.GameState_GAME_STATE_READY, Slots: 50, JoinsOpen: true, Disk: disk})
+			f.reconcileUntilStable(serverKind, "survival-0")
+			f.reconcileUntilStable(serverGroupKind, "survival")
+		}
+		Expect(f.get.groupCondition("survival", "StorageResize")).To(MatchRegexp(
+			`300 MiB, 2 days old\), run: kubectl spawnery files rm -r survival-0 replaced-worlds/before-update -n \S+$`))
+		Expect(strings.Count(f.takeEvents(), "CopyRemoved survival-0 has removed the expired copy replaced-worlds/before-update-1")).To(Equal(1))
 	})
 
 	It("has another remedy if it is much larger than the claim", func() {

@@ -19,6 +19,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/objects/savedworlds"
 )
 
 func newAssignment(ordinal int32, title string, players ...string) *v1alpha1.WorldAssignment {
@@ -122,6 +123,21 @@ var _ = Describe("Private worlds", Label("servergroup", "persistent", "private")
 
 		edit(first, func(a *v1alpha1.WorldAssignment) { a.Spec.Players = []string{"Ada", "Ben"} })
 		Expect(members()).To(ConsistOf("Ada", "Ben"))
+	})
+
+	It("takes back the assignments that an uninstallation has saved, once", func() {
+		saved := []v1alpha1.WorldAssignment{*newAssignment(0, "anna", "Anna", "Ben"), *newAssignment(1, "cleo", "Cleo"), *newAssignment(2, "dan", "Dan")}
+		Expect(savedworlds.Save(f.ctx, f.Client, saved)).To(Succeed())
+		create(2, newAssignment(1, "dan", "Eve"))
+		reconcileGroup()
+		Expect(get[v1alpha1.WorldAssignment](first).Spec).To(Equal(saved[0].Spec))
+		Expect(get[v1alpha1.WorldAssignment](second).Spec.Players).To(ConsistOf("Eve"), "the owner's manifest counts")
+		Expect(f.isGone(&v1alpha1.WorldAssignment{}, third)).To(BeTrue(), "a title has one world")
+
+		f.delete(get[v1alpha1.WorldAssignment](first))
+		f.restartManager()
+		reconcileGroup()
+		Expect(f.isGone(&v1alpha1.WorldAssignment{}, first)).To(BeTrue())
 	})
 
 	It("admits only the members to a running world while the group lacks privateWorlds", func() {

@@ -400,7 +400,8 @@ var _ = Describe("A command in a group that is not Accepted", Label("servergroup
 
 	It("is tested for every reason", func() {
 		for _, row := range catalogue.Conditions() {
-			if row.Kind == "ServerGroup" && row.Type == v1alpha1.ConditionAccepted && row.Status == metav1.ConditionFalse {
+			// A world that is down gets a pod whatever its trial has shown, so trial_test.go has that reason.
+			if row.Kind == "ServerGroup" && row.Reason != v1alpha1.ReasonTrialFailed && row.Type == v1alpha1.ConditionAccepted && row.Status == metav1.ConditionFalse {
 				Expect(slices.ContainsFunc(unacceptedGroups(), func(u unaccepted) bool { return u.reason == row.Reason })).To(BeTrue(), row.Reason)
 			}
 		}

@@ -40,7 +40,7 @@ var _ = BeforeSuite(func(ctx SpecContext) {
 	env = testenv.StartAuditing(GinkgoTB(), auditNothing, testenv.Path(GinkgoTB(), "config/crd/bases"))
 	reads = cacheReads(env)
 	for name, address := range map[string]string{node1: "203.0.113.7", node2: "203.0.113.8"} {
-		node := &corev1.Node{Name: name}
+		node := &corev1.Node{Name: name, Labels: map[string]string{"pool": "games"}}
 		Expect(env.Client.Create(ctx, node)).To(Succeed())
 		// The API server taints a new node as not ready, and no node controller runs here to remove
 		// the taint.

@@ -25,7 +25,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/agent/prepare"
-	"github.com/spawnery/spawnery-operator/internal/base/volume"
+	"github.com/spawnery/spawnery-operator/internal/agent/worldcopy"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/testing/agenttest"
 	"github.com/spawnery/spawnery-operator/internal/testing/filetree"
@@ -72,9 +72,6 @@ type moddedGame struct {
 	// lastBuilds is the worldState.Builds of the game before this one.
 	lastBuilds string
 	agent      *agenttest.Agent
-	space      func(string) volume.Space
-	// claimBytes is the size of the claim in the pod's spec.
-	claimBytes int64
 	// elsewhere is true if the game does not write to its claim.
 	elsewhere bool
 	// writing is held during a save or an upgrade.
@@ -82,6 +79,7 @@ type moddedGame struct {
 	reports atomic.Int64
 
 	mu                       sync.Mutex
+	gauge                    worldcopy.Gauge
 	memory                   worldState
 	ready, saving, upgrading bool
 	// hasEnded is true once the process has exited.
@@ -164,7 +162,9 @@ func (g *moddedGame) load(ctx context.Context, container *corev1.Container) erro
 	if upgrades {
 		takes = time.Duration(g.upgradeTime.Swap(0))
 	}
-	err = g.write(ctx, takes)
+	if err = g.write(ctx, takes); err == nil {
+		err = worldcopy.MarkAllReady(g.dataDir, time.Now())
+	}
 	g.update(func() { g.ready, g.upgrading = err == nil, false })
 	return err
 }
@@ -228,14 +228,13 @@ func writeWorld(folder string, state worldState) error {
 }
 
 func (g *moddedGame) editReport(report *agentv1alpha1.ServerReport) {
-	space := g.space(g.dataDir)
 	g.reports.Add(1)
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	report.Activity = &agentv1alpha1.GameActivity{Saving: g.saving}
-	report.Disk = &agentv1alpha1.DiskUsage{
-		SizeBytes: space.Size.Bytes, UsedPercent: int32(max(1, 100*space.Used().Bytes/space.Size.Bytes)),
-		Full: !space.Fits(space.Reserve(g.claimBytes)), Unused: g.ready && datadir.IsUnused(os.DirFS(g.dataDir)),
+	// The gauge believes a result only when it repeats. A copy that a command has locked goes at a later report.
+	for range 2 {
+		report.Disk, _ = g.gauge.Read(worldcopy.Reading{WasReady: g.ready, WithFiles: true, At: time.Now()})
 	}
 	if !g.ready {
 		report.GameState = agentv1alpha1.GameState_GAME_STATE_STARTING

@@ -22,6 +22,7 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/agent/fileserver"
 	"github.com/spawnery/spawnery-operator/internal/agent/prepare"
+	"github.com/spawnery/spawnery-operator/internal/agent/worldcopy"
 	"github.com/spawnery/spawnery-operator/internal/backup/runner"
 	"github.com/spawnery/spawnery-operator/internal/base/volume"
 	"github.com/spawnery/spawnery-operator/internal/channel"
@@ -92,7 +93,7 @@ func (c *carelessOwner) preparePod(ctx context.Context, pod *corev1.Pod) (*modde
 		}
 		if err == nil || ctx.Err() != nil {
 			return &moddedGame{
-				carelessOwner: c, config: config, dataDir: config.Spec.DataDir, space: config.Measure, claimBytes: config.Spec.Safeguard.ClaimBytes,
+				carelessOwner: c, config: config, dataDir: config.Spec.DataDir, gauge: worldcopy.Gauge{Spec: config.Spec, RunDir: runDir, Measure: config.Measure},
 				agent: agenttest.New(c.clock, agenttest.Game{Slots: seats}), elsewhere: c.writesElsewhere.Load(),
 			}, err
 		}
@@ -174,11 +175,14 @@ func (g *moddedGame) pass(ctx context.Context, duration time.Duration) {
 	}
 }
 
-// measure gives the claim of a pod a disk with the size that it requests.
+// measure gives the claim of a pod a disk with the size that it requests, or a share of a larger one that others fill by half.
 func (c *carelessOwner) measure(pod *corev1.Pod) func(string) volume.Space {
 	return func(directory string) volume.Space {
 		size := c.monitor.claimBytes(mountedClaims(pod)[0])
 		free := size
+		if c.sharesDisk.Load() {
+			size, free = 4*size, 9*size/5
+		}
 		_ = filepath.WalkDir(directory, func(_ string, entry fs.DirEntry, err error) error {
 			if err != nil {
 				return nil //nolint:nilerr // The file has just been removed.
@@ -215,7 +219,9 @@ func (c *carelessOwner) exec(ctx context.Context, process podexec.Process) error
 	if err := files.NewStream(nil, &rewritten).Send(request); err != nil {
 		return err
 	}
-	fileserver.Serve(ctx, fileserver.Config{In: io.MultiReader(&rewritten, in), Out: process.Stdout, Err: process.Stderr, Clock: clock.RealClock{}})
+	fileserver.Serve(ctx, fileserver.Config{
+		In: io.MultiReader(&rewritten, in), Out: process.Stdout, Err: process.Stderr, Clock: clock.RealClock{}, Measure: c.measure(&pod),
+	})
 	return nil
 }
 

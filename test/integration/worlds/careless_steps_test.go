@@ -52,6 +52,7 @@ func carelessSteps() []carelessStep {
 		{name: "slow-save", do: (*carelessOwner).restartDuringSlowSave},
 		{name: "drain-upgrade", do: (*carelessOwner).drainDuringUpgrade},
 		{name: "fill-disk", do: (*carelessOwner).fillDisk},
+		{name: "grow-a-year", do: (*carelessOwner).growForAYear},
 		{name: "many-backups", do: (*carelessOwner).backUpOften, needsRepository: true},
 		{name: "restore", do: (*carelessOwner).goBack},
 		{name: "reapply", do: (*carelessOwner).reapply},
@@ -184,7 +185,7 @@ func (c *carelessOwner) fillDisk() {
 	game, log := c.game.Load(), c.newName("debug-")+".log"
 	c.play(game)
 	name := path.Join(game.dataDir, log)
-	c.Expect(errors.Join(os.WriteFile(name, nil, 0o600), os.Truncate(name, game.space(game.dataDir).Free.Bytes-room))).To(Succeed())
+	c.Expect(errors.Join(os.WriteFile(name, nil, 0o600), os.Truncate(name, game.config.Measure(game.dataDir).Free.Bytes-room))).To(Succeed())
 	c.user.record(nil, "fill the disk")
 	game.agent.RequestReport()
 	c.awaitNode("the game keeps writing to a full disk", func(group *v1alpha1.ServerGroup, _ client.Reader) error {
@@ -343,6 +344,10 @@ func (c *carelessOwner) runWithoutWorld() {
 		c.Expect(err).To(HaveOccurred(), "a claim without a world counts as backed up")
 	}
 	c.writesElsewhere.Store(false)
-	c.replaceGame(func() { c.giveClaim(&world{}, own) })
+	only := c.game.Load()
+	c.giveClaim(&world{}, own)
+	c.reconcile()
+	c.Expect(only.is(&only.hasEnded)).To(BeFalse(), "an edit has ended the only copy of a world")
+	c.replaceGame(func() { c.mustRun("restart", worldName, "--force-stop") })
 	c.deleteClaim(empty)
 }

@@ -70,8 +70,8 @@ type carelessOwner struct {
 	before  atomic.Pointer[lostForGood]
 	problem atomic.Pointer[error]
 	// saveTime is how long each save takes, and upgradeTime how long the next upgrade does.
-	saveTime, upgradeTime     atomic.Int64
-	cordoned, writesElsewhere atomic.Bool
+	saveTime, upgradeTime                 atomic.Int64
+	cordoned, writesElsewhere, sharesDisk atomic.Bool
 	// wantsUpdate applies to the next start, and emptiesLevel to the next stop.
 	wantsUpdate, emptiesLevel atomic.Bool
 }

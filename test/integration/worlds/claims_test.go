@@ -67,11 +67,16 @@ func growClaim(t *trial) {
 // newerWorld matches the claim and the ordinal in the message of NewerWorldExists.
 var newerWorld = regexp.MustCompile(`claim (\S+) is left from an earlier group .*?, so ` + groupName + `-(\d+) does not start`)
 
+// earlierWorld matches them in the message of EarlierWorldExists.
+var earlierWorld = regexp.MustCompile(`claim (\S+) has its earlier world. Put \{ordinal: (\d+),`)
+
 // chooseNewerWorld gives a world the claim that it waits for, if the group reports one.
 func (u *user) chooseNewerWorld(group *v1alpha1.ServerGroup) {
-	if match := newerWorld.FindStringSubmatch(describeConditions(group)); match != nil {
-		ordinal, _ := strconv.Atoi(match[2])
-		u.editGroup(func(g *v1alpha1.ServerGroup) { assignClaim(g, int32(ordinal), match[1]) }, "continue on claim %s", match[1])
+	for _, waits := range []*regexp.Regexp{newerWorld, earlierWorld} {
+		if match := waits.FindStringSubmatch(describeConditions(group)); match != nil {
+			ordinal, _ := strconv.Atoi(match[2])
+			u.editGroup(func(g *v1alpha1.ServerGroup) { assignClaim(g, int32(ordinal), match[1]) }, "continue on claim %s", match[1])
+		}
 	}
 }
 

@@ -53,7 +53,7 @@
 // and the agent's part of the image's set-up are real too, and so is the eviction API. The installer is an imitation,
 // and its download services publish a new build of everything before each step. The game is a model that
 // converts older worlds, drops the blocks of missing mods, and tears its world if it is killed while it
-// writes. Its agent is a fake, so the agent's own tests cover the stop hook and the measurement of the disk.
+// writes. Its agent is a fake with the real gauge of the disk, so the agent's own tests cover the stop hook.
 //
 // The rules of a fault trial apply. After each step, a trial also fails unless:
 //   - the world runs with the last change of its players, in the version that the owner has chosen;

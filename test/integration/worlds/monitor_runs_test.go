@@ -10,6 +10,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
@@ -51,10 +52,15 @@ func (m *monitor) isForRestore(pod *corev1.Pod, claim string) bool {
 
 func (m *monitor) checkFirstPod(now time.Time, pod *corev1.Pod) {
 	run := pod.Labels[naming.LabelBackup] + pod.Labels[naming.LabelRestore] + pod.Labels[naming.LabelDrill]
-	if run != "" && m.runsStarted[run] {
+	key := run
+	// A later search of a group has the name of an earlier one.
+	if owner := metav1.GetControllerOf(pod); owner != nil {
+		key += string(owner.UID)
+	}
+	if run != "" && m.runsStarted[key] {
 		m.addViolation(now, "run %s got a second pod", run)
 	}
-	m.runsStarted[run] = true
+	m.runsStarted[key] = true
 }
 
 // checkOverlap checks a new pod against a live pod on the same claim.

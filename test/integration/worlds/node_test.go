@@ -120,7 +120,7 @@ func (n *fakeNode) startPod(ctx context.Context, pod *corev1.Pod) {
 		if _, volumesStuck := n.currentFaults(); volumesStuck || current.Spec.NodeName == "" {
 			continue
 		}
-		kubelet.SetReady(current, "127.0.0.1")
+		markStarted(current)
 		startedAt := n.clock.Now()
 		if _, err := pods.UpdateStatus(ctx, current, metav1.UpdateOptions{FieldManager: userFieldManager}); err != nil {
 			continue
@@ -132,6 +132,13 @@ func (n *fakeNode) startPod(ctx context.Context, pod *corev1.Pod) {
 			n.finishRun(ctx, current)
 		}
 		return
+	}
+}
+
+// markStarted lets the trial of an edit pass at once.
+func markStarted(pod *corev1.Pod) {
+	if kubelet.SetReady(pod, "127.0.0.1"); kubelet.IsTrial(pod) {
+		kubelet.SetEnded(pod, corev1.ContainerStateTerminated{})
 	}
 }
 

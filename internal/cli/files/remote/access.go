@@ -12,6 +12,7 @@ import (
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
+	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/objects/podstatus"
 )
@@ -76,6 +77,9 @@ func (t *Target) place(access Access) files.Place {
 	place := t.inputs.Place()
 	if access != Write {
 		place.ReadOnly = "this connection is read-only"
+	}
+	if t.World != nil {
+		place.ClaimBytes = podspec.ClaimBytes(t.World.Group)
 	}
 	if t.World == nil && t.Server() == "" {
 		place.OtherVolumes = nil

@@ -80,6 +80,8 @@ func (s *Session) readMessages(stderr io.ReadCloser, hangUp func()) error {
 		case message.Error != "":
 			refusal = errors.New(message.Error)
 			hangUp()
+		case message.Shortage != nil:
+			s.shortage.Store(message.Shortage)
 		case message.Note != lastNote:
 			lastNote = message.Note
 			s.Note(message.Note)

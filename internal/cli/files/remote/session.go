@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"sync/atomic"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -42,8 +43,12 @@ type Session struct {
 
 	pod, container string
 	// created is nil if the server's agent serves the files.
-	created *corev1.Pod
+	created  *corev1.Pod
+	shortage atomic.Pointer[files.Shortage]
 }
+
+// Shortage returns what a dry run has reported, or nil.
+func (s *Session) Shortage() *files.Shortage { return s.shortage.Load() }
 
 // Open connects to what an argument names. The caller must close the Session.
 func (c Connector) Open(ctx context.Context, argument string, access Access) (*Session, error) {

@@ -5,10 +5,13 @@
 package nodes
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	resourcehelper "k8s.io/component-helpers/resource"
 
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 )
@@ -98,6 +101,30 @@ func (v View) HasOtherNode(pod *corev1.Pod) bool {
 	return false
 }
 
+// AsksNoMore reports whether the next pod fits wherever the old one does. The API server has added tolerations to the old one.
+func AsksNoMore(next, old *corev1.Pod) bool {
+	own := &corev1.Node{Status: corev1.NodeStatus{Allocatable: resourcehelper.PodRequests(old, resourcehelper.PodResourcesOptions{})}}
+	for name := range resourcehelper.PodRequests(next, resourcehelper.PodResourcesOptions{}) {
+		own.Status.Allocatable[name] = own.Status.Allocatable[name].DeepCopy()
+	}
+	isDropped := func(toleration corev1.Toleration) bool {
+		matches := func(t corev1.Toleration) bool { return t.MatchToleration(&toleration) }
+		return toleration.TolerationSeconds == nil && !slices.ContainsFunc(next.Spec.Tolerations, matches)
+	}
+	return isLargeEnough(own, next) && maps.Equal(next.Spec.NodeSelector, old.Spec.NodeSelector) &&
+		equality.Semantic.DeepEqual(next.Spec.Affinity, old.Spec.Affinity) && !slices.ContainsFunc(old.Spec.Tolerations, isDropped)
+}
+
+// CanRun reports whether any node could run a pod with a volume.
+func (v View) CanRun(pod *corev1.Pod, volume *corev1.VolumeNodeAffinity) bool {
+	for _, node := range v.byName {
+		if canMount(node, []*corev1.VolumeNodeAffinity{volume}) && canSchedule(node, pod) {
+			return true
+		}
+	}
+	return false
+}
+
 // MayReturn reports whether a pod's successor could be scheduled to the pod's own node. A cordon counts
 // even before Kubernetes has added its taint.
 func (v View) MayReturn(pod *corev1.Pod) bool {
@@ -121,14 +148,25 @@ func canMount(node *corev1.Node, volumes []*corev1.VolumeNodeAffinity) bool {
 	return true
 }
 
-// canSchedule reports whether the pod's node selector, affinity and tolerations allow the node.
+// canSchedule reports whether the pod's node selector, affinity and tolerations allow the node, and whether
+// the node is large enough.
 func canSchedule(node *corev1.Node, pod *corev1.Pod) bool {
 	for key, value := range pod.Spec.NodeSelector {
 		if actual, ok := node.Labels[key]; !ok || actual != value {
 			return false
 		}
 	}
-	return tolerates(pod, node) && matchesAffinity(pod.Spec.Affinity, node)
+	return tolerates(pod, node) && matchesAffinity(pod.Spec.Affinity, node) && isLargeEnough(node, pod)
+}
+
+// isLargeEnough ignores the node's other pods, and a resource that the node does not report.
+func isLargeEnough(node *corev1.Node, pod *corev1.Pod) bool {
+	for name, request := range resourcehelper.PodRequests(pod, resourcehelper.PodResourcesOptions{}) {
+		if allocatable, reported := node.Status.Allocatable[name]; reported && request.Cmp(allocatable) > 0 {
+			return false
+		}
+	}
+	return true
 }
 
 func matchesAffinity(affinity *corev1.Affinity, node *corev1.Node) bool {

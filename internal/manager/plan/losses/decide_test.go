@@ -21,7 +21,7 @@ func TestWhichOrdinalsKeepTheirRecords(t *testing.T) {
 		"an intact world above replicas has no record": {Observed{intact, AboveReplicas, vanished}, Record{}},
 		"a loss above replicas stays":                  {Observed{lost, AboveReplicas, vanished}, lost},
 		"a loss above replicas can be acknowledged":    {Observed{lost, AboveReplicas, acknowledged}, Record{}},
-		"the loss of a wanted world can be too":        {Observed{lost, Wanted, acknowledged}, Record{}},
+		"the loss of a wanted world can be too":        {Observed{lost, Wanted, acknowledged}, Record{Afresh: true}},
 	} {
 		if got := Decide([]Observed{test.observed}, now)[0]; got != test.want {
 			t.Errorf("%s: got %+v, want %+v", name, got, test.want)

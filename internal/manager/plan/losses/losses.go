@@ -5,11 +5,13 @@
 //	a loss begins if                         and ends if
 //	the claim is gone, or has another UID    the same claim, or a copy of its directory, is back
 //	the terrain has more than halved         the terrain returns at once
+//	the pod with the only copy has ended     (nothing of its own)
+//	an empty world would hide an earlier one the ordinal has a claim again
 //
 // A new group has no sizes, so its first backup of each world compares with the previous snapshot.
 // An ordinal that falls back to its default claim keeps its record, unless it had left an intact world there.
-// A restored claim, another claim that the owner chooses, an import and an acknowledgement end either loss.
-// A world that grows again, a start and a backup end neither.
+// A restored claim, another claim that the owner chooses, an import and an acknowledgement end any loss.
+// A world that grows again, a start and a backup end none.
 package losses
 
 import (
@@ -69,6 +71,10 @@ type World struct {
 	ReadyServerAt time.Time
 	// Mods is the digest of the group's lists of mods, or empty.
 	Mods string
+	// Pod stands for the UID of the world's pod, or is empty. OffClaim is true if that pod has the only copy of the world.
+	Pod      string
+	OffClaim bool
+	Earlier  Earlier
 }
 
 // Use says whether an ordinal should hold a world.
@@ -113,12 +119,24 @@ func Decide(ordinals []Observed, now time.Time) []Record {
 // Next returns the new record of a world. now must be in whole seconds.
 func Next(r Record, w World, now time.Time) Record {
 	if w.Acknowledged || r.Claim != "" && r.isReplacedBy(w) {
-		r = Record{Left: r.leftBehind(w)}
+		r = Record{Left: r.leftBehind(w), Afresh: w.Acknowledged}
 	}
-	if !r.followPlace(w) {
-		return r
+	since := now
+	if r.Loss == v1alpha1.ReasonEarlierWorldExists {
+		since, r.Loss, r.LostAt = r.LostAt, "", time.Time{}
 	}
+	if r.followPlace(w) {
+		r.followWorld(w, now)
+	}
+	if r.followEarlier(w) && r.Loss == "" {
+		r.lose(v1alpha1.ReasonEarlierWorldExists, since)
+	}
+	return r
+}
+
+func (r *Record) followWorld(w World, now time.Time) {
 	r.followClaim(w, now)
+	r.followPod(w, now)
 	r.followStarts(w, now)
 	content, at := r.takeMeasurement(w, now)
 	if content.Folder != "" && w.State >= InUse && (r.Folder != "" || !w.Outdated) {
@@ -129,7 +147,16 @@ func Next(r Record, w World, now time.Time) Record {
 		r.endLoss(w.Claim)
 		r.Terrain = content.TerrainBytes
 	}
-	return r
+}
+
+// followPod notices the end of a pod whose game has not used its claim.
+func (r *Record) followPod(w World, now time.Time) {
+	if r.OffClaim != "" && r.OffClaim != w.Pod && !w.Resets {
+		r.lose(v1alpha1.ReasonWorldNotOnClaim, now)
+	}
+	if r.OffClaim = ""; w.OffClaim {
+		r.OffClaim = w.Pod
+	}
 }
 
 // followStarts remembers what the next start needs to decide about a copy of the world.
@@ -264,6 +291,8 @@ func (r *Record) isBack(c v1alpha1.WorldContent) bool {
 		return true
 	case r.Loss == v1alpha1.ReasonClaimLost:
 		return c.ID != "" && c.ID == r.ID
+	case r.Loss == v1alpha1.ReasonWorldNotOnClaim:
+		return false
 	}
 	// A copy may be a little older than the last measurement.
 	return !r.Regrown && c.TerrainBytes >= r.Terrain-r.Terrain/10

@@ -166,6 +166,41 @@ func TestFirstBackupOfANewGroupFindsALoss(t *testing.T) {
 	}
 }
 
+func TestEmptyWorldWaitsWhileAnEarlierOneIsKnown(t *testing.T) {
+	const waits = v1alpha1.ReasonEarlierWorldExists
+	learns := func(earlier Earlier, want string) step {
+		return world(func(w *World) { w.State, w.Earlier = Gone, earlier }, want)
+	}
+	claimed := func(state ClaimState) step {
+		return world(func(w *World) { w.Earlier, w.State, w.Place, w.Claim = HasClaim, state, "default", "new" }, none)
+	}
+	for name, steps := range map[string][]step{
+		"the repository's answer is kept":       {learns(Unlisted, none), learns(InRepository, waits), learns(Unlisted, waits), claimed(Restored)},
+		"an empty repository holds nothing":     {learns(NotInRepository, none), learns(Unlisted, none), claimed(InUse)},
+		"the repository leaves the spec":        {learns(InRepository, waits), learns(NoRepository, none), learns(Unlisted, none)},
+		"the owner starts afresh":               {learns(InRepository, waits), learns(Unlisted, waits), acknowledges, learns(Unlisted, none), claimed(InUse)},
+		"a fresh start survives a blank claim":  {learns(OnClaim, waits), acknowledges, claimed(Blank), learns(OnClaim, none)},
+		"the earlier claim leaves the group":    {learns(OnClaim, waits), learns(NoRepository, none)},
+		"a vanished claim keeps its own reason": {claimed(InUse), learns(Unlisted, gone), learns(InRepository, gone)},
+	} {
+		t.Run(name, func(t *testing.T) { play(t, steps) })
+	}
+}
+
+func TestEndOfThePodWithTheOnlyCopyIsALoss(t *testing.T) {
+	const ended = v1alpha1.ReasonWorldNotOnClaim
+	runs := func(pod string, isOffClaim bool, want string) step {
+		return world(func(w *World) { w.Pod, w.OffClaim = pod, isOffClaim }, want)
+	}
+	for name, steps := range map[string][]step{
+		"until it is acknowledged":       {runs("a", true, none), runs("", false, ended), runs("b", false, ended), starts(ended, copied), acknowledges},
+		"the game begins to use a claim": {runs("a", true, none), runs("a", false, none), runs("b", false, none)},
+		"the group asks for resets":      {world(func(w *World) { w.Resets = true }, none), runs("a", true, none), runs("b", false, none)},
+	} {
+		t.Run(name, func(t *testing.T) { play(t, append([]step{gets("default", InUse, none)}, steps...)) })
+	}
+}
+
 // play begins with a group that has no status.
 func play(t *testing.T, steps []step) {
 	t.Helper()
@@ -187,7 +222,7 @@ func play(t *testing.T, steps []step) {
 
 func TestStatusKeepsTheRecordsOfItsOwnGroup(t *testing.T) {
 	at := time.Unix(1_800_000_000, 0)
-	records := []Record{{}, {"t", "p", "c", "i", "f", "e", 1 << 40, at, small, at, true, true, "l", at.Unix(), at.Unix() + 1, "m"}, {}}
+	records := []Record{{}, {"t", "p", "c", "i", "f", "e", 1 << 40, at, small, at, true, true, "l", at.Unix(), at.Unix() + 1, "m", "o", true, true}, {}}
 	status := Status(records, "uid")
 	if diff := cmp.Diff(records, Load(status, "uid", 3)); diff != "" {
 		t.Errorf("the records differ (-want +got):\n%s", diff)

@@ -39,38 +39,51 @@ type Record struct {
 	// LastReady and WatchedSince are those of serverspec.Safeguard. Mods is the first World.Mods that was not empty.
 	LastReady, WatchedSince int64
 	Mods                    string
+
+	// OffClaim is the World.Pod that has the only copy of the world, or empty.
+	OffClaim string
+	// Stored is true if the repository has the world of an ordinal without a claim. Afresh is true if that ordinal
+	// may get an empty world, because the repository has none or the owner has said so.
+	Stored, Afresh bool
 }
 
 // The fields of a packed record are in the order of Record. A later release may only append fields.
 const (
 	separator      = "."
 	packedFields   = 9
-	appendedFields = 4
+	appendedFields = 5
 	numberBase     = 36
 	regrownFlag    = "r"
 	uncheckedFlag  = "u"
+	storedFlag     = "s"
+	afreshFlag     = "a"
 )
 
 func (r *Record) pack() string {
-	if r.Claim == "" && !r.Unchecked {
+	flags := r.flags()
+	if r.Claim == "" && flags == "" && r.Loss == "" {
 		return ""
 	}
-	var measuredAt, flags string
+	var measuredAt string
 	if !r.MeasuredAt.IsZero() {
 		measuredAt = strconv.FormatInt(r.MeasuredAt.Unix(), numberBase)
 	}
-	if r.Regrown {
-		flags = regrownFlag
-	}
-	if r.Unchecked {
-		flags += uncheckedFlag
-	}
 	fields := []string{r.Title, r.Place, r.Claim, r.ID, r.Folder, r.Edit, strconv.FormatInt(r.Terrain, numberBase), measuredAt, flags}
-	fields = append(fields, r.Left, packTime(r.LastReady), packTime(r.WatchedSince), r.Mods)
+	fields = append(fields, r.Left, packTime(r.LastReady), packTime(r.WatchedSince), r.Mods, r.OffClaim)
 	for len(fields) > packedFields && fields[len(fields)-1] == "" {
 		fields = fields[:len(fields)-1]
 	}
 	return strings.Join(fields, separator)
+}
+
+func (r *Record) flags() string {
+	flag := func(isSet bool, letter string) string {
+		if isSet {
+			return letter
+		}
+		return ""
+	}
+	return flag(r.Regrown, regrownFlag) + flag(r.Unchecked, uncheckedFlag) + flag(r.Stored, storedFlag) + flag(r.Afresh, afreshFlag)
 }
 
 func packTime(seconds int64) string {
@@ -88,12 +101,13 @@ func unpack(packed string) Record {
 	}
 	r := Record{Title: f[0], Place: f[1], Claim: f[2], ID: f[3], Folder: f[4], Edit: f[5]}
 	r.Regrown, r.Unchecked = strings.Contains(f[8], regrownFlag), strings.Contains(f[8], uncheckedFlag)
+	r.Stored, r.Afresh = strings.Contains(f[8], storedFlag), strings.Contains(f[8], afreshFlag)
 	r.Terrain, _ = strconv.ParseInt(f[6], numberBase, 64)
 	if seconds, err := strconv.ParseInt(f[7], numberBase, 64); err == nil {
 		r.MeasuredAt = time.Unix(seconds, 0)
 	}
 	appended := append(f[packedFields:], make([]string, appendedFields)...)
-	r.Left, r.Mods = appended[0], appended[3]
+	r.Left, r.Mods, r.OffClaim = appended[0], appended[3], appended[4]
 	r.LastReady, _ = strconv.ParseInt(appended[1], numberBase, 64)
 	r.WatchedSince, _ = strconv.ParseInt(appended[2], numberBase, 64)
 	return r

@@ -40,11 +40,13 @@ type Input struct {
 	NextPodProblem string
 	// NextPodPassed names the servers to which NextPodProblem does not apply.
 	NextPodPassed []string
-	Claims        Claims
-	Deferral      Deferral
-	Backups       Backups
-	Schedule      Schedule
-	Worlds        Worlds
+	// Trials has, by name, the servers for which an edit is being tried or has failed.
+	Trials   map[string]Trial
+	Claims   Claims
+	Deferral Deferral
+	Backups  Backups
+	Schedule Schedule
+	Worlds   Worlds
 
 	// resting has the ordinals below Replicas that need no server, because their world sleeps or is stopped.
 	resting map[int]bool

@@ -26,6 +26,15 @@ type Backups struct {
 // UpgradeObstacle explains why a world must not stop during its upgrade.
 const UpgradeObstacle = "its game is upgrading the world (" + v1alpha1.ReasonUpgradingWorld + "), and an interruption can leave the world half converted"
 
+// OffClaimObstacle explains why a game that does not use its claim must not stop.
+const OffClaimObstacle = "its game keeps nothing on its claim (" + v1alpha1.ReasonWorldNotOnClaim + "); its world will be lost when its pod is deleted"
+
+// Trial is the state of the pod that tries an edit for a running world. At most one field is set.
+type Trial struct {
+	// Wait says that the trial has not ended, and Failure why the world would not start.
+	Wait, Failure string
+}
+
 // checks lists the obstacles in the order in which they are reported. find returns the reason, or "" if
 // the server does not have the obstacle.
 var checks = [...]struct {
@@ -36,6 +45,7 @@ var checks = [...]struct {
 		return when(s.Claim == model.ClaimTerminating && s.Pod != model.PodClaimUnavailable,
 			"its claim is being deleted; its world will be lost when its pod is deleted")
 	}},
+	{offClaim, func(_ *Input, s *model.Server) string { return when(s.Disk.OffClaim, OffClaimObstacle) }},
 	// This comes before the obstacles whose remedy is a stop.
 	{gameUpgrades, func(_ *Input, s *model.Server) string { return when(s.Upgrading, UpgradeObstacle) }},
 	{claimUnusable, func(in *Input, s *model.Server) string { return in.Claims.Problems[s.Name] }},
@@ -60,6 +70,8 @@ var checks = [...]struct {
 	{specInvalid, func(in *Input, s *model.Server) string {
 		return cmp.Or(in.InvalidSpec, when(!slices.Contains(in.NextPodPassed, s.Name), in.NextPodProblem))
 	}},
+	{trialFailed, func(in *Input, s *model.Server) string { return in.Trials[s.Name].Failure }},
+	{trialRuns, func(in *Input, s *model.Server) string { return in.Trials[s.Name].Wait }},
 	{otherStarting, findOtherStarting},
 	{specUnproven, findSpecUnproven},
 	{specUntested, findSpecUntested},

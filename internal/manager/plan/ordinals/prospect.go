@@ -18,8 +18,9 @@ type Prospect struct {
 	ClaimProblem, NextStart, InvalidSpec string
 	// PartlyPublic is Worlds.PartlyPublic.
 	PartlyPublic bool
-	// Upgrading is model.Server.Upgrading.
-	Upgrading bool
+	// Upgrading and OffClaim are those of model.Server.
+	Upgrading, OffClaim bool
+	Trial               Trial
 }
 
 // Obstacle returns why the world must not stop for a cause, or "".
@@ -27,9 +28,10 @@ func (p Prospect) Obstacle(why Cause) string {
 	if p == (Prospect{}) {
 		return ""
 	}
-	s := model.Server{Claim: p.Claim, Node: p.Node, Upgrading: p.Upgrading}
+	s := model.Server{Claim: p.Claim, Node: p.Node, Upgrading: p.Upgrading, Disk: model.Disk{OffClaim: p.OffClaim}}
 	in := Input{Gate: p.Gate, InvalidSpec: cmp.Or(p.InvalidSpec, when(p.PartlyPublic, notePartlyPublic)), Claims: Claims{
 		Problems: map[string]string{s.Name: p.ClaimProblem}, Held: map[string]string{s.Name: p.NextStart},
 	}}
+	in.Trials = map[string]Trial{s.Name: p.Trial}
 	return in.checkStop(&s, why).reason
 }

@@ -59,6 +59,7 @@ type obstacles uint32
 
 const (
 	claimDeleted obstacles = 1 << iota
+	offClaim
 	claimUnusable
 	volumeBound
 	startHeld
@@ -68,6 +69,8 @@ const (
 	backOff
 	gaveUp
 	specInvalid
+	trialFailed
+	trialRuns
 	otherStarting
 	specUnproven
 	specUntested
@@ -78,8 +81,12 @@ const (
 	backupQueued
 	backupDue
 
+	// onlyCopy has the obstacles with which the end of the pod is the end of the world.
+	onlyCopy = claimDeleted | offClaim
+	// untried has those of an edit that is not known to start. A world that is down does not wait for them.
+	untried = trialFailed | trialRuns
 	// stranded has the obstacles that last until the owner acts. Other servers go first meanwhile.
-	stranded = claimDeleted | claimUnusable | volumeBound | startHeld
+	stranded = onlyCopy | claimUnusable | volumeBound | startHeld
 	// staysOnNode has the obstacles that let other servers leave a departing node first.
 	staysOnNode = stranded | gameUpgrades | gameWrites
 	// ofServer has the obstacles that do not depend on the rest of the group.
@@ -87,23 +94,23 @@ const (
 	// noReturn has the obstacles that would keep a stopped world down until the owner acts.
 	noReturn = stranded | gaveUp | specInvalid
 	// ofRestart has what every server waits for if it is recreated at once.
-	ofRestart = noReturn | gameUpgrades | gameWrites | otherLeaving | backOff
+	ofRestart = noReturn | untried | gameUpgrades | gameWrites | otherLeaving | backOff
 )
 
 // waitsFor says which obstacles each cause waits for, or which make a command refuse. No server stops
 // without asking it, unless a user deletes the Server, its group or its pod.
 var waitsFor = map[Cause]obstacles{
-	forOwner: claimDeleted | gameUpgrades,
+	forOwner: onlyCopy | gameUpgrades,
 	// Deleting both the assignment and the claim is how an owner deletes a private world.
 	forUnassigned: 0,
 	forScaleDown:  gameUpgrades | otherLeaving,
-	forRetry:      claimDeleted,
+	forRetry:      onlyCopy,
 	// A Backup that has not started can copy the sleeping world.
-	forSleep: stranded | specInvalid | backupStarted,
+	forSleep: stranded | specInvalid | untried | backupStarted,
 	// The world is down already, so it does not wait for others to become Ready.
-	forCorrection: ofRestart,
+	forCorrection: ofRestart &^ untried,
 	// The old spec does start, so the world must not exchange it for one that may not.
-	forCrash: ofRestart | specUntested,
+	forCrash: ofRestart&^trialRuns | specUntested,
 	// The owner may be replacing damaged worlds, and neither a backup nor a save of the old claim would help the new one.
 	forClaimChange: ofRestart&^gameWrites | otherStarting,
 	forNodeMove:    ofRestart | otherStarting | imageNeedsBackup,
@@ -113,22 +120,22 @@ var waitsFor = map[Cause]obstacles{
 	// A scheduled restart repairs nothing, so it waits longest.
 	forSchedule: ofRestart | otherUnready | notEmpty | imageNeedsBackup | backupStarted | backupQueued | backupDue,
 
-	ForExit:     noReturn,
-	ForFreeze:   noReturn,
+	ForExit:     noReturn | trialFailed,
+	ForFreeze:   noReturn | trialFailed,
 	ForEviction: claimDeleted,
 	// A world that cannot come back is still better off than one that is damaged.
-	ForFullDisk: claimDeleted | gameUpgrades,
+	ForFullDisk: onlyCopy | gameUpgrades,
 	// The failure clock runs on after the group has given up.
-	ForRetention: claimDeleted,
+	ForRetention: onlyCopy,
 
-	ForStopCommand:      claimDeleted | gameUpgrades,
-	ForUninstallCommand: claimDeleted | gameUpgrades,
+	ForStopCommand:      onlyCopy | gameUpgrades,
+	ForUninstallCommand: onlyCopy | gameUpgrades,
 	// A drain is the way to take a world off a node that needs maintenance.
-	ForDrainCommand:   noReturn&^volumeBound | gameUpgrades,
-	ForRestartCommand: noReturn | gameUpgrades,
+	ForDrainCommand:   noReturn&^volumeBound | untried | gameUpgrades,
+	ForRestartCommand: noReturn | untried | gameUpgrades,
 	// A changed file may be the repair, so these two request a retry.
-	ForFilesCommand:  noReturn&^gaveUp | gameUpgrades,
-	ForImportCommand: noReturn&^(gaveUp|startHeld) | gameUpgrades,
+	ForFilesCommand:  noReturn&^gaveUp | untried | gameUpgrades,
+	ForImportCommand: noReturn&^(gaveUp|startHeld) | untried | gameUpgrades,
 }
 
 // wait is the obstacle that keeps a server running. The zero value means that the server may stop.
@@ -206,7 +213,7 @@ func (w wait) moveNote(in *Input, subject string) string {
 		return subject + " is waiting for " + leavingServer(in) + ", which is being removed"
 	case w.obstacle == otherStarting:
 		return subject + " is waiting for " + w.reason
-	case w.obstacle&(backOff|gaveUp|specInvalid) != 0:
+	case w.obstacle&(backOff|gaveUp|specInvalid|untried) != 0:
 		return subject + " is waiting until it can be recreated: " + w.reason
 	}
 	return w.note()

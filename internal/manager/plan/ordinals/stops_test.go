@@ -48,6 +48,10 @@ func crash(s *model.Server) {
 
 func writing(s *model.Server) { s.Writing = true }
 
+func tried(trial ordinals.Trial) change {
+	return func(in *ordinals.Input) { in.Trials = map[string]ordinals.Trial{"survival-0": trial} }
+}
+
 func downgraded(in *ordinals.Input) {
 	in.Claims.Held = map[string]string{"survival-0": "26.1 has written"}
 }
@@ -94,6 +98,9 @@ var stopObstacles = []struct {
 }{
 	{". . . . . . . . . . . .  . . . . .  . . . . . .", "nothing", func(*ordinals.Input) {}, ""},
 	{"W . . w W W W W W W W W  W W W W W  W W W W W W", "its claim is being deleted", onServer(0, claimTerminating), "its world will be lost"},
+	{"W . . w W W W W W W W W  W W . W W  W W W W W W", "its game does not use its claim", onServer(0, func(s *model.Server) { s.Disk.OffClaim = true }), "WorldNotOnClaim"},
+	{". . . . W . W W W W W W  W W . . .  . . W W W W", "the trial has failed", tried(ordinals.Trial{Failure: "no such image"}), "no such image"},
+	{". . . . W . . W W W W W  . . . . .  . . W W W W", "the trial runs", tried(ordinals.Trial{Wait: "being tried"}), "being tried"},
 	{". . . . W W W W W W W W  W W . . .  . . W W W W", "its next claim is unusable", claimMistyped, "claim typo does not exist"},
 	{". . . . W W W W w W W W  W W . . .  . . . W W W", "its volume is on a cordoned node", onServer(0, func(s *model.Server) { s.Node = model.NodeDepartingVolumeBound }), "Uncordon"},
 	{". . . . . W W . W W W W  . . . . .  . . . . . .", "its game writes the world", onServer(0, writing), "saving the world"},
@@ -129,7 +136,7 @@ func tryStop(why ordinals.Cause, obstacle change) (bool, string) {
 	if s := in.Servers[0]; stopCauses[why].changes == nil {
 		reason := ordinals.Prospect{
 			Claim: s.Claim, Node: s.Node, Gate: in.Gate, InvalidSpec: in.InvalidSpec, PartlyPublic: in.Worlds.PartlyPublic, Upgrading: s.Upgrading,
-			ClaimProblem: in.Claims.Problems[s.Name], NextStart: in.Claims.Held[s.Name],
+			ClaimProblem: in.Claims.Problems[s.Name], NextStart: in.Claims.Held[s.Name], OffClaim: s.Disk.OffClaim, Trial: in.Trials[s.Name],
 		}.Obstacle(why)
 		return reason == "", reason
 	}

@@ -72,7 +72,7 @@ func describeServer(in *Input, s *model.Server) string {
 	case s.StartHeld:
 		return s.Name + " is held, because its start could damage its world; see the Server's Accepted condition for details"
 	case s.Pod == model.PodAwaitsBackup:
-		return s.Name + " is waiting for a backup of its world; see the Server's Accepted condition for details"
+		return s.Name + " is waiting for a Backup or a Restore; see the Server's Accepted condition for details"
 	case s.Outage == model.OutageWaiting:
 		return s.Name + " is waiting for a node that is not ready; see the Server's Ready condition for details"
 	case s.StartedAt.IsZero() && s.Phase == v1alpha1.ServerStarting:

@@ -230,6 +230,8 @@ func serverGroupConditions() []Entry {
 		isFalse(v1alpha1.ReasonNetworkNotFound, Error, "The Network does not exist in the namespace. Running servers are kept.").temporary(),
 		isFalse(v1alpha1.ReasonNetworkNotAccepted, Warning, "The Network is not accepted.").temporary(),
 		isFalse(v1alpha1.ReasonPodRefused, Error, "A value in the spec of the group or the Network cannot be read, an environment variable has two sources, or the API server refuses a world's next pod in a dry run. The message gives the cause. Running servers are kept."),
+		isFalse(v1alpha1.ReasonTrialFailed, Error, "The next pod of a running world would not start, so the world keeps its old spec. "+
+			"The message quotes the cause, such as an image that cannot be pulled, a missing object, a failed download, or too small a node."),
 		isFalse(v1alpha1.ReasonInvalidMount, Error, "A mount is invalid, or the group uses the Secret with the ticket key. The message names the field."),
 		isFalse(v1alpha1.ReasonTemplateUnsupported, Error, "A layer of server.template is an image, but this Kubernetes version cannot mount images. The "+
 			"message names the layer and the alternatives."),
@@ -275,9 +277,8 @@ func serverGroupConditions() []Entry {
 	)...)
 }
 
-func serverConditions() []Entry {
-	const kind = "Server"
-	rows := entries(kind, v1alpha1.ConditionAccepted,
+func serverAcceptance(kind string) []Entry {
+	return entries(kind, v1alpha1.ConditionAccepted,
 		isTrue(v1alpha1.ReasonAccepted, None, "The server is being reconciled."),
 		isFalse(v1alpha1.ReasonGroupNotFound, Error, "The server's group does not exist."),
 		isFalse(v1alpha1.ReasonNetworkNotFound, Error, "The Network does not exist in the namespace.").temporary(),
@@ -302,6 +303,11 @@ func serverConditions() []Entry {
 		isFalse(v1alpha1.ReasonAuthenticationHeld, Error, "The group or its Network was recreated with a mode that gives the world's players other UUIDs."),
 		isFalse(v1alpha1.ReasonNewerWorldExists, Error, "The group was recreated, and one of its claims that no ordinal uses may hold a newer world. "+
 			"The message gives both choices."),
+		isFalse(v1alpha1.ReasonEarlierWorldExists, Error, earlierWorld),
+		isFalse(v1alpha1.ReasonCheckingRepository, Warning,
+			"The ordinal has no claim, and the operator is looking for its world in the group's repository.").temporary(),
+		isFalse(v1alpha1.ReasonRepositoryUnreadable, Error, "The ordinal has no claim, and the repository that may have its world cannot be read. "+
+			"The operator tries again every minute.").waits(),
 		isFalse(v1alpha1.ReasonImageAwaitsBackup, Warning, "The group has a new image or game version, and `backup.beforeImageChange` requires a "+
 			"backup of the world before the server starts."),
 		isFalse(v1alpha1.ReasonDuplicateOrdinal, Error, "Another Server has the same ordinal."),
@@ -312,7 +318,11 @@ func serverConditions() []Entry {
 		isFalse(v1alpha1.ReasonNamespaceTerminating, Error, "The namespace is being deleted, so no objects can be created in it."),
 		isFalse(v1alpha1.ReasonPermissionDenied, Error, "The operator lacks a permission. The message contains the API server's error."),
 	)
-	rows = append(rows, serverReadiness(kind)...)
+}
+
+func serverConditions() []Entry {
+	const kind = "Server"
+	rows := append(serverAcceptance(kind), serverReadiness(kind)...)
 	rows = append(rows, entries(kind, v1alpha1.ConditionForwardingActive,
 		isTrue(v1alpha1.ReasonForwarding, None, "The server uses the player identities that the proxies forward."),
 		isFalse(v1alpha1.ReasonNotForwarding, Error, "The server does not use player info forwarding, so no players are sent to it. The message names the file and key to change."),

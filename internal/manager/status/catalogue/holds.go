@@ -56,10 +56,13 @@ var serverWaits = map[string]Wait{
 	v1alpha1.ReasonClaimNotRestored:          {Hold: ForClaim},
 	v1alpha1.ReasonAuthenticationUnsupported: {Hold: ForClaim},
 	v1alpha1.ReasonClaimInUse:                {Hold: ForClaim, PollsFast: true},
+	v1alpha1.ReasonEarlierWorldExists:        {Hold: ForClaim, PollsFast: true},
+	v1alpha1.ReasonRepositoryUnreadable:      {Hold: ForClaim, PollsFast: true},
 	v1alpha1.ReasonNewerWorldExists:          {Hold: ForClaim, PollsFast: true},
 	v1alpha1.ReasonVersionHeld:               {Hold: ForClaim, PollsFast: true, HoldsStart: true},
 
 	v1alpha1.ReasonClaimBeingBackedUp: {Hold: ForBackup, PollsFast: true},
+	v1alpha1.ReasonCheckingRepository: {Hold: ForBackup, PollsFast: true},
 	v1alpha1.ReasonImageAwaitsBackup:  {Hold: ForBackup, PollsFast: true},
 }
 

@@ -29,7 +29,11 @@ const backOffPrefix = "Back-off pulling image "
 // backOffWrapper matches the text that the kubelet puts before the error of the last pull.
 var backOffWrapper = regexp.MustCompile(`^` + backOffPrefix + `"[^"]*": \w+: `)
 
-var createFailures = []string{"CreateContainerConfigError", "CreateContainerError"}
+// These are the reasons of a container that cannot be created.
+const (
+	missingReference = "CreateContainerConfigError"
+	refusedByRuntime = "CreateContainerError"
+)
 
 // ofWaitingPod returns what keeps a pod's containers from being created.
 func ofWaitingPod(pod *corev1.Pod, now time.Time) Cause {
@@ -37,20 +41,27 @@ func ofWaitingPod(pod *corev1.Pod, now time.Time) Cause {
 		return ofUnscheduledPod(pod, now)
 	}
 	for _, container := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
-		switch waiting := container.State.Waiting; {
-		case waiting == nil:
-		case podstatus.PullFailed(waiting):
-			return Cause{
-				Reason:  v1alpha1.ReasonImagePullFailed,
-				problem: fmt.Sprintf("pod %s cannot pull an image for container %s", pod.Name, container.Name),
-				quote:   backOffWrapper.ReplaceAllString(waiting.Message, ""),
-				remedy:  pullRemedy(waiting.Message, "the image"),
-			}
-		case slices.Contains(createFailures, waiting.Reason):
-			return containerNotStarted(pod, container.Name, waiting.Message)
+		if cause := ofWaitingContainer(pod, &container); cause.Found() {
+			return cause
 		}
 	}
 	return ofUnmountedPod(pod, now)
+}
+
+func ofWaitingContainer(pod *corev1.Pod, container *corev1.ContainerStatus) Cause {
+	switch waiting := container.State.Waiting; {
+	case waiting == nil:
+	case podstatus.PullFailed(waiting):
+		return Cause{
+			Reason:  v1alpha1.ReasonImagePullFailed,
+			problem: fmt.Sprintf("pod %s cannot pull an image for container %s", pod.Name, container.Name),
+			quote:   backOffWrapper.ReplaceAllString(waiting.Message, ""),
+			remedy:  pullRemedy(waiting.Message, "the image"),
+		}
+	case waiting.Reason == missingReference, waiting.Reason == refusedByRuntime:
+		return containerNotStarted(pod, container.Name, waiting.Message)
+	}
+	return Cause{}
 }
 
 // pullRemedy returns the remedy for a failed pull. CRI-O 1.34 refuses a name without a registry if

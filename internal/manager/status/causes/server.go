@@ -24,11 +24,14 @@ func OfServer(server *v1alpha1.Server, pod *corev1.Pod, now time.Time) Cause {
 	if ready, ok := falseCondition(server, v1alpha1.ConditionReady); ok && ready.Reason == v1alpha1.ReasonNodeNotReady {
 		return Cause{Reason: ready.Reason, problem: fmt.Sprintf("server %s is waiting for a node", server.Name), quote: ready.Message}
 	}
+	if accepted, ok := falseCondition(server, v1alpha1.ConditionAccepted); ok && accepted.Reason == v1alpha1.ReasonCheckingRepository {
+		return after(accepted.LastTransitionTime.Add(volumeGrace), now, ofServerConditions(server))
+	}
 	if pod == nil {
 		return ofServerConditions(server)
 	}
 	if hold := starts.Held(pod); hold.Found() {
-		return Cause{Reason: starts.Reason(hold), problem: starts.Describe(server, hold)}
+		return Cause{Reason: starts.Reason(hold), problem: starts.Describe(server, hold, now)}
 	}
 	waiting := ofWaitingPod(pod, now)
 	if waiting.Found() {

@@ -266,7 +266,6 @@ spec:
       readOnly: true
     - mountPath: /data
       name: data
-      readOnly: true
   restartPolicy: Always
   securityContext:
     fsGroup: 1000

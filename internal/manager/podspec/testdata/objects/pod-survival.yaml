@@ -233,7 +233,6 @@ spec:
       readOnly: true
     - mountPath: /srv/world
       name: data
-      readOnly: true
   nodeSelector:
     example.org/disk: local
   priorityClassName: worlds

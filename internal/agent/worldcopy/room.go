@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package worldcopy
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/dustin/go-humanize"
+
+	"github.com/spawnery/spawnery-operator/internal/base/folders"
+	"github.com/spawnery/spawnery-operator/internal/base/volume"
+	"github.com/spawnery/spawnery-operator/internal/files"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
+	"github.com/spawnery/spawnery-operator/internal/world/preflight"
+)
+
+const (
+	// ShortPercent is the use of a disk from which expired copies are removed. The kubelet evicts from 85% on.
+	ShortPercent = 80
+
+	// fullFile is on the claim from the time when the disk has less than its reserve, until it has twice that.
+	fullFile = serverspec.InternalFileMarker + "full"
+	// removedFile in the pod's run directory lists the expired copies that were removed.
+	removedFile = "removed-copies"
+	// maxNameBytes keeps preflight.MaxCopies within a termination message.
+	maxNameBytes = 100
+)
+
+// Disk answers what has room on a claim. The prepare container, the agent and the dry run of a command all ask it.
+type Disk struct {
+	Dir     *files.Dir
+	Measure func(directory string) volume.Space
+	// ClaimBytes is storage.size, or 0.
+	ClaimBytes int64
+	Now        time.Time
+}
+
+// Space measures the file system.
+func (d Disk) Space() volume.Space { return d.Measure(d.Dir.Root.Name()) }
+
+// MissingForSave returns what the disk lacks for a game, or "". wasFull is the result of WasFull.
+func MissingForSave(space volume.Space, claimBytes int64, wasFull bool) string {
+	if !wasFull && space.Fits(space.Reserve(claimBytes)) {
+		return ""
+	}
+	return missing(space, space.StartReserve(claimBytes))
+}
+
+// WasFull returns the last value of SetFull.
+func (d Disk) WasFull() bool { return d.Dir.Exists(fullFile) }
+
+// SetFull remembers for the next start whether the disk is full. If that fails, it needs less room, and is stopped sooner.
+func (d Disk) SetFull(full bool) {
+	switch wasFull := d.WasFull(); {
+	case full && !wasFull:
+		_ = d.Dir.Root.WriteFile(fullFile, nil, 0o664)
+	case wasFull && !full:
+		_ = d.Dir.Root.Remove(fullFile)
+	}
+}
+
+// MissingForCopy returns what the disk lacks for a copy of a size if it replaces other copies, or "".
+func (d Disk) MissingForCopy(size volume.Amount, replaced ...Record) string {
+	space := d.Space()
+	needed := space.ForCopy(size, d.ClaimBytes)
+	for _, old := range replaced {
+		// A copy that cannot be read frees nothing.
+		freed, _ := Size(d.Dir.Root, old.Folder)
+		needed = needed.Minus(freed)
+	}
+	return missing(space, needed)
+}
+
+// LacksRoomForCopy predicts whether a copy of the present worlds would be held.
+func (d Disk) LacksRoomForCopy() bool {
+	if d.MissingForCopy(d.Space().Used()) == "" {
+		return false
+	}
+	// What cannot be read is left to the prepare container.
+	size, _ := Size(d.Dir.Root, Paths(d.Dir, datadir.MainWorld(d.Dir.FS()))...)
+	return size.Bytes > 0 && d.MissingForCopy(size, Expendable(List(d.Dir.FS()), d.Now)...) != ""
+}
+
+func missing(space volume.Space, needed volume.Amount) string {
+	switch {
+	case space.Fits(needed):
+		return ""
+	case needed.Bytes > space.Free.Bytes:
+		return humanize.IBytes(uint64(needed.Bytes - space.Free.Bytes))
+	}
+	return strconv.FormatInt(needed.Files-space.Free.Files, 10) + " inodes"
+}
+
+// Folders returns the paths of all that is kept in datadir.ReplacedDir.
+func (d Disk) Folders() []string {
+	names := folders.Select(d.Dir.FS(), datadir.ReplacedDir, func(entry fs.DirEntry) bool {
+		return entry.IsDir() && !strings.HasPrefix(entry.Name(), serverspec.InternalFileMarker) && len(files.Escape(entry.Name())) <= maxNameBytes
+	})
+	for i, name := range names {
+		names[i] = path.Join(datadir.ReplacedDir, name)
+	}
+	return names
+}
+
+// Kept describes the largest of the Folders. It visits each of their files.
+func (d Disk) Kept() []preflight.KeptCopy {
+	var kept []preflight.KeptCopy
+	for _, folder := range d.Folders() {
+		kept = append(kept, d.describe(folder))
+	}
+	slices.SortStableFunc(kept, func(a, b preflight.KeptCopy) int { return cmp.Compare(b.Bytes, a.Bytes) })
+	return kept[:min(len(kept), preflight.MaxCopies)]
+}
+
+func (d Disk) describe(folder string) preflight.KeptCopy {
+	size, _ := Size(d.Dir.Root, folder)
+	madeAt := cmp.Or(modified(d.Dir.FS(), path.Join(folder, RecordFile)), modified(d.Dir.FS(), folder))
+	return preflight.KeptCopy{Folder: files.Escape(folder), Bytes: size.Bytes, MadeAt: madeAt.Unix()}
+}
+
+// Reclaim removes expired copies, oldest first, while space is short. It lists them in the run directory.
+func (d Disk) Reclaim(runDir string) error {
+	isShort := func() bool { return d.Space().UsedPercent() >= ShortPercent }
+	isExpired := func(r Record) bool { return r.IsExpired(d.Now) }
+	if !isShort() || !d.Dir.Exists(trashDir) && !slices.ContainsFunc(List(d.Dir.FS()), isExpired) {
+		return nil
+	}
+	unlock, err := volume.Lock(d.Dir.Root, syscall.LOCK_EX)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	// An interrupted rollback has moved a part of its copy.
+	if d.Dir.Exists(datadir.ImportPlan) {
+		return volume.ErrBusy
+	}
+	err = d.Dir.Root.RemoveAll(trashDir)
+	for _, old := range List(d.Dir.FS()) {
+		if isExpired(old) && isShort() {
+			err = errors.Join(err, d.Discard(old, runDir))
+		}
+	}
+	return err
+}
+
+// Discard removes a copy, and adds an expired one to Removed. The caller holds the lock. runDir may be empty.
+func (d Disk) Discard(old Record, runDir string) error {
+	if runDir == "" || !old.IsExpired(d.Now) {
+		return Remove(d.Dir, old.Folder)
+	}
+	removed := append(Removed(runDir), d.describe(old.Folder))
+	if err := Remove(d.Dir, old.Folder); err != nil {
+		return err
+	}
+	content, err := json.Marshal(removed[max(0, len(removed)-preflight.MaxCopies):])
+	return cmp.Or(err, os.WriteFile(filepath.Join(runDir, removedFile), content, 0o644))
+}
+
+// Removed returns the expired copies that this pod has removed.
+func Removed(runDir string) []preflight.KeptCopy {
+	var removed []preflight.KeptCopy
+	// Without the file, there are none.
+	content, _ := os.ReadFile(filepath.Join(runDir, removedFile))
+	_ = json.Unmarshal(content, &removed)
+	return removed
+}
