@@ -35,9 +35,9 @@ type Gauge struct {
 type copyRoom struct {
 	lacking bool
 	kept    []preflight.KeptCopy
-	// usedBytes and copies describe the disk at that time.
-	usedBytes int64
-	copies    string
+	// These describe the disk at that time.
+	usedBytes, spareBytes int64
+	copies                string
 }
 
 // Reading says what a measurement includes.
@@ -76,12 +76,15 @@ func (g *Gauge) Read(with Reading) (*agentv1alpha1.DiskUsage, error) {
 	}, err
 }
 
-// readFiles visits each file only if the use of the disk has changed by a hundredth, or if the copies have.
+// readFiles visits each file only if the use of the disk has changed by a hundredth, if the copies have, or
+// if a copy may no longer fit. New terrain takes its room twice.
 func (g *Gauge) readFiles(disk Disk, space volume.Space) {
 	data, used := disk.Dir.FS(), space.Used().Bytes
 	copies := fmt.Sprint(disk.Folders(), len(Expendable(List(data), disk.Now)))
-	if change := used - g.room.usedBytes; max(change, -change) >= used/100 || copies != g.room.copies {
-		g.room = copyRoom{lacking: disk.LacksRoomForCopy(), usedBytes: used, copies: copies}
+	change := used - g.room.usedBytes
+	if max(change, -change) >= used/100 || copies != g.room.copies || !g.room.lacking && change > 0 && 2*change > g.room.spareBytes {
+		g.room = copyRoom{usedBytes: used, copies: copies}
+		g.room.lacking, g.room.spareBytes = disk.forecast()
 		if g.room.lacking || space.UsedPercent() >= ShortPercent {
 			g.room.kept = disk.Kept()
 		}

@@ -85,12 +85,20 @@ func (d Disk) MissingForCopy(size volume.Amount, replaced ...Record) string {
 
 // LacksRoomForCopy predicts whether a copy of the present worlds would be held.
 func (d Disk) LacksRoomForCopy() bool {
-	if d.MissingForCopy(d.Space().Used()) == "" {
-		return false
+	lacking, _ := d.forecast()
+	return lacking
+}
+
+// forecast also returns the bytes that a copy would leave to spare, at least.
+func (d Disk) forecast() (bool, int64) {
+	space := d.Space()
+	spare := func(size volume.Amount) int64 { return space.Free.Bytes - space.ForCopy(size, d.ClaimBytes).Bytes }
+	if d.MissingForCopy(space.Used()) == "" {
+		return false, spare(space.Used())
 	}
 	// What cannot be read is left to the prepare container.
 	size, _ := Size(d.Dir.Root, Paths(d.Dir, datadir.MainWorld(d.Dir.FS()))...)
-	return size.Bytes > 0 && d.MissingForCopy(size, Expendable(List(d.Dir.FS()), d.Now)...) != ""
+	return size.Bytes > 0 && d.MissingForCopy(size, Expendable(List(d.Dir.FS()), d.Now)...) != "", spare(size)
 }
 
 func missing(space volume.Space, needed volume.Amount) string {
