@@ -70,7 +70,7 @@ func Of(stored *corev1.ConfigMap, group string) ([]v1alpha1.WorldAssignment, err
 	if err != nil {
 		return nil, fmt.Errorf("the key %s of ConfigMap %s is damaged; remove it, and create the group's WorldAssignments yourself: %w", group, ConfigMap, err)
 	}
-	// Whoever can write the ConfigMap chooses nothing but the members of this group's worlds.
+	// Anyone who can write the ConfigMap could have edited an entry, so its namespace and its group are not taken from it.
 	for i, a := range saved {
 		saved[i] = v1alpha1.WorldAssignment{Namespace: stored.Namespace, Name: a.Name, Labels: a.Labels, Annotations: a.Annotations, Spec: a.Spec}
 		saved[i].Spec.GroupRef.Name = group
