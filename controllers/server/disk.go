@@ -10,6 +10,7 @@ import (
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/internal/base/volume"
 	"github.com/spawnery/spawnery-operator/internal/manager/claims"
 	"github.com/spawnery/spawnery-operator/internal/manager/starts"
 	"github.com/spawnery/spawnery-operator/internal/world/preflight"
@@ -32,9 +33,8 @@ func nextDiskUsage(disk v1alpha1.DiskUsage, report *agentv1alpha1.DiskUsage, cla
 	}
 	disk.LacksRoomForCopy, disk.Unused = trueOrNil(report.GetLacksRoomForCopy()), trueOrNil(report.GetUnused())
 	disk.LostMods, disk.Copies, disk.RemovedCopies = clean(report.GetLostMods(), maxWordLength), copiesOf(report.GetCopies()), copiesOf(report.GetRemovedCopies())
-	// rancher/local-path-provisioner v0.0.30 creates a directory on the node, and ignores the claim's size.
 	if claimBytes != 0 {
-		disk.Shared = trueOrNil(report.GetSizeBytes()/2 > claimBytes)
+		disk.Shared = trueOrNil(volume.Space{Size: volume.Amount{Bytes: report.GetSizeBytes()}}.IsShared(claimBytes))
 	}
 	return disk
 }
