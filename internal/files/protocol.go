@@ -95,6 +95,8 @@ type Request struct {
 	DryRun bool `json:"dryRun,omitempty"`
 	// IgnoreMissing lets a Remove pass over paths that do not exist.
 	IgnoreMissing bool `json:"ignoreMissing,omitempty"`
+	// DeleteTerrain lets a Remove delete the folders that it would otherwise keep.
+	DeleteTerrain bool `json:"deleteTerrain,omitempty"`
 	// Listed means that a Put lists its paths before it sends them.
 	Listed bool `json:"listed,omitempty"`
 	// ReplaceWorlds lets a Put set aside the worlds that it would otherwise mix with its own.

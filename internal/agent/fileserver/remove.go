@@ -70,7 +70,7 @@ func (s *server) withTerrain(names []string) []string {
 		info, err := s.dir.Root.Lstat(name)
 		return err != nil || !info.IsDir() || worldcopy.IsReserved(s.dir.Resolve(name))
 	})
-	if len(candidates) == 0 {
+	if len(candidates) == 0 || s.DeleteTerrain {
 		return nil
 	}
 	terrain := s.terrainFolders()

@@ -66,7 +66,7 @@ func (c *Claim) List(ctx context.Context) ([]string, int64, error) {
 // Empty removes the names that List has returned. Its check also shows that the pod can verify a copy.
 func (c *Claim) Empty(ctx context.Context, names []string) error {
 	if len(names) > 0 {
-		if _, err := c.ask(ctx, files.Request{Operation: files.Remove, Paths: names, Folder: true}); err != nil {
+		if _, err := c.ask(ctx, files.Request{Operation: files.Remove, Paths: names, Folder: true, DeleteTerrain: true}); err != nil {
 			return err
 		}
 	}
