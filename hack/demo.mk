@@ -139,6 +139,11 @@ e2e-small-disk: ## Update a world on a small disk, with the kubelet's default ev
 	@hack/debian-packages.sh e2fsprogs=mkfs.ext4
 	@E2E_NODES=1 DISK=6144 $(MAKE) --no-print-directory e2e RUN='A small disk'
 
+.PHONY: bench-restore
+bench-restore: ## Compare the downtime of restore --restart with that of restic. It needs root, a loop device and 35 GiB.
+	@hack/debian-packages.sh e2fsprogs=mkfs.ext4
+	@E2E_NODES=1 DISK=43008 $(MAKE) --no-print-directory e2e RUN='The downtime of a restore'
+
 .PHONY: e2e-outages
 e2e-outages: ## Lock a bot out in many ways, and check status, Prometheus and the notifier. It needs root, micromamba and an idle machine.
 	@E2E_NODES=1 $(MAKE) --no-print-directory e2e-policies RUN='Outages that a bot sees'

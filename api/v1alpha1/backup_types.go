@@ -61,6 +61,15 @@ type BackupSpec struct {
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Repository"
 	Repository BackupRepository `json:"repository,omitzero"`
+
+	// keepAs is a name for the snapshot. Retention never removes a snapshot that has a name.
+	//
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=40
+	// +kubebuilder:validation:Pattern=`^[a-zA-Z0-9][a-zA-Z0-9._-]*$`
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Keep as"
+	KeepAs string `json:"keepAs,omitempty"`
 }
 
 // BackupStatus is the observed state of a Backup.

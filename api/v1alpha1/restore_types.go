@@ -153,6 +153,14 @@ type RestoreSpec struct {
 	// +kubebuilder:validation:items:MaxLength=1024
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Single files"
 	Paths []string `json:"paths,omitempty"`
+
+	// stage makes this Restore write the snapshot to a folder in replaced-worlds on the existing claim of
+	// targetOrdinal, while the game keeps running. "kubectl spawnery restore --restart" then swaps that
+	// folder with the world. It has no effect on a drill. Defaults to false.
+	//
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Stage"
+	Stage *bool `json:"stage,omitempty"`
 }
 
 // StoredWorld is the newest snapshot of an ordinal in a repository.
@@ -287,7 +295,7 @@ type RestoreStatus struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Files"
 	Files *int64 `json:"files,omitempty"`
 
-	// claimName is the claim that was created.
+	// claimName is the claim that was created. With spec.stage, it is the claim of the world.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1
@@ -332,8 +340,8 @@ type RestoreStatus struct {
 	Worlds []StoredWorld `json:"worlds,omitempty"`
 }
 
-// Restore fills a new PersistentVolumeClaim from a snapshot and verifies the files. It never writes
-// to an existing claim. To use the restored world, name the claim in the group's
+// Restore fills a new PersistentVolumeClaim from a snapshot and verifies the files. It never
+// overwrites a world. To use the restored world, name the claim in the group's
 // storage.existingClaims. Deleting a Restore does not delete the claim. With spec.drill, it only
 // tests the snapshot, and creates no claim.
 //
@@ -372,6 +380,9 @@ type Restore struct {
 func (r *Restore) IsDrill() bool {
 	return r.Spec.Drill != nil && *r.Spec.Drill || r.ListsWorlds() || r.FetchesFiles()
 }
+
+// Stages reports whether the Restore writes to a folder on the claim of a world.
+func (r *Restore) Stages() bool { return r.Spec.Stage != nil && *r.Spec.Stage && !r.IsDrill() }
 
 // FetchesFiles reports whether the Restore only hands single files to a client.
 func (r *Restore) FetchesFiles() bool { return len(r.Spec.Paths) > 0 }

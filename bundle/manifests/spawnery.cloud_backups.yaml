@@ -87,6 +87,13 @@ spec:
                 required:
                 - name
                 type: object
+              keepAs:
+                description: keepAs is a name for the snapshot. Retention never removes
+                  a snapshot that has a name.
+                maxLength: 40
+                minLength: 1
+                pattern: ^[a-zA-Z0-9][a-zA-Z0-9._-]*$
+                type: string
               ordinal:
                 description: ordinal is the number of the world to back up. Its server
                   may be running or stopped.

@@ -40,8 +40,8 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          Restore fills a new PersistentVolumeClaim from a snapshot and verifies the files. It never writes
-          to an existing claim. To use the restored world, name the claim in the group's
+          Restore fills a new PersistentVolumeClaim from a snapshot and verifies the files. It never
+          overwrites a world. To use the restored world, name the claim in the group's
           storage.existingClaims. Deleting a Restore does not delete the claim. With spec.drill, it only
           tests the snapshot, and creates no claim.
         properties:
@@ -249,6 +249,12 @@ spec:
                 - message: before, group and namespace are only allowed with ordinal
                   rule: '!has(self.snapshotID) || !(has(self.before) || has(self.group)
                     || has(self.__namespace__))'
+              stage:
+                description: |-
+                  stage makes this Restore write the snapshot to a folder in replaced-worlds on the existing claim of
+                  targetOrdinal, while the game keeps running. "kubectl spawnery restore --restart" then swaps that
+                  folder with the world. It has no effect on a drill. Defaults to false.
+                type: boolean
               storageClassName:
                 description: |-
                   storageClassName names the StorageClass of the new claim. Defaults to the group's
@@ -283,7 +289,8 @@ spec:
                 format: date-time
                 type: string
               claimName:
-                description: claimName is the claim that was created.
+                description: claimName is the claim that was created. With spec.stage,
+                  it is the claim of the world.
                 maxLength: 253
                 minLength: 1
                 type: string

@@ -198,7 +198,7 @@ func podInputs(o *observation) podspec.Run {
 	inputs.Job = job.Spec{
 		World:    job.World{Namespace: o.backup.Namespace, Group: o.Run.Group, Ordinal: o.Ordinal, Claim: o.Claim, Title: claims.TitleOf(o.claim)},
 		ClaimUID: string(o.claim.UID), Members: o.members, Exclude: policy.Exclude, BeforeImageChange: o.beforeImageChange(),
-		SeriesStart: o.seriesStart(), UID: string(o.backup.UID),
+		KeepAs: o.backup.Spec.KeepAs, SeriesStart: o.seriesStart(), UID: string(o.backup.UID),
 	}
 	inputs.Job.Software = o.runningSoftware()
 	own := policy.Repository.SecretRef == o.Repository.SecretRef && policy.Repository.ClaimName == o.Repository.ClaimName

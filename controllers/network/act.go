@@ -124,7 +124,7 @@ func (r *Reconciler) keepRules(ctx context.Context, network *v1alpha1.Network, o
 		return rulesProblem{nil, v1alpha1.ReasonRulesNotRestored, fmt.Sprintf(
 			"the proxies admit no player, because the JoinRules of an earlier Network cannot be read: %v. %s", err, discard+network.Namespace)}
 	case len(inherited.rules) > 0:
-		if err := r.restoreRules(ctx, network, inherited.rules); err != nil {
+		if err := r.restoreRules(ctx, network, inherited); err != nil {
 			return rulesProblem{err, v1alpha1.ReasonRulesNotRestored, fmt.Sprintf(
 				"the saved JoinRules are enforced, but cannot be restored as objects: %v. %s", err, discard+network.Namespace)}
 		}

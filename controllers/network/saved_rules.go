@@ -107,7 +107,7 @@ func (r *Reconciler) disownCopy(ctx context.Context, network *v1alpha1.Network) 
 	if err != nil || stored.Origin == "" {
 		return err
 	}
-	stored.Network = ""
+	stored.Network, stored.Heir = "", ""
 	if err := r.writeCopy(ctx, network.Namespace, stored, joinrules.Summary{}); err != nil {
 		return err
 	}

@@ -45,7 +45,7 @@ func (r *Reconciler) list(ctx context.Context, namespace string) ([]*backuprun.R
 	return all, err
 }
 
-// mode holds the steps that differ between a restore, a drill and a listing.
+// mode holds the steps that differ between the kinds of Restores.
 type mode struct {
 	decide func(*observation) backuprun.Decision
 	start  func(context.Context, *backuprun.Lock, *observation) (backuprun.Decision, error)
@@ -59,6 +59,8 @@ func (r *Reconciler) modeOf(restore *v1alpha1.Restore) mode {
 		return mode{decideListing, r.startListing, finishListing}
 	case restore.FetchesFiles():
 		return mode{decideDrill, r.startDrill, finishFetch}
+	case restore.Stages():
+		return mode{decideStage, r.startStage, finishStage}
 	case restore.IsDrill():
 		return mode{decideDrill, r.startDrill, finishDrill}
 	}
@@ -92,7 +94,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, restore *v1alpha1.Restore) (
 		decision, err = mode.finish(ctx, observed, decision)
 	}
 	created := restore.Status.ClaimName
-	if observed.ownsClaim() {
+	if observed.ownsClaim() || restore.Stages() {
 		created = observed.Claim
 	}
 	return r.Report(ctx, observed.Observation, created, backuprun.Outcome{Decision: observed.addRemedy(observed.LimitWait(decision)), Err: err})
@@ -103,11 +105,13 @@ func (r *Reconciler) observe(ctx context.Context, reader client.Reader, restore 
 	if err != nil {
 		return nil, err
 	}
-	if shared.Claim = naming.RestoredClaimName(restore); shared.Claim == "" {
-		return &observation{Observation: shared, restore: restore}, nil
+	observed := &observation{Observation: shared, restore: restore}
+	if shared.Claim = naming.RestoredClaimName(restore); shared.Claim != "" {
+		observed.claim, err = live.Claim(ctx, reader, restore.Namespace, shared.Claim)
+	} else if restore.Stages() {
+		err = observeStage(ctx, reader, observed)
 	}
-	claim, err := live.Claim(ctx, reader, restore.Namespace, shared.Claim)
-	return &observation{Observation: shared, restore: restore, claim: claim}, err
+	return observed, err
 }
 
 // start creates the claim and the pod. A pod that already names the claim, for example after an

@@ -28,8 +28,11 @@ const startTimeout = 15 * time.Minute
 type observation struct {
 	*backuprun.Observation
 	restore *v1alpha1.Restore
-	// claim is the claim with the new claim's name, or nil.
+	// claim is the claim that the Restore writes to, or nil.
 	claim *corev1.PersistentVolumeClaim
+	// mount and server are set only until a Restore with spec.stage starts. server may be nil.
+	mount  claims.Mount
+	server *corev1.Pod
 }
 
 // ownsClaim reports whether this Restore created the claim. An earlier Restore with the same name has

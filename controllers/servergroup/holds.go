@@ -11,6 +11,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	"github.com/spawnery/spawnery-operator/controllers/servergroup/worldbackups"
 	"github.com/spawnery/spawnery-operator/internal/manager/joinable"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
@@ -28,6 +29,8 @@ type holds struct {
 	allowed v1alpha1.AllowedVersion
 	// versionHold explains a held change of VERSION, or is empty.
 	versionHold string
+	// server is the world that versionHold is about, or nil.
+	server *v1alpha1.Server
 }
 
 // decideHolds updates the record first, because an edit can arrive together with the news of a start.
@@ -35,7 +38,7 @@ func decideHolds(wanted *v1alpha1.ServerGroup, observed observation) holds {
 	group := nextRecord(wanted, observed).InEffect(wanted)
 	allowed := joinable.Allow(group, observed.proxies)
 	group = joinable.InEffect(group, allowed)
-	return holds{group, allowed, joinable.DescribeHold(group, allowed, observed.proxies)}
+	return holds{group: group, allowed: allowed, versionHold: joinable.DescribeHold(group, allowed, observed.proxies)}
 }
 
 // observeHolds reports the worlds whose start is held, and returns those that must keep running because
@@ -60,9 +63,26 @@ func (o *observation) observeHolds() map[string]string {
 				message = starts.Describe(object, hold, o.now)
 			}
 		}
-		o.holds.versionHold = cmp.Or(o.holds.versionHold, message)
+		if o.holds.versionHold == "" && message != "" {
+			o.holds.versionHold, o.holds.server = message, object
+		}
 	}
 	return predicted
+}
+
+// nameWayBack completes the explanation of a held downgrade.
+func (o *observation) nameWayBack(backups *worldbackups.State) {
+	server := o.holds.server
+	if server == nil {
+		return
+	}
+	pod := o.pods[types.UID(server.Status.PodUID)]
+	for _, hold := range []preflight.Hold{starts.Predict(o.holds.group.ServerGroup, server, pod).Hold, starts.Held(pod)} {
+		if hold.Cause == preflight.HoldDowngrade {
+			o.holds.versionHold += backups.DescribeWayBack(server, hold.To)
+			return
+		}
+	}
 }
 
 // needsNewPod reports whether a hold would end in a new pod. A pod has the confirmations of its creation.

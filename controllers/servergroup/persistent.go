@@ -54,6 +54,7 @@ func (p *persistent) observe(ctx context.Context) (plan.Input, error) {
 	if p.backups, err = worldbackups.Observe(ctx, r.Client, p.worlds); err != nil {
 		return plan.Input{}, err
 	}
+	observed.nameWayBack(p.backups)
 	r.spacer.SetInterval(client.ObjectKeyFromObject(p.group), runInterval(p.backups.Runs()))
 	in := r.inputOf(p.group, *observed)
 	p.worlds.Fill(&in)

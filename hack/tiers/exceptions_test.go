@@ -10,6 +10,7 @@ var exceptions = map[string]string{
 	"The time to wake a world":        "It is a benchmark: make bench-wake.",
 	"The speed of files":              "It is a benchmark: make bench-files.",
 	"The downtime of a move":          "It is a benchmark: make e2e RUN='The downtime of a move'.",
+	"The downtime of a restore":       "It is a benchmark: make bench-restore.",
 	"The downtime of an update":       "It is a benchmark: make bench-update.",
 	"The time to recover":             "It is a benchmark: make bench-crashes.",
 	"internal/proxy/load_test.go":     "Its thousand players are a benchmark: make bench RUN=proxy.",

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/agent/worldcopy"
 	"github.com/spawnery/spawnery-operator/internal/base/waiting"
+	"github.com/spawnery/spawnery-operator/internal/world/worldcopy"
 )
 
 const (

@@ -40,9 +40,10 @@ const (
 	ClaimDir = "/claim"
 	// ImportedWorld is the name of the main world in the tar stream of an import.
 	ImportedWorld = "world"
-	// Revision is in the first Reply to a Ping or a Put. An agent of 0.5.0 sends
-	// none, and ignores the options that came later.
-	Revision = 1
+	// Revision is in the first Reply to a Ping or a Put. It is the first that can swap a whole data directory.
+	Revision = 2
+	// OptionsRevision is the first Revision. An agent of 0.5.0 sends none, and ignores the options that came later.
+	OptionsRevision = 1
 	// BufferSize is the size of the buffers on both ends of a stream.
 	BufferSize = 256 << 10
 )
@@ -74,6 +75,8 @@ const (
 	Export Operation = "export"
 	// Worlds: a Reply with the paths of the worlds. It was added without a new Revision, so a pod may refuse it.
 	Worlds Operation = "worlds"
+	// States: a preflight.State for each folder in replaced-worlds, and an empty one. A pod of 0.8.0 refuses it.
+	States Operation = "states"
 	// Sum: a Reply with the Digest of the whole directory, without the Paths. A pod of 0.7.0 refuses it.
 	Sum Operation = "sum"
 	// SFTP: that protocol, in both directions.
@@ -104,6 +107,8 @@ type Request struct {
 	// Replaced turns an Import or a PutBack into an undo, which brings back what this folder holds.
 	Replaced string `json:"replaced,omitempty"`
 	Part     Part   `json:"part,omitzero"`
+	// Exclude is the group's backup.exclude. An undo leaves those files in place, because no snapshot has them.
+	Exclude []string `json:"exclude,omitempty"`
 	// Version is the server's Minecraft version, if its spec names one.
 	Version string `json:"version,omitempty"`
 	// Force skips the checks of whether a world suits its destination.

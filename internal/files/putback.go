@@ -10,6 +10,10 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
+// KeptDir has a folder for each PutBack. These are one level deeper than the replaced worlds, so that the
+// undo of an import cannot take a few regions for a whole world.
+const KeptDir = datadir.ReplacedDir + "/files"
+
 // Part names what a PutBack replaces, unless its Request has Paths or is an undo.
 type Part struct {
 	// Player is a name or a UUID.

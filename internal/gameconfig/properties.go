@@ -141,6 +141,25 @@ func WithLevelName(content []byte, name string) ([]byte, error) {
 	return setProperties(file, []setting{{levelKey, name}})
 }
 
+// WithWhitelistOf returns the content of a server.properties with the switches of the whitelist that another has.
+func WithWhitelistOf(content, other []byte) ([]byte, error) {
+	own, wanted := ReadProperties(content), ReadProperties(other)
+	var changed []setting
+	for _, key := range []string{"white-list", "enforce-whitelist"} {
+		if value, found := wanted[key]; found && value != own[key] {
+			changed = append(changed, setting{key, value})
+		}
+	}
+	if len(changed) == 0 {
+		return content, nil
+	}
+	file, err := parseGameProperties(content)
+	if err != nil {
+		return nil, err
+	}
+	return setProperties(file, changed)
+}
+
 // ChosenProperties returns the properties that the user or the operator has set, without the operator's
 // secret. It expects overlays that File.Merge accepts.
 func ChosenProperties(spec serverspec.Spec, overlays Overlays) map[string]string {

@@ -99,7 +99,7 @@ func adminPermissions() []Permission {
 		},
 		{
 			Scope: Cluster, Resource: "configmaps", Names: []string{"spawnery-join-rules"}, Verbs: []string{"get"},
-			Reason: "`recover` and `restore` read the copy of the JoinRules, so that they do not bring back a rule that was lifted. " +
+			Reason: "`recover` reads the copy of the JoinRules, so that it does not bring back a rule that was lifted. " +
 				"`ban` and `unban` read its summary, so that they need not download all bans.",
 		},
 		{Scope: Cluster, Resource: "events", Verbs: []string{"list", "watch"}, Reason: events},

@@ -152,7 +152,7 @@ func actionsWork(s scene) {
 		{"world?name=survival-1", "#heading", "Wake", "Wake", "Keeping survival-1 awake", ""},
 		{"world?name=survival-0", "#heading", "Back up", "Back up", "Created Backup", "survival-0-manual-"},
 		{"world?name=survival-0", "#heading", "Drill", "Drill", "Created drill", "survival-0-drill-"},
-		{"world?name=survival-0", "#backups", "Restore", "Restore", "Created Restore", "survival-0-restored-"},
+		{"world?name=survival-0", "#backups", "Restore", "Restore", "To restore to a new claim, omit --restart", ""},
 		{"world?name=survival-2", "#heading", "Stop", "Stop", "Stopping survival-2.", "Start"},
 		{"world?name=survival-2", "#heading", "Start", "Start", "survival-2 is no longer stopped.", ""},
 		{"players", "#online", "Ban Ada", "Ban", "The ban of Ada lasts", ""},
@@ -415,7 +415,7 @@ func everyPage(s scene) {
 		{"external", c.url + "external?name=creative", "", "No recent events"},
 		{"rollout-as-viewer", viewer.url + "group?name=bedwars", "", "create scaleboosts"},
 		{"pin", c.url + "group?name=hub", "Pin", "is pinned to"},
-		{"restore", c.url + "world?name=survival-0", "Restore", "three steps"},
+		{"restore", c.url + "world?name=survival-0", "Restore", "You can undo that"},
 		{"missing", c.url + "server?name=gone", "", "Not found"},
 	} {
 		s.open(page.url)

@@ -125,10 +125,9 @@ func (u tour) lookAfterWorld() {
 	u.act("#heading", "Back up")
 	u.act("#heading", "Drill")
 	u.press("#backups", "Restore")
-	u.see("dialog", "three steps")
+	u.see("dialog", "You can undo that")
 	u.inspect("restore")
 	u.finish()
-	u.see("#restores", "Next step")
 	u.inspect("world")
 
 	u.press("#heading", "Stop")

@@ -19,7 +19,9 @@ import (
 const root = "../.."
 
 // announced maps a pattern for breaks to the text of their upgrade step in the changelog.
-var announced = map[string]string{}
+var announced = map[string]string{
+	`restore --skip-join-rules`: "Remove `--skip-join-rules` from your `restore` commands",
+}
 
 func TestTreeKeepsWhatTheLastReleaseDocumented(t *testing.T) {
 	baseline, err := compat.Load(filepath.Join(root, compat.Baseline))

@@ -8,9 +8,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"syscall"
@@ -47,22 +45,9 @@ func measureCopy(ctx context.Context, line ...string) copyCost {
 			return cost
 		case <-time.After(250 * time.Millisecond):
 			usage, _ := procstat.Read(command.Process.Pid)
-			cost.local, cost.remote = max(cost.local, usage.PeakResident), max(cost.remote, fileServerMemory())
+			cost.local, cost.remote = max(cost.local, usage.PeakResident), max(cost.remote, peakMemory("/agent\x00files\x00"))
 		}
 	}
-}
-
-func fileServerMemory() uint64 {
-	var most uint64
-	names, _ := filepath.Glob("/proc/[0-9]*")
-	for _, name := range names {
-		var pid int
-		if line, _ := os.ReadFile(name + "/cmdline"); string(line) == "/agent\x00files\x00" && errorOf(fmt.Sscanf(name, "/proc/%d", &pid)) == nil {
-			usage, _ := procstat.Read(pid)
-			most = max(most, usage.PeakResident)
-		}
-	}
-	return most
 }
 
 var _ = Describe("The speed of files", Label("files", slowLabel, ownTargetLabel), orderContent, func() {

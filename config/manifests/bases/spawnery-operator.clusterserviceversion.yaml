@@ -52,6 +52,10 @@ spec:
           claimName and repository are set.
         displayName: Group
         path: groupRef
+      - description: keepAs is a name for the snapshot. Retention never removes a
+          snapshot that has a name.
+        displayName: Keep as
+        path: keepAs
       - description: ordinal is the number of the world to back up. Its server may
           be running or stopped.
         displayName: Ordinal
@@ -516,8 +520,8 @@ spec:
         path: scaling
       version: v1alpha1
     - description: |-
-        Restore fills a new PersistentVolumeClaim from a snapshot and verifies the files. It never writes
-        to an existing claim. To use the restored world, name the claim in the group's
+        Restore fills a new PersistentVolumeClaim from a snapshot and verifies the files. It never
+        overwrites a world. To use the restored world, name the claim in the group's
         storage.existingClaims. Deleting a Restore does not delete the claim. With spec.drill, it only
         tests the snapshot, and creates no claim.
       displayName: Restore
@@ -570,6 +574,12 @@ spec:
         displayName: Source
         path: source
       - description: |-
+          stage makes this Restore write the snapshot to a folder in replaced-worlds on the existing claim of
+          targetOrdinal, while the game keeps running. "kubectl spawnery restore --restart" then swaps that
+          folder with the world. It has no effect on a drill. Defaults to false.
+        displayName: Stage
+        path: stage
+      - description: |-
           storageClassName names the StorageClass of the new claim. Defaults to the group's
           storage.storageClassName.
         displayName: Storage class
@@ -586,7 +596,8 @@ spec:
           minutes later, it fails. Waiting in the queue does not count as blocked.
         displayName: Blocked since
         path: blockedSince
-      - description: claimName is the claim that was created.
+      - description: claimName is the claim that was created. With spec.stage, it
+          is the claim of the world.
         displayName: Created claim
         path: claimName
       - description: completedAt is the time at which the restore succeeded or failed.

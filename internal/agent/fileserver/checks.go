@@ -8,15 +8,14 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
-	"strings"
 	"syscall"
 
 	"github.com/dustin/go-humanize"
 
 	"github.com/spawnery/spawnery-operator/internal/agent/mountpoints"
-	"github.com/spawnery/spawnery-operator/internal/agent/worldcopy"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/world/datadir"
+	"github.com/spawnery/spawnery-operator/internal/world/worldcopy"
 )
 
 const (
@@ -38,21 +37,13 @@ func (s *server) checkSpace(needs string, bytes int64) error {
 	}
 	if known && free < bytes {
 		return fmt.Errorf(needs+", and the claim has %s free. Nothing was changed; free some space with the files rm command, or raise storage.size%s",
-			humanize.IBytes(uint64(bytes)), humanize.IBytes(uint64(free)), listCopies(disk))
+			humanize.IBytes(uint64(bytes)), humanize.IBytes(uint64(free)), disk.DescribeKept())
 	}
 	return nil
 }
 
 func (s *server) disk() worldcopy.Disk {
 	return worldcopy.Disk{Dir: s.dir, Measure: s.measure, ClaimBytes: s.ClaimBytes, Now: s.clock.Now()}
-}
-
-func listCopies(disk worldcopy.Disk) string {
-	var list strings.Builder
-	for _, kept := range disk.Kept() {
-		list.WriteString(". " + kept.Describe(disk.Now) + " takes room")
-	}
-	return list.String()
 }
 
 // checkWritable finds out whether files can be created in a folder, which need not exist yet. It accepts
@@ -78,6 +69,16 @@ func (s *server) checkWritable(folder string) error {
 		return mountpoints.Replace(s.dir.Root, blocker)
 	}
 	return &fs.PathError{Op: "writing", Path: folder, Err: syscall.EACCES}
+}
+
+// checkMovable finds what would keep a path from being replaced by renames.
+func (s *server) checkMovable(name string) error {
+	err := cmp.Or(s.dir.MayChange(name), s.checkWritable(path.Dir(name)))
+	if info, statErr := s.dir.Root.Lstat(name); err == nil && statErr == nil && info.IsDir() {
+		// Moving a folder changes its entry for the parent.
+		return s.checkWritable(name)
+	}
+	return err
 }
 
 // explainDenial returns the remedy for a path that this user may not access. The path may be empty.

@@ -14,11 +14,12 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/spawnery/spawnery-operator/internal/agent/worldcopy"
 	"github.com/spawnery/spawnery-operator/internal/base/folders"
 	"github.com/spawnery/spawnery-operator/internal/base/volume"
 	"github.com/spawnery/spawnery-operator/internal/files"
+	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/world/datadir"
+	"github.com/spawnery/spawnery-operator/internal/world/worldcopy"
 )
 
 // importWorld receives a world beside the old one, and swaps them when it is complete.
@@ -33,7 +34,10 @@ func (s *server) importWorld(ctx context.Context) error {
 		return err
 	}
 	if copied, found := worldcopy.Read(s.dir.FS(), s.Replaced); found && s.Replaced != "" {
-		return s.goBack(ctx, copied, world)
+		return s.goBack(ctx, copied)
+	}
+	if strings.HasPrefix(s.Replaced, serverspec.StagePrefix) {
+		return fmt.Errorf("%s does not hold a complete snapshot, so nothing was changed; repeat the restore", s.Replaced)
 	}
 	if s.Replaced != "" {
 		return s.undoImport(ctx, world)

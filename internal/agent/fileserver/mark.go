@@ -32,9 +32,12 @@ func (s *server) measureTerrain() terrain {
 
 // mayChangeTerrain is false for a claim that no persistent server uses, such as a template.
 func (s *server) mayChangeTerrain() bool {
-	writes := slices.Contains([]files.Operation{files.Put, files.Remove, files.Import, files.PutBack, files.SFTP}, s.Operation)
 	ofServer := s.Level != "" || s.LevelUnset || s.dir.Exists(serverspec.WorldMarkFile) || s.dir.Exists(serverspec.SoftwareFile)
-	return writes && ofServer && !s.DryRun && s.ReadOnly == "" && s.InUse == ""
+	return s.writes() && ofServer && s.InUse == ""
+}
+
+func (s *server) writes() bool {
+	return slices.Contains([]files.Operation{files.Put, files.Remove, files.Import, files.PutBack, files.SFTP}, s.Operation) && !s.DryRun && s.ReadOnly == ""
 }
 
 // markEdit records what an operation does to the main world, so that the manager reports no loss. Call the

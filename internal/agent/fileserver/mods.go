@@ -9,6 +9,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 	"github.com/spawnery/spawnery-operator/internal/world/lastrun"
+	"github.com/spawnery/spawnery-operator/internal/world/worldcopy"
 )
 
 // checkMods refuses to take a mod from a running game. Its container could restart without a new pod, and
@@ -23,6 +24,27 @@ func (s *server) checkMods(name string) error {
 		}
 	}
 	return nil
+}
+
+// keepJars keeps each jar of the last start that is about to change, so that the copy before the next start can have it.
+func (s *server) keepJars() {
+	if !s.writes() || s.Operation == files.Import {
+		return
+	}
+	last, _ := lastrun.Load(s.dir.FS()).Last(s.dir.FS())
+	jars, guard := worldcopy.OwnJars(last), s.dir.Guard
+	s.dir.Guard = func(name string) error {
+		if err := guard(name); err != nil {
+			return err
+		}
+		for _, jar := range jars {
+			// Many commands ask about a folder before they add a file to it.
+			if jar == name || datadir.Within(jar, name) && s.Operation != files.Put {
+				worldcopy.KeepJar(s.dir, jar)
+			}
+		}
+		return nil
+	}
 }
 
 // noteMods tells the next start which mods an operation has removed. Call the result afterwards. All mods are
@@ -43,6 +65,9 @@ func (s *server) noteMods() func() {
 	}
 	expect(jars)
 	return func() {
+		if s.wentBack {
+			return
+		}
 		// Another command may have noted a mod meanwhile.
 		noted := lastrun.Notes{Jars: slices.Concat(jars, lastrun.ReadNotes(s.dir.FS()).Jars)}
 		expected = slices.DeleteFunc(expected, func(jar string) bool { return !slices.Contains(noted.Jars, jar) })

@@ -46,7 +46,7 @@ func (s *server) putBack(ctx context.Context) error {
 	}
 	defer unlock()
 	// Another command may have taken the name before the lock.
-	selection.Kept = s.unusedName(keptDir)
+	selection.Kept = s.unusedName(files.KeptDir)
 	if err := s.dir.MayChange(selection.Kept); err != nil {
 		return err
 	}
@@ -76,14 +76,8 @@ func (s *server) planPutBack(selection files.Selection) (swap, error) {
 			return nil, err
 		}
 	}
-	names, draft := s.withChunks(selection.Paths, from), path.Join(datadir.ImportDir, keptRecord)
-	plan := swap{{moveOnce, draft, path.Join(selection.Kept, keptRecord)}}
-	for _, name := range names {
-		if s.dir.Exists(name) {
-			plan = append(plan, step{moveOnce, name, path.Join(selection.Kept, name)})
-		}
-		plan = append(plan, step{merge, path.Join(from, name), name})
-	}
+	names, draft := s.withCompanions(selection.Paths, from), path.Join(datadir.ImportDir, keptRecord)
+	plan := append(swap{{moveOnce, draft, path.Join(selection.Kept, keptRecord)}}, exchange(s.dir, names, from, selection.Kept)...)
 	return append(plan, s.discardUndone(names)...), s.writeRecord(draft, selection, names)
 }
 
@@ -107,17 +101,17 @@ func errNotSelected(name string) error {
 	return fmt.Errorf("%s is not among the files to restore, so nothing was changed; try again", name)
 }
 
-// withChunks adds the oversized chunks of region files, both those on the claim and those below from.
-func (s *server) withChunks(paths []string, from string) []string {
+// withCompanions adds the files that belong to the paths, both those on the claim and those below from.
+func (s *server) withCompanions(paths []string, from string) []string {
 	names := slices.Clone(paths)
 	for _, whole := range paths {
 		for _, top := range []string{".", from} {
-			isNewChunk := func(entry fs.DirEntry) bool {
+			isNewCompanion := func(entry fs.DirEntry) bool {
 				name := path.Join(path.Dir(whole), entry.Name())
 				return datadir.IsPartOf(name, whole) && !slices.Contains(names, name)
 			}
-			for _, chunk := range folders.Select(s.dir.FS(), path.Join(top, path.Dir(whole)), isNewChunk) {
-				names = append(names, path.Join(path.Dir(whole), chunk))
+			for _, companion := range folders.Select(s.dir.FS(), path.Join(top, path.Dir(whole)), isNewCompanion) {
+				names = append(names, path.Join(path.Dir(whole), companion))
 			}
 		}
 	}
@@ -144,4 +138,13 @@ func (s *server) discardUndone(names []string) swap {
 		plan = append(plan, step{Action: discard, From: path.Join(s.Replaced, name)})
 	}
 	return append(plan, discardEmptied(s.Replaced, names)...)
+}
+
+func (s *server) copyFile(from, to string, write files.Visitor) error {
+	file, info, err := s.dir.OpenFile(from)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = file.Close() }()
+	return write(files.EntryOf(to, info), file)
 }

@@ -33,7 +33,7 @@ type playerChange struct {
 func (s *server) putBackPlayer(ctx context.Context, selection files.Selection) error {
 	guard := s.dir.Guard
 	s.dir.Guard = func(name string) error {
-		if slices.Contains(selection.Paths, name) {
+		if slices.Contains(selection.Paths, datadir.MainFile(name)) {
 			return nil
 		}
 		return guard(name)
@@ -61,14 +61,15 @@ func (s *server) putBackPlayer(ctx context.Context, selection files.Selection) e
 	return c.confirm(written)
 }
 
-// stageAll returns the paths that change. Advancements and statistics that a snapshot lacks stay as they are.
+// stageAll returns the paths that change. Advancements and statistics that a snapshot lacks stay as they are, but
+// a mod's items from today must not join the inventory of yesterday.
 func (c *playerChange) stageAll() ([]string, error) {
 	if c.Replaced != "" {
 		var err error
 		for _, name := range c.selection.Required {
 			err = cmp.Or(err, c.copyFile(path.Join(c.Replaced, name), name, c.stage))
 		}
-		return c.selection.Paths, err
+		return c.withCompanions(c.selection.Paths, c.Replaced), err
 	}
 	var names []string
 	err := files.EachEntry(c.stream.Reader, func(header *tar.Header, content io.Reader) error {
@@ -78,11 +79,11 @@ func (c *playerChange) stageAll() ([]string, error) {
 		names = append(names, header.Name)
 		return c.stage(files.EntryOf(header.Name, header.FileInfo()), content)
 	})
-	return names, cmp.Or(err, c.selection.CheckComplete(func(name string) bool { return c.staged[name] != nil }))
+	return c.withCompanions(names, "."), cmp.Or(err, c.selection.CheckComplete(func(name string) bool { return c.staged[name] != nil }))
 }
 
 func (c *playerChange) stage(file files.Entry, content io.Reader) error {
-	if !slices.Contains(c.selection.Paths, file.Name) || c.staged[file.Name] != nil {
+	if !slices.Contains(c.selection.Paths, datadir.MainFile(file.Name)) || c.staged[file.Name] != nil {
 		return errNotSelected(file.Name)
 	}
 	if err := c.dir.Root.MkdirAll(path.Dir(file.Name), 0o777); err != nil {
@@ -95,15 +96,6 @@ func (c *playerChange) stage(file files.Entry, content io.Reader) error {
 	c.staged[file.Name], pending.Modified = pending, file.Modified
 	_, err = io.CopyN(pending, content, file.Size)
 	return pending.Explain(err)
-}
-
-func (c *playerChange) copyFile(from, to string, write files.Visitor) error {
-	file, info, err := c.dir.OpenFile(from)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = file.Close() }()
-	return write(files.EntryOf(to, info), file)
 }
 
 // keep writes the record last, so that an incomplete copy cannot be brought back.

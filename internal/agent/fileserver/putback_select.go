@@ -12,21 +12,16 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/spawnery/spawnery-operator/internal/agent/worldcopy"
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/world/datadir"
+	"github.com/spawnery/spawnery-operator/internal/world/worldcopy"
 )
 
-const (
-	// keptDir has a folder for each PutBack. These are one level deeper than the replaced worlds, so that the
-	// undo of an import cannot take a few regions for a whole world.
-	keptDir = datadir.ReplacedDir + "/files"
-	// keptRecord holds the record of such a folder.
-	keptRecord = serverspec.InternalFileMarker + "kept"
-)
+// keptRecord holds the record of a folder in files.KeptDir.
+const keptRecord = serverspec.InternalFileMarker + "kept"
 
-// record describes a folder in keptDir. Required are the paths that the folder has. The other Paths did not exist.
+// record describes a folder in files.KeptDir. Required are the paths that the folder has. The other Paths did not exist.
 type record = files.Selection
 
 // selectPart finds the paths that the request stands for, and checks that they can be replaced.
@@ -41,7 +36,7 @@ func (s *server) selectPart() (files.Selection, error) {
 	}
 	worlds := slices.Concat(s.findWorlds(), datadir.WorldFolders(s.dir.Resolve(world.Folder)))
 	saved := selection.Version
-	selection.Version, selection.Kept = "", s.unusedName(keptDir)
+	selection.Version, selection.Kept = "", s.unusedName(files.KeptDir)
 	for _, name := range selection.Paths {
 		if withinAny(name, worlds) {
 			selection.Version = world.Version()
@@ -71,7 +66,13 @@ func (s *server) findPart(world datadir.World) (files.Selection, error) {
 		}
 		return found, err
 	}
-	for _, name := range slices.Sorted(slices.Values(s.resolveAll(s.Paths))) {
+	names := s.resolveAll(s.Paths)
+	for i, name := range names {
+		if main := datadir.MainFile(name); s.dir.Exists(main) && !s.dir.IsFolder(name) {
+			names[i] = main
+		}
+	}
+	for _, name := range slices.Sorted(slices.Values(names)) {
 		if !found.Covers(name) {
 			found.Paths = append(found.Paths, name)
 		}
@@ -104,16 +105,16 @@ func (s *server) readRecord(world datadir.World) (record, error) {
 	if err == nil {
 		err = json.Unmarshal(content, &kept)
 	}
-	if err != nil || path.Dir(s.Replaced) != keptDir {
+	if err != nil || path.Dir(s.Replaced) != files.KeptDir {
 		return kept, fmt.Errorf("%s does not hold the files that a restore replaced, or they have already been brought back; "+
-			"set --undo to a folder that the files ls command shows in %s", s.Replaced, keptDir)
+			"set --undo to a folder that the files ls command shows in %s", s.Replaced, files.KeptDir)
 	}
 	own := s.filesOf(kept.Player, world)
 	for _, name := range kept.Paths {
 		if slices.Contains(kept.Required, name) && !s.dir.Exists(path.Join(s.Replaced, name)) {
 			return kept, fmt.Errorf("%s has been removed from %s, so nothing was changed; restore a snapshot instead", name, s.Replaced)
 		}
-		if kept.IsPlayer() && !slices.Contains(own, name) {
+		if kept.IsPlayer() && !slices.Contains(own, datadir.MainFile(name)) {
 			return kept, fmt.Errorf("the game no longer keeps this player's files in %s, so nothing was changed", path.Dir(name))
 		}
 	}
@@ -129,7 +130,7 @@ func (s *server) checkPart(name, main string) error {
 	case worldcopy.IsReserved(name), datadir.Within(name, datadir.LostAndFound), strings.HasPrefix(name, serverspec.InternalFileMarker):
 		return fmt.Errorf("%s is not part of the game's files, and cannot be replaced; to copy it to this machine, use --file", name)
 	}
-	err := cmp.Or(s.checkVolume(name), s.checkWritable(path.Dir(name)), s.checkWritable(keptDir))
+	err := cmp.Or(s.checkVolume(name), s.checkWritable(path.Dir(name)), s.checkWritable(files.KeptDir))
 	if err == nil && s.dir.IsFolder(name) {
 		// Moving a folder changes its entry for the parent.
 		return s.checkWritable(name)

@@ -12,9 +12,9 @@ import (
 	"path"
 	"slices"
 
-	"github.com/spawnery/spawnery-operator/internal/agent/worldcopy"
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/world/datadir"
+	"github.com/spawnery/spawnery-operator/internal/world/worldcopy"
 )
 
 // remove checks all paths before it removes the first. It only moves a folder with terrain, and does that last,

@@ -7,60 +7,137 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
+	"maps"
 	"path"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/spawnery/spawnery-operator/internal/agent/worldcopy"
+	"github.com/spawnery/spawnery-operator/internal/base/shorten"
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 	"github.com/spawnery/spawnery-operator/internal/world/lastrun"
+	"github.com/spawnery/spawnery-operator/internal/world/worldcopy"
 )
 
-// goBack swaps all worlds with those of a copy from before an update. The records of their software go with
-// them. It only renames, and the folder of the replaced worlds can be swapped back in the same way.
-func (s *server) goBack(ctx context.Context, copied worldcopy.Record, main string) error {
+const maxNamedJars = 10
+
+// goBack swaps the claim with a staged snapshot, or its worlds and jars with a copy from before an update. The records of
+// the software go with them. It only renames, and the folder with what it replaces can be swapped back in the same way.
+func (s *server) goBack(ctx context.Context, copied worldcopy.Record) error {
 	if path.Dir(copied.Folder) != datadir.ReplacedDir || len(s.Paths) > 0 {
-		return fmt.Errorf("%s holds all worlds from before an update; omit --into, and keep the folder in %s", copied.Folder, datadir.ReplacedDir)
+		return fmt.Errorf("%s holds all worlds of the claim; omit --into, and keep the folder in %s", copied.Folder, datadir.ReplacedDir)
 	}
-	var earlier, current []string
-	for _, name := range copied.Paths {
-		if name = s.dir.Unescape(name); s.dir.Exists(path.Join(copied.Folder, name)) {
-			earlier, current = append(earlier, name), append(current, foldersOf(s.dir, name)...)
-		}
+	selectFrom := s.selectWorlds
+	if copied.Whole {
+		selectFrom = s.selectWhole
 	}
-	if len(earlier) == 0 {
-		return fmt.Errorf("the worlds in %s have been removed; restore a backup instead", copied.Folder)
+	back, err := selectFrom(copied)
+	if err == nil {
+		err = s.checkWayBack(copied, back.names)
 	}
-	slices.Sort(current)
-	current = slices.DeleteFunc(slices.Compact(current), func(name string) bool { return !s.dir.Exists(name) })
-	if err := s.checkWayBack(copied, slices.Concat(earlier, current)); err != nil {
+	if err != nil {
 		return err
 	}
 	if s.DryRun {
 		return s.stream.Send(files.Reply{})
 	}
 	aside := s.nameForReplaced()
-	err := s.transact(ctx, func() (swap, error) {
-		plan, err := s.setAllAside(current, aside)
-		for _, name := range append(earlier, serverspec.SoftwareFile, serverspec.NotesFile) {
-			plan = append(plan, step{merge, path.Join(copied.Folder, name), name})
-		}
-		return append(plan, discardEmptied(copied.Folder, earlier)...), err
-	})
-	if err != nil {
+	if err := s.transact(ctx, func() (swap, error) { return s.planWayBack(copied, back, aside) }); err != nil {
 		return err
 	}
-	if copied.Serial != 0 {
-		s.note("The world is now as it was before " + describeUpdate(copied) + ".")
+	s.wentBack = true
+	s.reportCopies(copied)
+	return s.stream.Send(files.Reply{Paths: []string{files.Escape(s.nextWorld()), aside}})
+}
+
+// wayBack is what goBack swaps.
+type wayBack struct {
+	names []string
+	// kept describes the folder that receives the present files.
+	kept worldcopy.Record
+}
+
+func (s *server) planWayBack(copied worldcopy.Record, back wayBack, aside string) (swap, error) {
+	draft := path.Join(datadir.ImportDir, worldcopy.RecordFile)
+	back.kept.Version = s.dir.Inspect(s.lastWorld()).Version()
+	plan, err := exchange(s.dir, back.names, copied.Folder, aside), back.kept.Write(s.dir.Root, draft)
+	if copied.Whole {
+		plan, err = append(plan, s.keepExcluded(copied.Folder, back.names, aside)...), cmp.Or(err, s.keepAccess(copied.Folder))
+		plan = append(plan, s.discardRest(copied.Folder)...)
+	}
+	plan = append(plan, step{moveOnce, draft, path.Join(aside, worldcopy.RecordFile)})
+	return append(plan, discardEmptied(copied.Folder, back.names)...), err
+}
+
+// selectWorlds selects the worlds and the jars of a copy.
+func (s *server) selectWorlds(copied worldcopy.Record) (wayBack, error) {
+	var back wayBack
+	for _, name := range copied.Paths {
+		if name = s.dir.Unescape(name); s.dir.Exists(path.Join(copied.Folder, name)) {
+			back.names = append(append(back.names, name), slices.DeleteFunc(foldersOf(s.dir, name), func(own string) bool { return !s.dir.Exists(own) })...)
+		}
+	}
+	if len(back.names) == 0 {
+		return back, fmt.Errorf("the worlds in %s have been removed; restore a backup instead", copied.Folder)
+	}
+	worlds := slices.Compact(slices.Sorted(slices.Values(back.names)))
+	for _, name := range worlds {
+		if s.dir.Exists(name) {
+			back.kept.Paths = append(back.kept.Paths, files.Escape(name))
+		}
+	}
+	jars := slices.DeleteFunc(s.selectJars(copied), func(jar string) bool { return withinAny(jar, slices.Concat(worlds, s.OtherVolumes)) })
+	back.names = slices.Concat(worlds, jars, []string{serverspec.SoftwareFile, serverspec.NotesFile})
+	return back, nil
+}
+
+// selectJars returns the jars in a copy, and those that the owner has added since. The latter stay if one of the
+// copy's jars is missing, because the world would otherwise start with neither version of that mod.
+func (s *server) selectJars(copied worldcopy.Record) []string {
+	data := s.dir.FS()
+	folder, subErr := fs.Sub(data, copied.Folder)
+	past, err := copied.Run(data)
+	if subErr != nil || err != nil {
+		return nil
+	}
+	now, _ := lastrun.Load(data).Last(data)
+	now.Jars = lastrun.Jars(data)
+	jars, missing := slices.Collect(maps.Keys(lastrun.Jars(folder))), []string(nil)
+	for _, jar := range worldcopy.OwnJars(past) {
+		if s.dir.Exists(path.Join(copied.Folder, jar)) {
+			jars = append(jars, jar)
+		} else if !withinAny(jar, s.OtherVolumes) && now.Jars[jar] != cmp.Or(past.Jars[jar], now.Jars[jar], "any") {
+			missing = append(missing, jar)
+		}
+	}
+	if len(missing) > 0 {
+		s.note("Warning: " + copied.Folder + " lacks " + shorten.Join(missing, maxNamedJars) + ", which its world has run with. Upload what is missing.")
+	} else if past.Folder != "" && past.Jars != nil {
+		// A record of 0.8.0 has no folder, and only some of the jars.
+		jars = append(jars, slices.DeleteFunc(worldcopy.OwnJars(now), func(jar string) bool {
+			_, ran := past.Jars[jar]
+			return ran
+		})...)
+	}
+	return slices.Compact(slices.Sorted(slices.Values(jars)))
+}
+
+// reportCopies also renames the newest copy if the world has gone back further, because that update no longer counts as the last.
+func (s *server) reportCopies(copied worldcopy.Record) {
+	if copied.Serial == 0 {
+		return
+	}
+	s.note("The world is now as it was before " + describeUpdate(copied) + ".")
+	if err := worldcopy.Supersede(s.dir); err != nil {
+		s.note(serverspec.CopyDir + " is newer than the world, and could not be renamed: " + err.Error())
 	}
 	for _, older := range s.olderThan(copied) {
 		s.note("A copy from before " + describeUpdate(older) + " is in " + older.Folder + ".")
 	}
-	return s.stream.Send(files.Reply{Paths: []string{files.Escape(main), aside}})
 }
 
 func describeUpdate(copied worldcopy.Record) string {
@@ -79,7 +156,7 @@ func (s *server) withoutLastCopy() error {
 
 func (s *server) checkWayBack(copied worldcopy.Record, folders []string) error {
 	for _, folder := range folders {
-		if err := cmp.Or(s.dir.MayChange(folder), s.checkWritable(path.Dir(folder))); err != nil {
+		if err := s.checkMovable(folder); err != nil {
 			return err
 		}
 	}
@@ -132,22 +209,6 @@ func (s *server) hasCurrentSoftware(copied worldcopy.Record) bool {
 	current.Jars = lastrun.Jars(data)
 	return past.SameSettings(current.Software) && !current.Mods.Lacks(past.Mods) && len(past.LostMods(current)) == 0 &&
 		past.Server().Release == current.Server().Release
-}
-
-// setAllAside moves worlds and the records of their software to a new folder, which gets a record of its own.
-func (s *server) setAllAside(worlds []string, aside string) (swap, error) {
-	var plan swap
-	record := worldcopy.Record{Version: s.dir.Inspect(s.lastWorld()).Version()}
-	for _, name := range worlds {
-		record.Paths = append(record.Paths, files.Escape(name))
-	}
-	for _, name := range slices.Concat(worlds, []string{serverspec.SoftwareFile, serverspec.NotesFile}) {
-		if s.dir.Exists(name) {
-			plan = append(plan, step{moveOnce, name, path.Join(aside, name)})
-		}
-	}
-	draft := path.Join(datadir.ImportDir, worldcopy.RecordFile)
-	return append(plan, step{moveOnce, draft, path.Join(aside, worldcopy.RecordFile)}), record.Write(s.dir.Root, draft)
 }
 
 // discardEmptied removes what is left of a copy whose worlds have moved out.

@@ -41,6 +41,9 @@ type server struct {
 	clock   clock.WithTicker
 	measure func(directory string) volume.Space
 
+	// wentBack is true once the worlds, the jars and their records have been swapped together.
+	wentBack bool
+
 	mu       sync.Mutex
 	messages *json.Encoder
 }
@@ -80,7 +83,7 @@ func (s *server) serve(ctx context.Context) error {
 	}
 	operation, known := map[files.Operation]func(context.Context) error{
 		files.List: s.list, files.Get: s.get, files.Put: s.put, files.Remove: s.remove, files.Sum: s.sum, files.PutBack: s.putBack,
-		files.Import: s.importWorld, files.Export: s.exportWorld, files.SFTP: s.serveSFTP, files.Worlds: s.listWorlds,
+		files.Import: s.importWorld, files.Export: s.exportWorld, files.SFTP: s.serveSFTP, files.Worlds: s.listWorlds, files.States: s.listStates,
 	}[s.Operation]
 	if !known {
 		return fmt.Errorf("the pod does not support the operation %q; use the kubectl-spawnery plugin version that matches the operator", s.Operation)
@@ -101,6 +104,7 @@ func (s *server) serve(ctx context.Context) error {
 			return err
 		}
 	}
+	s.keepJars()
 	defer s.markEdit()()
 	defer s.noteMods()()
 	return operation(ctx)

@@ -172,6 +172,19 @@ func parsePlan(document []byte, dir *files.Dir) (swap, error) {
 	return append(plan, place(dir, path.Join(placingDir, files.ImportedWorld), old.World)...), err
 }
 
+// exchange replaces paths with their versions in the folder from, and keeps the present ones in aside. A path that
+// from lacks is only set aside. Every restore uses it.
+func exchange(dir *files.Dir, names []string, from, aside string) swap {
+	var plan swap
+	for _, name := range names {
+		if dir.Exists(name) {
+			plan = append(plan, step{moveOnce, name, path.Join(aside, name)})
+		}
+		plan = append(plan, step{merge, path.Join(from, name), name})
+	}
+	return plan
+}
+
 // setAside moves the folders that a world has now into another folder.
 func setAside(dir *files.Dir, world, into string) swap {
 	var plan swap

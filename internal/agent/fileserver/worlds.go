@@ -7,9 +7,9 @@ import (
 	"path"
 	"slices"
 
-	"github.com/spawnery/spawnery-operator/internal/agent/worldcopy"
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/world/datadir"
+	"github.com/spawnery/spawnery-operator/internal/world/worldcopy"
 )
 
 // lastWorld returns the folder of the main world according to the game's own files.

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/spawnery/spawnery-operator/internal/agent/prepare"
-	"github.com/spawnery/spawnery-operator/internal/agent/worldcopy"
 	"github.com/spawnery/spawnery-operator/internal/base/volume"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/itzg"
@@ -20,6 +19,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/testing/filetree"
 	"github.com/spawnery/spawnery-operator/internal/testing/imagesetup"
 	"github.com/spawnery/spawnery-operator/internal/world/preflight"
+	"github.com/spawnery/spawnery-operator/internal/world/worldcopy"
 )
 
 const (

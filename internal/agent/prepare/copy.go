@@ -17,7 +17,6 @@ import (
 	"github.com/go-logr/logr"
 	"k8s.io/utils/clock"
 
-	"github.com/spawnery/spawnery-operator/internal/agent/worldcopy"
 	"github.com/spawnery/spawnery-operator/internal/base/volume"
 	"github.com/spawnery/spawnery-operator/internal/base/waiting"
 	"github.com/spawnery/spawnery-operator/internal/files"
@@ -25,6 +24,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 	"github.com/spawnery/spawnery-operator/internal/world/lastrun"
 	"github.com/spawnery/spawnery-operator/internal/world/preflight"
+	"github.com/spawnery/spawnery-operator/internal/world/worldcopy"
 	"github.com/spawnery/spawnery-operator/internal/world/worldmark"
 )
 
@@ -193,7 +193,8 @@ func (j *copyJob) chooseReplaced(existing []worldcopy.Record) {
 }
 
 func (j *copyJob) run(ctx context.Context) error {
-	size, err := worldcopy.Size(j.disk.Dir.Root, j.record.Paths...)
+	job := worldcopy.Job{Record: j.record, Jars: worldcopy.JarsFor(j.root.FS(), j.start.Last, j.record.Paths), Amend: j.recordPast}
+	size, err := job.Size(j.disk.Dir.Root)
 	if err != nil {
 		return err
 	}
@@ -205,8 +206,9 @@ func (j *copyJob) run(ctx context.Context) error {
 			return err
 		}
 	}
-	progress, stop := logProgress(ctx, j.change, size.Bytes)
-	err = worldcopy.Make(ctx, j.disk.Dir, worldcopy.Job{Record: j.record, Amend: j.recordPast, Progress: progress})
+	var stop context.CancelFunc
+	job.Progress, stop = logProgress(ctx, j.change, size.Bytes)
+	err = worldcopy.Make(ctx, j.disk.Dir, job)
 	stop()
 	switch {
 	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):

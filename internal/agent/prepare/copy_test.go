@@ -16,12 +16,12 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/agent/fileserver"
 	"github.com/spawnery/spawnery-operator/internal/agent/prepare"
-	"github.com/spawnery/spawnery-operator/internal/agent/worldcopy"
 	"github.com/spawnery/spawnery-operator/internal/base/volume"
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/testing/filetree"
 	"github.com/spawnery/spawnery-operator/internal/world/preflight"
+	"github.com/spawnery/spawnery-operator/internal/world/worldcopy"
 	"github.com/spawnery/spawnery-operator/internal/world/worldmark"
 )
 
@@ -155,7 +155,7 @@ func forEachKindOfUpdate(t *testing.T, test func(c *claim, run func(software, te
 			c.Environment = []string{serverspec.SourcePrefix + "FORGE_VERSION=" + value}
 		},
 		"a jar": func(c *claim, value string) {
-			must(c.t, os.RemoveAll(c.path("mods")))
+			c.serve(files.Request{Operation: files.Remove, Paths: []string{"mods"}, Folder: true})
 			filetree.Tree{"mods/" + value + ".jar": "jar"}.Write(c.t, c.Spec.DataDir)
 		},
 	} {

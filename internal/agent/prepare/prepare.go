@@ -25,6 +25,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/itzg"
 	"github.com/spawnery/spawnery-operator/internal/world/preflight"
+	"github.com/spawnery/spawnery-operator/internal/world/worldcopy"
 )
 
 // maxFileSize limits the size of a merged file. The game's files are far smaller.
@@ -114,6 +115,7 @@ func (d dataDir) prepare(ctx context.Context, cfg Config, s start, wanted filesO
 	if err := d.protect(ctx, &s); err != nil {
 		return err
 	}
+	worldcopy.DropKeptJars(d.root)
 	creation := d.creationOf(s)
 	if err := d.writeFiles(log, d.withEnvFile(wanted, cfg.ProgramDir), overlays, cfg.TerminationLog); err != nil {
 		return err

@@ -14,12 +14,12 @@ import (
 	"time"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/agent/worldcopy"
 	"github.com/spawnery/spawnery-operator/internal/base/volume"
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/manager/starts"
 	"github.com/spawnery/spawnery-operator/internal/testing/filetree"
 	"github.com/spawnery/spawnery-operator/internal/world/preflight"
+	"github.com/spawnery/spawnery-operator/internal/world/worldcopy"
 )
 
 var years = flag.Int("years", 8, "number of simulated years of a growing world, each with its own seed")

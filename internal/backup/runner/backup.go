@@ -44,7 +44,7 @@ type backup struct {
 	*run
 
 	host     string
-	excludes excludes
+	excludes job.Excludes
 	layout   layout
 	// earlier holds the world's snapshots from before the copy.
 	earlier catalog
@@ -186,9 +186,9 @@ func (b *backup) prepare(ctx context.Context, world files) error {
 		return nil
 	}
 	b.progress.step("Uploading while autosave is still on")
-	// Owners look for the tag of an image change, so it must not lead them to this snapshot.
+	// Owners look for the tags of an image change and of a name, so they must not lead them to this snapshot.
 	spec, copyID := b.Spec, rand.Text()
-	spec.BeforeImageChange = false
+	spec.BeforeImageChange, spec.KeepAs = false, ""
 	if _, err := b.copyOnce(ctx, spec, copyID, b.incompleteTags(copyID)); err != nil && !resticError(err).Incomplete {
 		return err
 	}
@@ -276,8 +276,8 @@ func (p pass) check(copyErr error, after files) error {
 // copyOnce writes one snapshot. The relative path puts the world's files at the snapshot's root.
 func (b *backup) copyOnce(ctx context.Context, spec job.Spec, copyID string, moreTags []string) (pass, error) {
 	spec.Software = b.lastSoftware()
-	tags := strings.Join(append([]string{tagsOf(spec, copyID)}, moreTags...), ",")
-	args := slices.Concat([]string{"backup", "--json", "--host", b.host, "--tag", tags}, b.excludes.flags(b.WorldDir), b.passFlags)
+	tags := strings.Join(slices.Concat([]string{tagsOf(spec, copyID)}, b.runTags(), moreTags), ",")
+	args := slices.Concat([]string{"backup", "--json", "--host", b.host, "--tag", tags}, b.excludes.Flags(b.WorldDir), b.passFlags)
 	var summary pass
 	_, err := b.restic.Run(ctx, restic.Command{Args: append(args, "."), Dir: b.WorldDir, OnLine: func(line []byte) {
 		b.progress.observe(line, b.totalBytes)

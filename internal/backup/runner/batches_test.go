@@ -40,7 +40,7 @@ func TestEachFileIsInOneBatch(t *testing.T) {
 				t.Errorf("batch %+v is too large", b)
 			}
 			read = append(read, slices.DeleteFunc(slices.Clone(names), func(name string) bool {
-				return b.patterns != nil && !parseExcludes(b.patterns...).match(name[1:])
+				return b.patterns != nil && !job.ParseExcludes(b.patterns...).Match(name[1:])
 			})...)
 		}
 		if !slices.Equal(read, names) {

@@ -30,6 +30,8 @@ const (
 	memberKey = "member"
 	// imageChangeTag marks a copy that was made before another image started on the world.
 	imageChangeTag = "before-image-change"
+	// keptAsKey holds the name under which the owner keeps a copy.
+	keptAsKey = "kept-as"
 	// keepsKey on a copy or a receipt names a copy that stays until the owner removes it. It may repeat.
 	keepsKey = "keeps"
 	// rewriteTag marks a snapshot that restic rewrite has added beside the original. Both have the same
@@ -180,6 +182,7 @@ func tagsOf(spec job.Spec, copyID string) string {
 	add(claimUIDKey, spec.ClaimUID)
 	add("backup", spec.Name)
 	add(backupUIDKey, spec.UID)
+	add(keptAsKey, spec.KeepAs)
 	add(softwareKey, softwareTag(spec.Software))
 	if spec.BeforeImageChange {
 		tags = append(tags, imageChangeTag)

@@ -21,7 +21,7 @@ const maxListedPaths = 5
 // checkCoverage fails if the main world is not on the claim, and warns about whatever else the game
 // sees and the snapshot lacks. An entry in backup.exclude accepts such a gap.
 func (b *backup) checkCoverage() error {
-	isGap := func(exit string) bool { return exit != "" && !b.excludes.match(strings.TrimPrefix(exit, "/")) }
+	isGap := func(exit string) bool { return exit != "" && !b.excludes.Match(strings.TrimPrefix(exit, "/")) }
 	level := b.layout.levelName()
 	for _, part := range datadir.Essentials {
 		_, exit := b.layout.trace(level)
@@ -58,14 +58,14 @@ func (b *backup) checkCoverage() error {
 // survey returns the links that are not excluded, and the entries of backup.exclude that match nothing.
 func (b *backup) survey() ([]string, []string) {
 	var links []string
-	unused := map[string]excludes{}
+	unused := map[string]job.Excludes{}
 	for _, pattern := range b.Spec.Exclude {
 		if !strings.HasPrefix(pattern, "!") {
-			unused[pattern] = parseExcludes(pattern)
+			unused[pattern] = job.ParseExcludes(pattern)
 		}
 	}
 	visit := func(name string) {
-		maps.DeleteFunc(unused, func(_ string, pattern excludes) bool { return pattern.match(name) })
+		maps.DeleteFunc(unused, func(_ string, pattern job.Excludes) bool { return pattern.Match(name) })
 	}
 	for _, name := range b.Spec.OtherVolumes {
 		visit(name)
@@ -75,7 +75,7 @@ func (b *backup) survey() ([]string, []string) {
 			return nil //nolint:nilerr // scan reports the files that cannot be read.
 		}
 		visit(name)
-		switch excluded := b.excludes.match(name); {
+		switch excluded := b.excludes.Match(name); {
 		case excluded && entry.IsDir():
 			return fs.SkipDir
 		case !excluded && entry.Type() == fs.ModeSymlink:

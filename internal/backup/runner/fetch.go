@@ -57,18 +57,22 @@ func (r *run) sendFiles(ctx context.Context) (job.Result, error) {
 	if err != nil {
 		return job.Result{}, err
 	}
+	client := &fetcher{run: r, conn: conn}
+	if slices.Equal(r.Spec.Paths, []string{job.StatesFile}) {
+		return r.sendStates(client, all)
+	}
 	chosen, err := r.choose(all)
 	if err != nil {
 		return job.Result{}, err
 	}
 	if slices.Equal(r.Spec.Paths, []string{job.RulesFile}) {
-		return r.sendRules(ctx, &fetcher{run: r, conn: conn}, all, chosen)
+		return r.sendRules(ctx, client, all, chosen)
 	}
 	wanted, err := r.findFiles(ctx, chosen)
 	if err != nil {
 		return job.Result{}, err
 	}
-	return r.writeArchive(ctx, &fetcher{run: r, conn: conn}, chosen, wanted)
+	return r.writeArchive(ctx, client, chosen, wanted)
 }
 
 func (r *run) awaitClient(ctx context.Context) (*net.UnixConn, error) {

@@ -19,6 +19,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/spawnery/spawnery-operator/internal/base/folders"
+	"github.com/spawnery/spawnery-operator/internal/channel/job"
 	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
@@ -78,11 +79,11 @@ type scanner struct {
 	files
 
 	root     string
-	patterns excludes
+	patterns job.Excludes
 }
 
 // scan lists the files that patterns do not exclude. It fails if one of them cannot be read.
-func scan(root string, patterns excludes) (files, error) {
+func scan(root string, patterns job.Excludes) (files, error) {
 	s := scanner{files{folders: map[string]folder{}, terrain: map[string]int64{}}, root, patterns}
 	err := s.addFolder(".")
 	return s.files, err
@@ -119,7 +120,7 @@ func (s *scanner) addFiles(directory string) ([]string, error) {
 			return nil, err
 		}
 		switch name := prefix + entry.Name(); {
-		case s.patterns.match(name):
+		case s.patterns.Match(name):
 		case entry.IsDir():
 			subfolders = append(subfolders, name)
 		case entry.Type().IsRegular():

@@ -8,6 +8,8 @@ import (
 	"encoding/json"
 	"strings"
 	"testing"
+
+	"github.com/spawnery/spawnery-operator/internal/channel/job"
 )
 
 func FuzzSnapshotList(f *testing.F) {
@@ -29,8 +31,8 @@ func FuzzExcludes(f *testing.F) {
 	f.Add("logs/**/*.gz", "logs/a/b.gz")
 	f.Add("!../[", "world")
 	f.Fuzz(func(t *testing.T, pattern, name string) {
-		list := parseExcludes(pattern)
-		if list.match(name) && strings.HasPrefix(pattern, "!") {
+		list := job.ParseExcludes(pattern)
+		if list.Match(name) && strings.HasPrefix(pattern, "!") {
 			t.Errorf("%q excludes %q", pattern, name)
 		}
 		for _, flag := range list.flags("/data") {

@@ -52,11 +52,6 @@ func (r *run) sendRules(ctx context.Context, client *fetcher, all catalog, chose
 	if err := r.dump(ctx, newest, "/"+receiptFile, &rules); err != nil {
 		return job.Result{}, explainDamage(fmt.Errorf("reading the JoinRules: %w", err))
 	}
-	archive := tar.NewWriter(client)
-	headerErr := archive.WriteHeader(&tar.Header{Name: job.RulesFile, Size: int64(rules.Len()), Mode: 0o644, ModTime: newest.Time})
-	size, err := rules.WriteTo(archive)
-	if errors.Join(headerErr, err, archive.Close()) != nil {
-		return job.Result{}, errNoClient
-	}
-	return job.Result{SnapshotID: chosen.ID, SnapshotTime: newest.Time.UTC(), Files: 1, SizeBytes: size}, client.awaitEnd()
+	sent := job.Result{SnapshotID: chosen.ID, SnapshotTime: newest.Time.UTC(), Files: 1, SizeBytes: int64(rules.Len())}
+	return sent, client.sendOnly(&tar.Header{Name: job.RulesFile, ModTime: newest.Time}, rules.Bytes())
 }

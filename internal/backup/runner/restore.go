@@ -20,12 +20,13 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/base/shorten"
 	"github.com/spawnery/spawnery-operator/internal/base/volume"
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 // maxListedWorlds limits the worlds in the message about a missing snapshot.
 const maxListedWorlds = 10
 
-// Restore fills the empty world directory from a snapshot.
+// Restore fills the empty world directory from a snapshot, or stages the snapshot beside its world.
 func Restore(ctx context.Context, cfg Config) job.Result { return execute(ctx, cfg, (*run).restore) }
 
 func (r *run) restore(ctx context.Context) (job.Result, error) {
@@ -47,14 +48,25 @@ func (r *run) restore(ctx context.Context) (job.Result, error) {
 		// The claim would not say whose world it holds.
 		return job.Result{}, fail(job.SnapshotNotFound, "The snapshot %s holds the private world %s. To restore it, specify that title in source.title or --title.", chosen, title)
 	}
-	size, err := r.checkSize(ctx, chosen)
+	size, err := r.sizeOf(ctx, chosen)
 	if err != nil {
 		return job.Result{}, err
 	}
+	if r.Spec.Stage {
+		return r.stage(ctx, chosen, size)
+	}
+	if err := r.checkRoom(chosen, size); err != nil {
+		return job.Result{}, err
+	}
+	return r.fill(ctx, chosen, size)
+}
+
+// fill writes a snapshot to the world directory, which is empty.
+func (r *run) fill(ctx context.Context, chosen snapshot, size int64) (job.Result, error) {
 	if err := r.extract(ctx, chosen, size); err != nil {
 		return job.Result{}, err
 	}
-	err = hoist(r.WorldDir, chosen)
+	err := hoist(r.WorldDir, chosen)
 	restored, scanErr := scan(r.WorldDir, newExcludes(nil))
 	software, recordErr := r.restoreSoftware(chosen)
 	if err := errors.Join(err, scanErr, recordErr, volume.Sync(ctx, r.WorldDir)); err != nil {
@@ -81,17 +93,17 @@ func (r *run) checkContent(chosen snapshot, restored files) {
 	}
 }
 
-// checkTarget checks that the world directory is empty and writable.
+// checkTarget checks that the world directory is writable, and empty unless the snapshot is staged.
 func (r *run) checkTarget() error {
 	names, err := firstEntries(r.WorldDir)
-	if len(names) > 0 {
+	if len(names) > 0 && !r.Spec.Stage {
 		return fail(job.ClaimNotEmpty, "The claim already holds %q, and a restore never overwrites data. Restore to a new claim.", names[0])
 	}
 	if err == nil {
 		err = unix.Access(r.WorldDir, unix.W_OK|unix.X_OK)
 	}
 	if err != nil {
-		return fail(job.WorldUnreadable, "User %d cannot write to the new claim. Use a storage class that applies fsGroup, "+
+		return fail(job.WorldUnreadable, "User %d cannot write to the claim. Use a storage class that applies fsGroup, "+
 			"or set the group's spec.server.user to the volume's owner. Details: %v", os.Getuid(), err)
 	}
 	return nil
@@ -203,8 +215,8 @@ func (c catalog) overview() string {
 		strings.Join(shorten.List(lines, maxListedWorlds), ", ") + "." + c.describeUnconfirmed()
 }
 
-// checkSize returns the size of a snapshot's files, if they fit on the claim.
-func (r *run) checkSize(ctx context.Context, chosen snapshot) (int64, error) {
+// sizeOf returns the size of a snapshot's files.
+func (r *run) sizeOf(ctx context.Context, chosen snapshot) (int64, error) {
 	stats := struct {
 		Bytes int64 `json:"total_size"`
 	}{chosen.sizes()[bytesKey]}
@@ -218,15 +230,19 @@ func (r *run) checkSize(ctx context.Context, chosen snapshot) (int64, error) {
 			return 0, fmt.Errorf("reading the size of the snapshot: %w", err)
 		}
 	}
+	return stats.Bytes, nil
+}
+
+func (r *run) checkRoom(chosen snapshot, size int64) error {
 	room, known := volume.FreeBytes(r.WorldDir)
 	if capacity := r.Spec.CapacityBytes; capacity > 0 && (!known || capacity < room) {
 		room, known = capacity, true
 	}
-	if known && stats.Bytes > room {
-		return 0, fail(job.ClaimTooSmall, "Snapshot %s needs %s, but the claim has room for %s. Restore again with a larger size.",
-			chosen, formatBytes(stats.Bytes), formatBytes(room))
+	if known && size > room {
+		return fail(job.ClaimTooSmall, "Snapshot %s needs %s, but the claim has room for %s. Restore again with a larger size.",
+			chosen, formatBytes(size), formatBytes(room))
 	}
-	return stats.Bytes, nil
+	return nil
 }
 
 // restoreArgs returns the command that writes the files of a snapshot.
@@ -238,6 +254,9 @@ func (r *run) restoreArgs(ctx context.Context, chosen snapshot, target string) [
 // extract writes the files, and lets restic read them again and compare their hashes.
 func (r *run) extract(ctx context.Context, chosen snapshot, size int64) error {
 	args := append(r.restoreArgs(ctx, chosen, r.WorldDir), "--verify")
+	if r.Spec.Stage {
+		args = append(args, "--exclude=/"+datadir.ReplacedDir)
+	}
 	attempt := func() error {
 		r.progress.step(fmt.Sprintf("Restoring and verifying snapshot %s (%s)", chosen, formatBytes(size)))
 		_, err := r.restic.Run(ctx, restic.Command{Args: args, OnLine: func(line []byte) { r.progress.observe(line, size) }})
@@ -252,7 +271,7 @@ func (r *run) extract(ctx context.Context, chosen snapshot, size int64) error {
 	}
 	if failureOf(err) == job.RepositoryFull {
 		// The repository is only read, so it is the claim that is full.
-		return fail(job.ClaimTooSmall, "The claim filled up during the restore. Restore again with a larger size. Details: %v", err)
+		return fail(job.ClaimTooSmall, "The claim filled up during the restore. Restore to a larger claim. Details: %v", err)
 	}
 	if failure := failureOf(err); failure == job.ResticFailed || failure == job.RepositoryDamaged {
 		return fail(job.VerificationFailed, "The files could not be restored and verified. "+

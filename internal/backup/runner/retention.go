@@ -162,7 +162,8 @@ func (c catalog) surplus(made snapshot, keep policy) catalog {
 func (c catalog) keptCopies(made snapshot, keep policy) map[string]bool {
 	kept, protected := map[string]bool{made.tag(copyKey): true}, c.protected()
 	claims := []string{made.tag(claimUIDKey)}
-	good := c.good(made.Hostname).distinct()
+	// A named copy takes no other copy's place.
+	good := c.good(made.Hostname).distinct().filter(func(s snapshot) bool { return s.tag(keptAsKey) == "" })
 	selected := keep.selectFrom(good)
 	for i, s := range good {
 		lastOfItsClaim := !slices.Contains(claims, s.tag(claimUIDKey))
@@ -174,7 +175,8 @@ func (c catalog) keptCopies(made snapshot, keep policy) map[string]bool {
 		}
 	}
 	tagged := c.good(made.Hostname).filter(func(s snapshot) bool { return slices.Contains(s.Tags, imageChangeTag) }).distinct()
-	for _, s := range tagged[:min(len(tagged), imageChangeCopies)] {
+	named := c.good(made.Hostname).filter(func(s snapshot) bool { return s.tag(keptAsKey) != "" })
+	for _, s := range slices.Concat(tagged[:min(len(tagged), imageChangeCopies)], named) {
 		kept[s.tag(copyKey)] = true
 	}
 	if lost, ok := c.lossBefore(made); ok {

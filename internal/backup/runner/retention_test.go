@@ -15,7 +15,7 @@ import (
 )
 
 // history builds a catalog from copies in the order of their age, oldest first. A copy is
-// "ID[:option...]" with the options bad, unconfirmed, large, nether, overworld, unmeasured, image,
+// "ID[:option...]" with the options bad, unconfirmed, large, nether, overworld, unmeasured, image, named,
 // old-claim, other-world and foreign. Its receipt has the ID in lower case. A' is a second snapshot of the copy A.
 func history(copies string) catalog {
 	var all catalog
@@ -31,6 +31,7 @@ func history(copies string) catalog {
 		copyID := strings.TrimSuffix(id, "'")
 		all = append(all, snapshot{ID: id, Time: at, Hostname: host, Tags: []string{
 			choose("bad", "incomplete="+copyID, ""), choose("foreign", "mine", ownTag), "copy=" + copyID, "claim-uid=" + choose("old-claim", "1", "2"), choose("image", imageChangeTag, ""),
+			choose("named", keptAsKey+"=name", ""),
 		}})
 		if !strings.Contains(options, "bad") && !strings.Contains(options, "unconfirmed") {
 			all = append(all, snapshot{ID: strings.ToLower(id), Time: at, Hostname: receiptPrefix + host, Tags: []string{
@@ -63,6 +64,7 @@ func TestRetention(t *testing.T) {
 		"keeps itself if a clock was ahead":          {"A N B", 1, "Aa"},
 		"keeps the last copy of an old claim":        {"A:old-claim B:old-claim C N", 1, "CcAa"},
 		"keeps three from before an image change":    {"A:image B:image C:image,bad D:image E:image F N", 1, "FfCAa"},
+		"keeps a named copy, and gives it no slot":   {"A:named B C D:named N", 2, "Bb"},
 		"keeps the last much larger copy":            {"A:large B:large C N", 1, "CcAa"},
 		"keeps the last copy with much more terrain": {"A:nether B:nether C N", 1, "CcAa"},
 		"keeps the last copy of a lost main world":   {"A:overworld B:overworld C N", 1, "CcAa"},

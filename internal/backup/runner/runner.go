@@ -16,6 +16,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/spawnery/spawnery-operator/internal/backup/restic"
+	"github.com/spawnery/spawnery-operator/internal/base/volume"
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
 )
 
@@ -30,6 +31,8 @@ type Config struct {
 	Output io.Writer
 	Clock  clock.WithTicker
 	Limits Limits
+	// Measure replaces volume.Measure, unless it is nil.
+	Measure func(directory string) volume.Space
 }
 
 // Limits bound the waits of a run.

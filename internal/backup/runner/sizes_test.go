@@ -30,7 +30,7 @@ func TestCopiesAreNotBackedUpButSetAsideWorldsAre(t *testing.T) {
 		"replaced-worlds/.spawnery-trash/world/level.dat": true, "replaced-worlds/before-update-keep/world/level.dat": false,
 		"replaced-worlds/2027-01-01-000000/world/level.dat": false,
 	} {
-		if got := newExcludes(nil).match(name); got != want {
+		if got := newExcludes(nil).Match(name); got != want {
 			t.Errorf("%s is excluded: %t, want %t", name, got, want)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/channel/calendar"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/world/preflight"
 	"github.com/spawnery/spawnery-operator/internal/world/worldmark"
 )
 
@@ -36,8 +37,7 @@ const Variable = "SPAWNERY_JOB"
 
 // Paths in the pod.
 const (
-	// WorldDir is where the world is mounted. It is read-only for a backup, and the new, empty
-	// claim for a restore.
+	// WorldDir is where the world is mounted. It is read-only for a backup.
 	WorldDir = "/world"
 	// RepositoryDir is where the claim of a repository is mounted.
 	RepositoryDir = "/repository"
@@ -55,6 +55,17 @@ const (
 	// RulesOriginFile identifies the history of the rules.
 	RulesOriginFile = "origin"
 )
+
+// StatesFile, as the only entry of Spec.Paths, selects a Listing as JSON.
+const StatesFile = "spawnery-snapshots.json"
+
+// Listing describes the good snapshots of a namespace, the newest first.
+type Listing struct {
+	States []preflight.State `json:"states"`
+	// Chosen is the snapshot that the job selects. If there is none, Problem says why.
+	Chosen  preflight.State `json:"chosen,omitzero"`
+	Problem string          `json:"problem,omitempty"`
+}
 
 // World identifies the snapshots of one world in a repository.
 type World struct {
@@ -99,6 +110,8 @@ type Spec struct {
 	OtherVolumes []string `json:"otherVolumes,omitempty"`
 	// BeforeImageChange tags the snapshot, so that it outlasts Keep. Such a backup removes nothing.
 	BeforeImageChange bool `json:"beforeImageChange,omitempty"`
+	// KeepAs names the snapshot, and exempts it from retention.
+	KeepAs string `json:"keepAs,omitempty"`
 	// SeriesStart is the time from which another backup's check of the repository also counts for this
 	// one. If it is zero, none does.
 	SeriesStart time.Time `json:"seriesStart,omitzero"`
@@ -113,8 +126,10 @@ type Spec struct {
 	// restored that is not newer than Before.
 	SnapshotID string    `json:"snapshotID,omitempty"`
 	Before     time.Time `json:"before,omitzero"`
-	// CapacityBytes is the size of the new claim. Some volumes do not enforce their size.
+	// CapacityBytes is the size of the claim. Some volumes do not enforce their size.
 	CapacityBytes int64 `json:"capacityBytes,omitempty"`
+	// Stage makes a restore write to a folder of WorldDir, which holds a world.
+	Stage bool `json:"stage,omitempty"`
 	// LastBackup is the time of the newest snapshot that a Backup of World has reported. A drill fails
 	// if the repository has only older ones.
 	LastBackup time.Time `json:"lastBackup,omitzero"`

@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"strconv"
 
 	"github.com/spf13/cobra"
@@ -32,6 +33,7 @@ type backupOptions struct {
 	repository   repositoryFlags
 	ordinal      ordinalFlag
 	claim, title string
+	keepAs       string
 }
 
 // NewCommand returns the backup command.
@@ -45,7 +47,7 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 			"unless --secret specifies another. The command fails if a backup fails, and prints the cause.\n" +
 			"Ctrl-C does not cancel the operation.",
 		Example: "  kubectl spawnery backup survival\n" +
-			"  kubectl spawnery backup survival-0\n" +
+			"  kubectl spawnery backup survival-0 --keep season-1\n" +
 			"  kubectl spawnery backup survival --ordinal 2\n" +
 			"  kubectl spawnery backup --claim survival-2-data",
 		Args:              o.checkArguments,
@@ -55,12 +57,16 @@ func NewCommand(connection *cluster.Connection) *cobra.Command {
 	cmd.Flags().Var(&o.ordinal, "ordinal", "back up only this ordinal of GROUP, even if its world is stopped")
 	cmd.Flags().StringVar(&o.title, "title", "", "back up only the private world of GROUP that has this title")
 	cmd.Flags().StringVar(&o.claim, "claim", "", "back up the world on this claim, such as an orphaned claim, instead of GROUP or SERVER")
+	cmd.Flags().StringVar(&o.keepAs, "keep", "", "keep the snapshot under this name, which retention never removes")
 	o.repository.addTo(cmd)
 	o.AddFlags(cmd)
 	return cmd
 }
 
 func (o *backupOptions) checkArguments(cmd *cobra.Command, args []string) error {
+	if err := checkKeptName(o.keepAs); err != nil && cmd.Flags().Changed("keep") {
+		return err
+	}
 	if o.claim == "" {
 		return cluster.Arguments("GROUP or SERVER")(cmd, args)
 	}
@@ -82,7 +88,7 @@ func (o *backupOptions) run(cmd *cobra.Command, connection *cluster.Connection, 
 	backups, runs := make([]*v1alpha1.Backup, len(specs)), make([]*run, len(specs))
 	for i := range specs {
 		backups[i] = &v1alpha1.Backup{ObjectMeta: o.metadata(specs[i].GroupRef.Name, specs[i].Ordinal, "manual"), Spec: specs[i]}
-		if err := o.Client.Create(ctx, backups[i]); err != nil {
+		if err := o.Client.Create(ctx, backups[i], strict); err != nil {
 			return fmt.Errorf("creating the Backup of %s: %w", worldOf(&specs[i]), explainRefusal(err))
 		}
 		o.Say("Created Backup %s of %s.", backups[i].Name, worldOf(&specs[i]))
@@ -92,6 +98,9 @@ func (o *backupOptions) run(cmd *cobra.Command, connection *cluster.Connection, 
 		status := &backups[i].Status
 		o.Say("Backed up %s as snapshot %s: %s, %s added to the repository.", worldOf(&backups[i].Spec),
 			shortID(status.SnapshotID), describeFiles(status.Files, status.SizeBytes), describeSize(status.AddedBytes))
+		if o.keepAs != "" && backups[i].Spec.Ordinal != nil {
+			o.Say("It is kept. To go back to it: %s", cluster.Hint(cmd, "restore", worldOf(&backups[i].Spec), "--snapshot", o.keepAs, "--restart"))
+		}
 	})
 }
 
@@ -149,7 +158,7 @@ func (f *follower) eachWorld(spec v1alpha1.BackupSpec, group *v1alpha1.ServerGro
 
 // findWorld returns a spec without a repository. For a whole group, it selects no world.
 func (o *backupOptions) findWorld(ctx context.Context, args []string) (v1alpha1.BackupSpec, error) {
-	spec := v1alpha1.BackupSpec{Ordinal: o.ordinal.value, ClaimName: o.claim}
+	spec := v1alpha1.BackupSpec{Ordinal: o.ordinal.value, ClaimName: o.claim, KeepAs: o.keepAs}
 	if o.claim != "" {
 		var err error
 		spec.GroupRef.Name, err = o.groupOfClaim(ctx)
@@ -192,6 +201,23 @@ func (f *follower) metadata(group string, ordinal *int32, word string) metav1.Ob
 		prefix += strconv.Itoa(int(*ordinal)) + "-"
 	}
 	return metav1.ObjectMeta{Namespace: f.Client.Namespace, GenerateName: prefix + word + "-", Labels: map[string]string{naming.LabelGroup: group}}
+}
+
+var keptName = regexp.MustCompile(`^[a-zA-Z0-9][a-zA-Z0-9._-]{0,39}$`)
+
+// checkKeptName also refuses a name that --snapshot would take for an ID.
+func checkKeptName(name string) error {
+	if !keptName.MatchString(name) || snapshotID.MatchString(name) {
+		return fmt.Errorf("--keep is %q; use up to 40 letters, digits, dots, dashes and underscores, such as season-1, but not only hexadecimal digits", name)
+	}
+	return nil
+}
+
+func describeKept(name string) string {
+	if name == "" {
+		return ""
+	}
+	return "Kept as " + name + "."
 }
 
 func explainRefusal(err error) error { return cluster.NameRole(cluster.Explain(err), "spawnery-admin") }

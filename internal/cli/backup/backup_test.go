@@ -52,9 +52,9 @@ func TestBackupWithoutItsSnapshotIsNotListedAsSucceeded(t *testing.T) {
 		Phase: v1alpha1.RunSucceeded, SnapshotID: "4f1c9a2e", SizeBytes: new(int64(2048)),
 		Conditions: []metav1.Condition{{Type: v1alpha1.ConditionSucceeded, Reason: v1alpha1.ReasonSnapshotRemoved, Message: "by keep"}},
 	}}
-	row := strings.Join(strings.Fields((&listOptions{}).table([]v1alpha1.Backup{backup}, time.Time{})), " ")
-	if want := " Removed - - - SnapshotRemoved: by keep"; !strings.HasSuffix(row, want) {
-		t.Errorf("the table is %q, want it to end in %q", row, want)
+	line := strings.Join(strings.Fields((&listOptions{}).table([]row{rowOf(&backup)}, time.Time{})), " ")
+	if want := " Removed - - - SnapshotRemoved: by keep"; !strings.HasSuffix(line, want) {
+		t.Errorf("the table is %q, want it to end in %q", line, want)
 	}
 }
 

@@ -37,13 +37,15 @@ func (f *follower) readFiles(ctx context.Context, restore *v1alpha1.Restore, rec
 	if err := f.Client.Create(ctx, restore, strict); err != nil {
 		return fmt.Errorf("creating the Restore: %w", explainRefusal(err))
 	}
-	defer func() {
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cleanupTimeout)
-		defer cancel()
-		// If the Restore stays, its pod ends by itself.
-		_ = f.Client.Delete(ctx, restore)
-	}()
+	defer f.discard(ctx, restore)
 	return f.awaitFiles(ctx, restore, receive)
+}
+
+// discard deletes a Restore that serves only this command, even after Ctrl-C. If it stays, its pod ends by itself.
+func (f *follower) discard(ctx context.Context, restore *v1alpha1.Restore) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cleanupTimeout)
+	defer cancel()
+	_ = f.Client.Delete(ctx, restore)
 }
 
 // awaitFiles asks for the files until the Restore ends. Its pod may not listen yet, and only its status
@@ -68,8 +70,10 @@ func (f *follower) awaitFiles(ctx context.Context, restore *v1alpha1.Restore, re
 	case fatal != nil, errors.Is(err, await.ErrNoManager):
 		return err
 	}
-	return errors.New("the copy was interrupted or timed out; no partial files were left on this machine")
+	return errCut
 }
+
+var errCut = errors.New("the copy was interrupted or timed out; no partial files were left on this machine")
 
 // outcomeOf adds the download's error only if the pod cannot know the cause.
 func outcomeOf(run *run, missing error) error {

@@ -18,7 +18,6 @@ import (
 	"github.com/dustin/go-humanize/english"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
@@ -30,9 +29,9 @@ func (o *restoreOptions) parsePaths() ([]string, error) {
 	switch {
 	case len(o.paths) == 0 && flags.Changed("to"):
 		return nil, errors.New("--to needs --file, because nothing else is copied to this machine")
-	case len(o.paths) == 0 && !o.putBack.Wanted():
+	case len(o.paths) == 0 && !o.putBack.Wanted() && !o.putBack.IsWhole():
 	case !o.Wait || slices.ContainsFunc([]string{"new-claim", "size", "storage-class"}, flags.Changed):
-		return nil, errors.New("with --player, --path, --region or --file, the command does not create a claim, and always waits for the files; " +
+		return nil, errors.New("with --restart, --player, --path, --region or --file, the command does not create a claim, and always waits for the files; " +
 			"omit --new-claim, --size, --storage-class and --wait")
 	}
 	var paths []string
@@ -66,7 +65,7 @@ func (o *restoreOptions) fetch(ctx context.Context, spec v1alpha1.RestoreSpec) e
 		return fmt.Errorf("the snapshot has no %s; correct the path, or choose another snapshot", english.WordSeries(missing, "or"))
 	}
 	o.Say("The world is unchanged. To put the snapshot's files back (a running server restarts once):")
-	o.Say("  %s", cluster.HintsOf(o.Cmd.Flags()).Line(o.putBackCommand(ctx, restore)))
+	o.Say("  %s", o.hint(o.putBackCommand(ctx, restore)))
 	return nil
 }
 
@@ -127,17 +126,23 @@ func (o *restoreOptions) putBackCommand(ctx context.Context, restore *v1alpha1.R
 	if ordinal := o.targetOf(ctx, restore, group); ordinal != nil {
 		world = naming.PersistentServerName(restore.Spec.GroupRef.Name, *ordinal)
 	}
-	args := []string{"restore", world, "--snapshot", shortID(restore.Status.SnapshotID)}
+	args := o.restoreArguments(world, restore.Status.SnapshotID, restore.Spec.Repository)
+	for _, name := range restore.Spec.Paths {
+		args = append(args, "--path", name)
+	}
+	return append(args, "--restart")
+}
+
+// restoreArguments returns the arguments that select a snapshot for a world.
+func (o *restoreOptions) restoreArguments(world, snapshot string, repository v1alpha1.BackupRepository) []string {
+	args := []string{"restore", world, "--snapshot", shortID(snapshot)}
 	add := func(flag, value string) {
 		if value != "" {
 			args = append(args, flag, value)
 		}
 	}
-	add("--secret", restore.Spec.Repository.SecretRef.Name)
-	add("--repository-claim", restore.Spec.Repository.ClaimName)
+	add("--secret", repository.SecretRef.Name)
+	add("--repository-claim", repository.ClaimName)
 	add("--restic-image", o.repository.image)
-	for _, name := range restore.Spec.Paths {
-		add("--path", name)
-	}
-	return append(args, "--restart")
+	return args
 }

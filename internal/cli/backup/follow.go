@@ -86,6 +86,8 @@ type follower struct {
 	started time.Time
 	// logsDenied is true if the caller may not read pods or their logs.
 	logsDenied bool
+	// onlyWaits is true for a run whose progress and result would only distract.
+	onlyWaits bool
 }
 
 // connect also starts the time of --timeout.
@@ -99,6 +101,9 @@ func (f *follower) connect(connection *cluster.Connection) error {
 func (f *follower) command(arguments string) string {
 	return cluster.HintsOf(f.Cmd.Flags()).Command(f.Client.Namespace, arguments)
 }
+
+// hint returns a command line of the plugin for the caller's namespace.
+func (f *follower) hint(args []string) string { return cluster.HintsOf(f.Cmd.Flags()).Line(args) }
 
 // follow updates a run's object until the run has ended. It returns an error only if it stops earlier.
 func (f *follower) follow(ctx context.Context, r *run) error {
@@ -141,6 +146,10 @@ func (f *follower) poll(ctx context.Context, r *run) error {
 		return fmt.Errorf("%s was deleted before it ended", r)
 	case apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err):
 		return fmt.Errorf("%w; %s continues", err, r)
+	case err == nil && f.onlyWaits:
+		if state := explain(*r.conditions); *r.phase == v1alpha1.RunPending && !strings.HasPrefix(state, v1alpha1.ReasonPodStarting) {
+			f.show(r, state)
+		}
 	case err == nil:
 		// The message of a success may hold a warning. That of a failure becomes the command's error.
 		if *r.phase != v1alpha1.RunFailed {

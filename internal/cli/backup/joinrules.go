@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/dustin/go-humanize/english"
-	"github.com/spf13/cobra"
 	"golang.org/x/sync/errgroup"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -34,10 +33,6 @@ const (
 	// maxListedRules limits the lines of the output, and maxListedEntries the names in one.
 	maxListedRules, maxListedEntries = 50, 10
 )
-
-func addSkipRulesFlag(cmd *cobra.Command, skip *bool) {
-	cmd.Flags().BoolVar(skip, skipRulesFlag, false, "do not restore the bans, the allowlist and the maintenance of a lost network")
-}
 
 // recoverRules restores the JoinRules that are stored with the snapshot of a finished Restore.
 func (f *follower) recoverRules(ctx context.Context, finished *v1alpha1.Restore, network string) error {
@@ -90,12 +85,8 @@ func (f *follower) fetchRules(ctx context.Context, finished *v1alpha1.Restore) (
 	}
 	var encoded []byte
 	err := f.readFiles(ctx, &v1alpha1.Restore{ObjectMeta: f.metadata(spec.GroupRef.Name, nil, "rules"), Spec: spec}, func(archive *tar.Reader) error {
-		_, err := archive.Next()
-		if err == nil {
-			encoded, err = limited.Limit{Bytes: maxRulesBytes}.ReadAll(archive)
-			// The pod writes the end of the archive, too.
-			_, _ = archive.Next()
-		}
+		var err error
+		encoded, err = readOnlyFile(archive, limited.Limit{Bytes: maxRulesBytes})
 		return err
 	})
 	if err != nil {

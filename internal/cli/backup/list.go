@@ -27,27 +27,31 @@ import (
 
 // listOptions holds the flags of the backups command.
 type listOptions struct {
+	follower
+
 	allNamespaces bool
 	format        terminal.Format
+	repositories  map[string]storedSnapshots
 }
 
 // NewListCommand returns the backups command.
 func NewListCommand(connection *cluster.Connection) *cobra.Command {
-	var o listOptions
+	o := listOptions{repositories: map[string]storedSnapshots{}}
 	cmd := &cobra.Command{
 		Use:   "backups [GROUP|SERVER]",
-		Short: "List the backups, with their snapshots and the causes of failures",
-		Long: "Lists the Backup objects of a namespace, a group or one world, the newest last. A Backup\n" +
-			"is shown as Removed once backup.keep has removed its snapshot, and as Lost once a scheduled\n" +
-			"check or a drill has failed to find the snapshot. The command itself does not read the repository.\n" +
-			"Scheduled Backups stay in the list for as long as backup.keep, keepDaily, keepWeekly or\n" +
-			"keepMonthly keeps their snapshots. The command needs only the spawnery-viewer role.",
+		Short: "List the snapshots and copies that can be restored, and the causes of failed backups",
+		Long: "Lists the Backups of a namespace, a group or one world, and the other snapshots in their repository,\n" +
+			"the newest last. For one world, it also lists the copies on its claim. A Backup is shown as Removed once\n" +
+			"backup.keep has removed its snapshot, and as Lost if the repository no longer has it.\n" +
+			"Reading the repository and the claim takes a few seconds, and needs the spawnery-admin role. Without\n" +
+			"that role, or with -A, -o or --wait=false, the command lists only the Backup objects.",
 		Example:           "  kubectl spawnery backups\n  kubectl spawnery backups survival-0\n  kubectl spawnery backups -A -o json",
 		Args:              cluster.OptionalArgument,
 		ValidArgsFunction: connection.CompleteNames(0, cluster.ServerGroup, cluster.Worlds),
 		RunE:              connection.Run(o.run),
 	}
 	cmd.Flags().BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "list the backups of all namespaces")
+	cmd.Flags().BoolVar(&o.Wait, "wait", true, "also read the repository and the claim")
 	o.format.AddFlag(cmd)
 	return cmd
 }
@@ -63,17 +67,20 @@ func (o *listOptions) run(cmd *cobra.Command, c *cluster.Client, args []string) 
 		return fmt.Errorf("listing the backups: %w", cluster.NameRole(cluster.Explain(err), "spawnery-viewer"))
 	}
 	c.WarnIfStale(cmd, namespace)
-	if name := strings.Join(args, ""); name != "" {
+	name := strings.Join(args, "")
+	if name != "" {
 		scope += " of " + name
 		list.Items = slices.DeleteFunc(list.Items, func(b v1alpha1.Backup) bool { return b.Spec.GroupRef.Name != name && worldOf(&b.Spec) != name })
 	}
-	if len(list.Items) == 0 && o.format == "" {
-		cmd.PrintErrln(terminal.Clean(scope) + ". Snapshots in a repository can be restored without a Backup object.")
+	arrange(&list)
+	o.Cmd, o.Client, o.started = cmd, c, time.Now()
+	rows := o.rowsOf(cmd.Context(), list.Items, name)
+	if len(rows) == 0 && o.format == "" {
+		cmd.PrintErrln(terminal.Clean(scope) + ".")
 		return nil
 	}
-	arrange(&list)
 	return o.format.Print(cmd.OutOrStdout(), &list, func() string {
-		return cluster.HintsOf(cmd.Flags()).Complete(o.table(list.Items, c.Clock.Now()))
+		return cluster.HintsOf(cmd.Flags()).Complete(o.table(rows, c.Clock.Now()))
 	})
 }
 
@@ -90,14 +97,21 @@ func arrange(list *v1alpha1.BackupList) {
 	}
 }
 
-func (o *listOptions) table(listed []v1alpha1.Backup, now time.Time) string {
+// row is a line of the table: a Backup, a snapshot without one, or a copy on a claim.
+type row struct {
+	Summary
+
+	namespace, world, version string
+}
+
+func rowOf(backup *v1alpha1.Backup) row {
+	return row{summarizeBackup(backup), backup.Namespace, withTitle(worldOf(&backup.Spec), backup.Annotations[v1alpha1.AnnotationWorldTitle]), backup.Status.Software.Version}
+}
+
+func (o *listOptions) table(listed []row, now time.Time) string {
 	rows := [][]string{{"NAMESPACE", "NAME", "WORLD", "AGE", "PHASE", "SIZE", "SNAPSHOT", "VERSION", "CAUSE"}}
-	for i := range listed {
-		backup, s := &listed[i], summarizeBackup(&listed[i])
-		world := withTitle(worldOf(&backup.Spec), backup.Annotations[v1alpha1.AnnotationWorldTitle])
-		rows = append(rows, []string{
-			backup.Namespace, s.Name, world, duration.HumanDuration(now.Sub(s.Time)), s.Phase, s.Size, s.Snapshot, backup.Status.Software.Version, s.Cause,
-		})
+	for _, r := range listed {
+		rows = append(rows, []string{r.namespace, r.Name, r.world, duration.HumanDuration(now.Sub(r.Time)), r.Phase, r.Size, r.Snapshot, r.version, r.Cause})
 	}
 	if !o.allNamespaces {
 		for i := range rows {

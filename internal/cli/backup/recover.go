@@ -64,7 +64,7 @@ func NewRecoverCommand(connection *cluster.Connection) *cobra.Command {
 	flags.StringVar(&o.source.Namespace, "source-namespace", "", "the namespace in which the snapshots were made; the default is the current one")
 	flags.StringVar(&o.source.Group, "source-group", "", "the group in which the snapshots were made; the default is GROUP")
 	flags.BoolVar(&o.allowOtherSoftware, "allow-other-software", false, "continue even if the group's image, version or modpack differs from that of its newest snapshot")
-	addSkipRulesFlag(cmd, &o.skipRules)
+	cmd.Flags().BoolVar(&o.skipRules, skipRulesFlag, false, "do not restore the bans, the allowlist and the maintenance of a lost network")
 	o.Cmd = cmd
 	return cmd
 }

@@ -16,6 +16,8 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/cli/cluster"
 )
 
+var errNoRepository = errors.New("has no repository")
+
 // repositoryFlags select a repository other than the group's.
 type repositoryFlags struct {
 	secret, claim, image string
@@ -50,7 +52,7 @@ func (r *repositoryFlags) resolve(name string, group *v1alpha1.ServerGroup) (v1a
 	case group == nil:
 		return own, fmt.Errorf("ServerGroup %s does not exist, so the repository is unknown; name its Secret with --secret, or check -n", name)
 	case own.SecretRef.Name == "":
-		return own, fmt.Errorf("ServerGroup %s has no repository; set spec.backup.repository, or name a repository's Secret with --secret", name)
+		return own, fmt.Errorf("ServerGroup %s %w; set spec.backup.repository, or name a repository's Secret with --secret", name, errNoRepository)
 	}
 	return v1alpha1.BackupRepository{}, nil
 }

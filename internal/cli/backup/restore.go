@@ -37,7 +37,7 @@ type restoreOptions struct {
 	claim, size, storageClass    string
 	paths                        []string
 	directory                    string
-	skipRules                    bool
+	allowOtherSoftware           bool
 	putBack                      filescli.PutBack
 }
 
@@ -46,21 +46,24 @@ func NewRestoreCommand(connection *cluster.Connection) *cobra.Command {
 	var o restoreOptions
 	cmd := &cobra.Command{
 		Use:   "restore BACKUP|GROUP|SERVER",
-		Short: "Restore a world to a new claim, or put back a player, a region or a folder",
-		Long: "Restores a snapshot to a new claim, and verifies the files. Specify a Backup, a server, a group with\n" +
-			"one world, or a group with --ordinal or --snapshot. No existing claim is changed, and no server is\n" +
-			"stopped. The command then prints the edit that starts a server on the new claim, with the software\n" +
-			"that last ran the world. With --secret and --size, the group does not have to exist.\n" +
-			"With --player, --region, --region-at or --path, it instead replaces that part on the world's own claim, and\n" +
-			"keeps the replaced files for --undo. A player must be offline. The other parts need a stopped game, or --restart.\n" +
-			"With --file, it only copies files to this machine. Ctrl-C does not cancel the restore of a whole world.",
-		Example: "  kubectl spawnery restore survival-0-manual-x7k2p\n" +
-			"  kubectl spawnery restore survival-0 --before 2d\n" +
+		Short: "Put back a world, a player, a region or a folder, or restore a world to a new claim",
+		Long: "With --restart, it puts a world back on its own claim, from a snapshot or from the copy before an update.\n" +
+			"It uses the newest snapshot, unless you specify a Backup, --snapshot or --before. The snapshot is fetched\n" +
+			"and verified while the game runs. The replaced files are kept for --undo, so the claim needs room for both.\n" +
+			"The bans, the whitelist, the operators and the manifest do not change.\n" +
+			"With --player, --region, --region-at or --path, it replaces only that part. A player must be offline.\n" +
+			"The other parts need a stopped game, or --restart. With --file, it only copies files to this machine.\n" +
+			"Without any of these flags, it fills a new claim, stops no server, and prints the edit that uses the claim.\n" +
+			"With --secret and --size, the group then does not have to exist. Ctrl-C does not cancel that restore.",
+		Example: "  kubectl spawnery restore survival --restart\n" +
+			"  kubectl spawnery restore survival-0 --before 2d --restart\n" +
+			"  kubectl spawnery restore survival --before update --restart\n" +
+			"  kubectl spawnery restore survival --snapshot season-1 --restart\n" +
 			"  kubectl spawnery restore survival --before 12h --player Ada\n" +
 			"  kubectl spawnery restore survival --region-at 350,-1200 --dimension the_nether --restart\n" +
 			"  kubectl spawnery restore survival --path plugins/Shop --restart\n" +
 			"  kubectl spawnery restore survival --before 24h --file world/players/data/UUID.dat\n" +
-			"  kubectl spawnery restore survival --snapshot 4f1c9a2e\n" +
+			"  kubectl spawnery restore survival-0-manual-x7k2p --new-claim survival-copy\n" +
 			"  kubectl spawnery restore survival --ordinal 0 --secret backups --size 10Gi --source-namespace minecraft",
 		Args:              cluster.Arguments("BACKUP or GROUP"),
 		ValidArgsFunction: connection.CompleteNames(0, "Backup", cluster.ServerGroup),
@@ -69,8 +72,8 @@ func NewRestoreCommand(connection *cluster.Connection) *cobra.Command {
 	flags := cmd.Flags()
 	flags.Var(&o.ordinal, "ordinal", "restore the newest snapshot of this ordinal of GROUP; with --snapshot, this flag selects the ordinal that will use the restored world")
 	flags.StringVar(&o.title, "title", "", "restore the private world of GROUP that has this title; the default is the title that is currently assigned to the selected ordinal")
-	flags.StringVar(&o.snapshot, "snapshot", "", "restore the snapshot with this ID for GROUP")
-	flags.StringVar(&o.before, "before", "", `ignore snapshots made after this time: a local time, such as "2026-10-09 17:00", or a duration before now, such as 3h or 2d`)
+	flags.StringVar(&o.snapshot, "snapshot", "", "restore the snapshot with this ID, or with this name from backup --keep")
+	flags.StringVar(&o.before, "before", "", `go back to before a local time such as "2026-10-09 17:00", a duration such as 3h or 2d, or "update", the last update`)
 	flags.StringVar(&o.sourceNamespace, "source-namespace", "", "the namespace in which the snapshot was made; the default is the current one")
 	flags.StringVar(&o.sourceGroup, "source-group", "", "the group in which the snapshot was made; the default is GROUP")
 	flags.StringVar(&o.claim, "new-claim", "", "the name of the new claim; the default is the name of the Restore")
@@ -78,7 +81,7 @@ func NewRestoreCommand(connection *cluster.Connection) *cobra.Command {
 	flags.StringVar(&o.storageClass, "storage-class", "", "the storage class of the new claim; the default is the group's")
 	o.repository.addTo(cmd)
 	o.AddFlags(cmd)
-	addSkipRulesFlag(cmd, &o.skipRules)
+	flags.BoolVar(&o.allowOtherSoftware, "allow-other-software", false, "with --restart: put the world back even if the group's software would convert it")
 	flags.StringArrayVar(&o.paths, "file", nil, "copy only this file or folder of the data directory to this machine; may be repeated")
 	flags.StringVar(&o.directory, "to", "restored", "with --file: the local directory to copy the files to; they keep their relative paths")
 	o.putBack.AddFlags(cmd)
@@ -103,9 +106,20 @@ func (o *restoreOptions) run(cmd *cobra.Command, connection *cluster.Connection,
 	if err != nil {
 		return err
 	}
-	if err := o.resolve(ctx, name, &spec); err != nil {
+	err = o.resolve(ctx, name, &spec)
+	if o.putBack.IsWhole() {
+		return o.restoreInPlace(ctx, spec, err)
+	}
+	if err == nil && o.wishFor(spec.Source).needsListing() {
+		spec.Source, err = o.findSnapshot(ctx, spec)
+	}
+	if err != nil {
 		return err
 	}
+	return o.restoreFrom(ctx, spec)
+}
+
+func (o *restoreOptions) restoreFrom(ctx context.Context, spec v1alpha1.RestoreSpec) error {
 	switch {
 	case o.putBack.Wanted():
 		return o.restorePart(ctx, spec)
@@ -146,7 +160,7 @@ func (o *restoreOptions) findWorld(ctx context.Context, name string) (string, er
 		return o.findServer(ctx, name)
 	case ptr.Deref(group.Spec.Replicas, 0) == 1:
 		o.ordinal.value = new(int32(0))
-	case o.snapshot == "":
+	case !snapshotID.MatchString(o.snapshot):
 		return "", fmt.Errorf("ServerGroup %s has %d worlds; specify a server, such as %[1]s-0, or name a group with --ordinal or --snapshot",
 			name, ptr.Deref(group.Spec.Replicas, 0))
 	}
@@ -172,7 +186,7 @@ func (o *restoreOptions) findServer(ctx context.Context, name string) (string, e
 
 // findTitle sets the ordinal from --title, unless --ordinal is set.
 func (o *restoreOptions) findTitle(ctx context.Context, name string) error {
-	if err := checkTitle(o.title); err != nil || o.ordinal.value != nil || o.snapshot != "" {
+	if err := checkTitle(o.title); err != nil || o.ordinal.value != nil || snapshotID.MatchString(o.snapshot) {
 		return err
 	}
 	group, err := readGroup(ctx, o.Client, name)
@@ -215,7 +229,11 @@ func (o *restoreOptions) parse(now time.Time) (v1alpha1.RestoreSpec, error) {
 func (o *restoreOptions) parseSource(now time.Time) (v1alpha1.RestoreSource, error) {
 	source := v1alpha1.RestoreSource{SnapshotID: o.snapshot}
 	if o.snapshot != "" && !snapshotID.MatchString(o.snapshot) {
-		return source, fmt.Errorf("--snapshot is %q; use 8 to 64 hexadecimal digits, as in the SNAPSHOT column of kubectl spawnery backups", o.snapshot)
+		if checkKeptName(o.snapshot) != nil || o.ordinal.value == nil || o.before != "" {
+			return source, fmt.Errorf("--snapshot is %q; use 8 to 64 hexadecimal digits, as in the SNAPSHOT column of kubectl spawnery backups, "+
+				"or the name of one world's kept backup, without --before", o.snapshot)
+		}
+		return v1alpha1.RestoreSource{Ordinal: o.ordinal.value, Group: o.sourceGroup, Namespace: o.sourceNamespace}, nil
 	}
 	if o.snapshot != "" || o.ordinal.value == nil {
 		if o.before+o.sourceGroup+o.sourceNamespace != "" {
@@ -231,7 +249,7 @@ func (o *restoreOptions) parseSource(now time.Time) (v1alpha1.RestoreSource, err
 
 // parseBefore reads an age, or a time. A time without a zone is in the zone of now.
 func parseBefore(text string, now time.Time) (*metav1.Time, error) {
-	if text == "" {
+	if text == "" || text == beforeUpdate {
 		return nil, nil
 	}
 	if age, ok := requestrules.ParseDuration(text); ok && age > 0 {
@@ -242,7 +260,7 @@ func parseBefore(text string, now time.Time) (*metav1.Time, error) {
 			return new(metav1.NewTime(before)), nil
 		}
 	}
-	return nil, fmt.Errorf(`--before is %q; use a time such as "2026-10-09 17:00" or 2026-10-09T15:00:00Z, or an age such as 3h or 2d`, text)
+	return nil, fmt.Errorf(`--before is %q; use a time such as "2026-10-09 17:00" or 2026-10-09T15:00:00Z, an age such as 3h or 2d, or "update"`, text)
 }
 
 // resolve completes the spec from the Backup or the group that the argument names.
@@ -267,7 +285,7 @@ func (o *restoreOptions) resolve(ctx context.Context, name string, spec *v1alpha
 			return err
 		}
 	}
-	if group == nil && spec.Size == nil && len(spec.Paths) == 0 && !o.putBack.Wanted() {
+	if group == nil && spec.Size == nil && len(spec.Paths) == 0 && !o.putBack.Wanted() && !o.putBack.IsWhole() {
 		return fmt.Errorf("ServerGroup %s does not exist, so the size of the new claim is unknown; set --size", spec.GroupRef.Name)
 	}
 	return nil
@@ -277,7 +295,7 @@ func (o *restoreOptions) resolve(ctx context.Context, name string, spec *v1alpha
 // has recorded, the restore of a private world fails and names the title.
 func (o *restoreOptions) backupOfSnapshot(ctx context.Context) *v1alpha1.Backup {
 	var list v1alpha1.BackupList
-	if o.snapshot != "" {
+	if snapshotID.MatchString(o.snapshot) {
 		_ = o.Client.List(ctx, &list, client.InNamespace(o.Client.Namespace))
 	}
 	for i := range list.Items {
@@ -323,12 +341,6 @@ func (o *restoreOptions) report(ctx context.Context, restore *v1alpha1.Restore) 
 	group, err := readGroup(ctx, o.Client, restore.Spec.GroupRef.Name)
 	if err != nil {
 		return fmt.Errorf("the restore is complete; to use the restored world, add the claim to storage.existingClaims. The exact entry to add cannot be shown: %w", err)
-	}
-	// The rules of another namespace would close a network that only imports a world.
-	if !o.skipRules && cmp.Or(o.sourceNamespace, restore.Namespace) == restore.Namespace {
-		if err := o.recoverRules(ctx, restore, cmp.Or(group, &v1alpha1.ServerGroup{}).Spec.NetworkRef.Name); err != nil {
-			return err
-		}
 	}
 	next := nextStep{
 		name: restore.Spec.GroupRef.Name, group: group, ordinal: o.targetOf(ctx, restore, group), claim: status.ClaimName,

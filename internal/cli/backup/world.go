@@ -5,6 +5,7 @@ package backup
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"k8s.io/utils/ptr"
@@ -71,7 +72,8 @@ func fitsTitle(world cluster.World, title string) bool {
 
 func isRestoreOf(world cluster.World, restore *v1alpha1.Restore, isOwn map[string]bool) bool {
 	source := &restore.Spec.Source
-	if restore.Spec.GroupRef.Name != world.Group.Name || restore.ListsWorlds() || restore.FetchesFiles() || !fitsTitle(world, source.Title) {
+	if restore.Spec.GroupRef.Name != world.Group.Name || restore.ListsWorlds() || restore.FetchesFiles() || restore.Stages() ||
+		!fitsTitle(world, source.Title) {
 		return false
 	}
 	if target := restore.Spec.TargetOrdinal; target != nil || source.Title != "" {
@@ -95,7 +97,7 @@ func summarizeBackup(backup *v1alpha1.Backup) Summary {
 	case hasReason(backup, v1alpha1.ReasonSnapshotRemoved):
 		summary.Phase, summary.Snapshot = "Removed", ""
 	case status.Phase == v1alpha1.RunSucceeded:
-		summary.Size, summary.Cause = describeSize(status.SizeBytes), warningOf(backup)
+		summary.Size, summary.Cause = describeSize(status.SizeBytes), strings.TrimSpace(describeKept(backup.Spec.KeepAs)+" "+warningOf(backup))
 	}
 	return summary
 }

@@ -5,7 +5,9 @@ package files
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"sync"
 
@@ -128,6 +130,23 @@ func (in *invocation) with(ctx context.Context, access remote.Access, work func(
 
 func (in *invocation) read(ctx context.Context, request files.Request, talk func(files.Stream) error) error {
 	return in.with(ctx, remote.Read, func(s *remote.Session) error { return s.Call(ctx, request, talk) })
+}
+
+// readAnyAgent is read, but tries again in a files pod if the game's agent fails. An agent keeps running after an
+// upgrade, and may lack the operation.
+func (in *invocation) readAnyAgent(ctx context.Context, request files.Request, talk func(files.Stream) error) error {
+	agentErr := in.read(ctx, request, talk)
+	if agentErr == nil || in.target.Server() == "" || ctx.Err() != nil {
+		return agentErr
+	}
+	connector := in.connector
+	connector.MinRevision = math.MaxInt
+	session, err := connector.Open(ctx, in.target.Name, remote.Read)
+	if err != nil {
+		return errors.Join(agentErr, err)
+	}
+	defer session.Close(ctx)
+	return session.Call(ctx, request, talk)
 }
 
 // change lets work carry out a request with the right to write. With --restart, the world is stopped meanwhile.

@@ -20,6 +20,9 @@ func (in *invocation) dryRun(ctx context.Context, request files.Request) error {
 	}
 	connector := in.connector
 	if in.check != nil {
+		connector.MinRevision = files.OptionsRevision
+	}
+	if request.Replaced != "" {
 		connector.MinRevision = files.Revision
 	}
 	session, err := connector.Open(ctx, in.target.Name, remote.Read)
@@ -45,7 +48,7 @@ func (in *invocation) checkAndChange(ctx context.Context, request files.Request,
 // requireRevision fails if the pod would ignore the options of a request.
 func requireRevision(ctx context.Context, s *remote.Session) error {
 	revision, err := s.Revision(ctx)
-	if err == nil && revision < files.Revision {
+	if err == nil && revision < files.OptionsRevision {
 		return errOldPod
 	}
 	return err

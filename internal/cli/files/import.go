@@ -28,9 +28,7 @@ func importCommand(in *invocation) (*cobra.Command, action) {
 			"folders are next to it, they are imported too. The world is replaced completely or not at all.\n" +
 			"Worlds that plugins have created are not changed. The old world is moved to\n" +
 			"replaced-worlds/, so the claim needs room for the old and the new world.\n" +
-			"To go back to the worlds from before an update, undo the update in the group, and use\n" +
-			"--undo replaced-worlds/before-update. The command names any older copy, and refuses\n" +
-			"if that is the one from before the update.",
+			"--undo brings the old world back. To go back to before an update, use the restore command.",
 		Example: "  kubectl spawnery files import survival castle.zip --restart\n" +
 			"  kubectl spawnery files import survival arena.tar.gz --into arena --restart\n" +
 			"  kubectl spawnery files import survival --undo replaced-worlds/2026-12-31-202041 --restart",
@@ -64,7 +62,10 @@ func importCommand(in *invocation) (*cobra.Command, action) {
 			request.Version = podspec.SoftwareOfGroup(world.Group).Version
 		}
 		if *undo != "" {
-			return in.undoImport(ctx, request, *undo)
+			return in.goBack(ctx, request, *undo, func(request files.Request, world, replaced string) {
+				in.say("Moved the world in %s back to %s/ of %s.", request.Replaced, world, in.target.Name)
+				in.sayReplaced(request, replaced)
+			})
 		}
 		world, err := worldsource.Open(args[0], options)
 		if err != nil {
@@ -129,29 +130,6 @@ func (in *invocation) importWorld(ctx context.Context, request files.Request, wo
 			return fmt.Errorf("%w%s", err, outcome)
 		}
 		return nil
-	})
-}
-
-func (in *invocation) undoImport(ctx context.Context, request files.Request, replaced string) error {
-	var err error
-	if request.Replaced, err = in.target.Path(replaced); err != nil {
-		return err
-	}
-	return in.checkAndChange(ctx, request, func(s *remote.Session, request files.Request) error {
-		if err := requireRevision(ctx, s); err != nil {
-			return err
-		}
-		return s.Call(ctx, request, func(stream files.Stream) error {
-			if request.DryRun {
-				return stream.Receive(&files.Reply{})
-			}
-			paths, err := receivePaths(stream, 2)
-			if err == nil {
-				in.say("Moved the world in %s back to %s/ of %s.", request.Replaced, paths[0], in.target.Name)
-				in.sayReplaced(request, paths[1])
-			}
-			return err
-		})
 	})
 }
 

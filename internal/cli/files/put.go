@@ -107,7 +107,7 @@ func announce(stream files.Stream, request files.Request, sources []source) ([]s
 		reply.Paths[i] = files.Unescape(target)
 	}
 	list := listOf(sources, reply.Paths, files.Unescape(request.Paths[0]))
-	if reply.Revision < files.Revision {
+	if reply.Revision < files.OptionsRevision {
 		// Such a pod takes no list. It replaces single files safely, but could mix worlds.
 		if slices.ContainsFunc(list, func(entry files.Entry) bool { return entry.IsWorld }) {
 			return nil, errOldPod

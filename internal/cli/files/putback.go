@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"os"
 	"slices"
 
@@ -23,11 +22,22 @@ type Snapshot struct{ Name, Version string }
 // Fetcher writes a tar archive to a local file. It has those of the paths that a snapshot has.
 type Fetcher func(ctx context.Context, paths []string, archive string) (Snapshot, error)
 
-// Run replaces the part of a world that the flags name. An undo does not call fetch.
-func (p *PutBack) Run(ctx context.Context, c *cluster.Client, world string, fetch Fetcher) error {
+// Open finds the world of the later calls.
+func (p *PutBack) Open(ctx context.Context, c *cluster.Client, world string) (cluster.World, error) {
 	p.connector = remote.Connector{Client: c, Run: podexec.NewRunner(c), Note: p.note}
 	var err error
 	if p.target, err = remote.Find(ctx, c, world); err != nil {
+		return cluster.World{}, err
+	}
+	if p.target.World == nil {
+		return cluster.World{}, fmt.Errorf("%s is not a world of a Persistent group; specify a world, such as survival-0", p.target.Name)
+	}
+	return *p.target.World, nil
+}
+
+// Run replaces the part of a world that the flags name. An undo does not call fetch.
+func (p *PutBack) Run(ctx context.Context, c *cluster.Client, world string, fetch Fetcher) error {
+	if _, err := p.Open(ctx, c, world); err != nil {
 		return err
 	}
 	request, err := p.buildRequest()
@@ -50,26 +60,11 @@ func (p *PutBack) Run(ctx context.Context, c *cluster.Client, world string, fetc
 	return p.fetchAndApply(ctx, request, selection, fetch)
 }
 
-// locate is the dry run, which finds the paths in the world's layout. If the game's agent fails, a files pod
-// tries again, because an agent keeps running after an upgrade and may lack the operation.
+// locate is the dry run, which finds the paths in the world's layout.
 func (p *PutBack) locate(ctx context.Context, request files.Request) (files.Selection, error) {
 	var selection files.Selection
 	request.DryRun = true
-	call := func(s *remote.Session) error {
-		return s.Call(ctx, request, func(stream files.Stream) error { return stream.Receive(&selection) })
-	}
-	agentErr := p.with(ctx, remote.Read, call)
-	if agentErr == nil || p.target.Server() == "" || ctx.Err() != nil {
-		return selection, agentErr
-	}
-	connector := p.connector
-	connector.MinRevision = math.MaxInt
-	session, err := connector.Open(ctx, p.target.Name, remote.Read)
-	if err != nil {
-		return selection, errors.Join(agentErr, err)
-	}
-	defer session.Close(ctx)
-	err = call(session)
+	err := p.readAnyAgent(ctx, request, func(stream files.Stream) error { return stream.Receive(&selection) })
 	return selection, err
 }
 
@@ -141,13 +136,11 @@ func (r *replacement) run(ctx context.Context, request files.Request) error {
 	case !r.written:
 		return err
 	}
-	undo := []string{"restore", r.target.World.Name(), "--undo", r.selection.Kept}
-	if !r.selection.IsPlayer() {
-		undo = append(undo, "--restart")
+	if r.selection.IsPlayer() {
+		r.sayKept(r.selection.Kept)
+	} else {
+		r.sayKept(r.selection.Kept, "--restart")
 	}
-	r.say("The replaced files are kept in %s.", r.selection.Kept)
-	r.say("To go back: %s", r.hint(undo...))
-	r.say("To free their space: %s", r.hint("files", "rm", "-r", r.target.World.Name(), r.selection.Kept))
 	return err
 }
 

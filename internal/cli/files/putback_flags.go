@@ -37,12 +37,20 @@ func (p *PutBack) AddFlags(cmd *cobra.Command) {
 	flags.StringArrayVar(&p.regions, "region", nil, "put back the region X,Z, whose files are named r.X.Z.mca; may be repeated")
 	flags.StringArrayVar(&p.blocks, "region-at", nil, "put back the region that contains the block X,Z; may be repeated")
 	flags.StringVar(&p.part.Dimension, "dimension", "overworld", "the dimension of the regions: an ID such as the_nether, or the folder that contains region/")
-	flags.StringVar(&p.undo, "undo", "", "bring back the files that an earlier restore replaced, from this folder of replaced-worlds/files/")
+	flags.StringVar(&p.undo, "undo", "", "bring back what an earlier restore, import or update has replaced, from this folder of replaced-worlds/")
 	p.restart.AddFlags(cmd)
 }
 
 // Wanted reports whether the flags name a part of a world. An empty value counts, so that it restores no whole world.
 func (p *PutBack) Wanted() bool { return p.changed("player", "path", "region", "region-at", "undo") }
+
+// IsWhole reports whether the flags ask to replace the whole world on its own claim.
+func (p *PutBack) IsWhole() bool { return p.restart.Wanted && !p.Wanted() && !p.changed("file") }
+
+// UndoesWhole reports whether --undo names a folder with whole worlds.
+func (p *PutBack) UndoesWhole() bool {
+	return p.IsUndo() && strings.Contains(p.undo, datadir.ReplacedDir+"/") && !strings.Contains(p.undo+"/", files.KeptDir+"/")
+}
 
 // IsUndo reports whether the files come from the claim itself.
 func (p *PutBack) IsUndo() bool { return p.changed("undo") }
@@ -57,8 +65,8 @@ func (p *PutBack) Parse() error {
 	switch {
 	case len(slices.DeleteFunc(kinds, func(given bool) bool { return !given })) > 1:
 		return errors.New("--player, --path, --region, --undo and --file cannot be combined; run one command for each")
-	case !p.Wanted() && p.changed("restart", "yes", "force-stop"):
-		return errors.New("--restart, --yes and --force-stop need --player, --path, --region or --undo, because other restores stop no server")
+	case !p.Wanted() && !p.IsWhole() && p.changed("restart", "yes", "force-stop"):
+		return errors.New("--yes and --force-stop need --restart, which cannot be combined with --file")
 	case p.changed("dimension") && !p.changed("region", "region-at"):
 		return errors.New("--dimension needs --region or --region-at")
 	case p.changed("player", "undo") && p.part.Player+p.undo == "":
@@ -89,9 +97,6 @@ func (p *PutBack) parseRegions() error {
 }
 
 func (p *PutBack) buildRequest() (files.Request, error) {
-	if p.target.World == nil {
-		return files.Request{}, fmt.Errorf("%s is not a world of a Persistent group; specify a world, such as survival-0", p.target.Name)
-	}
 	request, err := p.request(files.PutBack, p.paths...)
 	if request.Part = p.part; err == nil && p.IsUndo() {
 		request.Replaced, err = p.target.Path(p.undo)

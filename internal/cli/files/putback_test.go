@@ -331,3 +331,24 @@ func TestWorldMovesToAnotherClaimAsTheManualSays(t *testing.T) {
 	h.succeeds("rm -r survival replaced-worlds", "Removed")
 	moved.Expect(t, h.claim)
 }
+
+func TestFilesThatBelongTogetherComeBackTogether(t *testing.T) {
+	const db, armor, pets = "plugins/Blocks/a.db", "world/playerdata/" + adaID + ".cosarmor", "world/playerdata/" + adaID + ".pets"
+	database := [2]tree{{db: "today", db + "-wal": "today", db + "-shm": "today"}, {db: "old", db + "-wal": "old", db + "-journal": "old"}}
+	for flag, states := range map[string][2]tree{
+		"--path=" + db: database, "--path=" + db + "-wal": database,
+		"--player=Ada": {{adaData: "today", armor: "today"}, {adaData: "old", pets: "old"}},
+	} {
+		t.Run(flag, func(t *testing.T) {
+			today, old := states[0], states[1]
+			r := newRestorer(t, merged(today, tree{db + "2": "today"}), merged(old, tree{db + "2": "old"}))
+			changes := tree{}
+			for name := range today {
+				changes[name] = ""
+			}
+			kept := r.works("Restored", "survival", flag)
+			r.expect(merged(changes, old), kept, today)
+			r.expect(nil, r.works("Restored", "survival", "--undo", kept), old)
+		})
+	}
+}

@@ -32,11 +32,7 @@ var seeds = flag.Int("seeds", 12, "how many random sequences of file commands to
 // TestRandomSequences interrupts and repeats put, import, undo and SFTP, and compares the claim with a model
 // after each attempt. The name of a subtest is its seed.
 func TestRandomSequences(t *testing.T) {
-	// Each command flushes the whole file system, which is slow on a busy disk.
-	if memory, err := os.MkdirTemp("/dev/shm", "files"); err == nil { //nolint:usetesting // t.TempDir cannot choose the file system.
-		t.Setenv("GOTMPDIR", memory)
-		t.Cleanup(func() { _ = os.RemoveAll(memory) })
-	}
+	useMemory(t)
 	count := *seeds
 	if testing.Short() {
 		count = 1
@@ -51,6 +47,15 @@ func TestRandomSequences(t *testing.T) {
 				s.perform(pick(s, s.putFiles, s.putWorld, s.importWorld, s.undo, s.upload, s.upload)())
 			}
 		})
+	}
+}
+
+// useMemory moves the temporary folders, because each command flushes the whole file system, which is slow on a busy disk.
+func useMemory(t *testing.T) {
+	t.Helper()
+	if memory, err := os.MkdirTemp("/dev/shm", "files"); err == nil { //nolint:usetesting // t.TempDir cannot choose the file system.
+		t.Setenv("GOTMPDIR", memory)
+		t.Cleanup(func() { _ = os.RemoveAll(memory) })
 	}
 }
 

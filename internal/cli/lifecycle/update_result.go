@@ -171,7 +171,7 @@ func (o *operation) describeFailure(result *updateResult) string {
 			continue
 		}
 		return fmt.Sprintf("%s has failed after this change: %s.\nFor the cause, run: %s\nTo roll it back: %s", server.Name, software.Change,
-			cluster.Hint(o.Cmd, "why", server.Name), cluster.HintsOf(o.Cmd.Flags()).Command("", overview.Rollback(group, server.Name, changedAt)))
+			cluster.Hint(o.Cmd, "why", server.Name), cluster.HintsOf(o.Cmd.Flags()).Command("", overview.Rollback(server.Name, changedAt)))
 	}
 	return ""
 }
@@ -184,7 +184,7 @@ func (o *operation) sayRollback(group *v1alpha1.ServerGroup, i *installation) {
 	case hasNoCopy && !group.Spec.Backup.GuardsChanges():
 		o.Say("As confirmed, %s was not copied, so it cannot be rolled back.", i.name)
 	default:
-		command := overview.Rollback(group, i.name, model.FromAPITime(i.after.ChangedAt))
+		command := overview.Rollback(i.name, model.FromAPITime(i.after.ChangedAt))
 		o.Say("To roll back %s, and lose what players have built since: %s", i.name, cluster.HintsOf(o.Cmd.Flags()).Command("", command))
 	}
 }

@@ -141,7 +141,7 @@ func TestUpdateEndsWhenAWorldFailsWithItsNewSoftware(t *testing.T) {
 			t.Errorf("a Ready world with %s ends the update with %q", after, got)
 		}
 		result.after.servers[0].Status.Phase = v1alpha1.ServerFailed
-		if got := o.describeFailure(result); strings.Contains(got, "import smp-0 --undo") != want {
+		if got := o.describeFailure(result); strings.Contains(got, "restore smp-0 --before") != want {
 			t.Errorf("a failed world with %s ends the update with %q, want a rollback: %t", after, got, want)
 		}
 	}
@@ -153,7 +153,7 @@ func TestUpdateReportsEachWorld(t *testing.T) {
 		changed  = `, change: new plugins/a.jar, changedAt: "2026-10-09T18:01:00Z"`
 		updated  = "Updated smp-0: new plugins/a.jar.\n"
 		rollBack = "To roll back smp-0, and lose what players have built since: kubectl spawnery "
-		undo     = rollBack + "files import smp-0 --undo replaced-worlds/before-update --restart\n"
+		undo     = rollBack + "restore smp-0 --before 2026-10-09T18:01:00Z --restart\n"
 		current  = "smp-0 is already up to date: Paper 26.3 build 104.\n"
 		partial  = "smp-0 was not fully updated, because no room. It runs Paper 26.3 build 104.\n"
 	)
@@ -161,11 +161,12 @@ func TestUpdateReportsEachWorld(t *testing.T) {
 		"a change":          {before: build104 + earlier, after: build110 + handled + changed, want: updated + undo},
 		"an earlier change": {before: build104 + earlier, after: build104 + handled + earlier, want: current},
 		"a node whose clock is behind": {
-			before: build104, after: build110 + handled + `, change: new plugins/a.jar, changedAt: "2026-10-09T17:00:00Z"`, want: updated + undo,
+			before: build104, after: build110 + handled + `, change: new plugins/a.jar, changedAt: "2026-10-09T17:00:00Z"`,
+			want: updated + rollBack + "restore smp-0 --before 2026-10-09T17:00:00Z --restart\n",
 		},
 		"a group with backups": {
 			spec: "backup: {repository: {secretRef: {name: s3}}}", before: build104, after: build110 + handled + changed,
-			want: updated + rollBack + "restore smp-0 --before 2026-10-09T18:01:00Z\n",
+			want: updated + undo,
 		},
 		"a waived copy": {
 			before: build104, after: build110 + handled + changed + ", usedConfirmations: [a]",

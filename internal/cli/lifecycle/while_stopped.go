@@ -51,15 +51,28 @@ func (r *Restart) AddFlags(cmd *cobra.Command) {
 	r.operation.addStopFlags(cmd)
 }
 
+// Approve makes the checks of Around and asks its question, before a long preparation. Around then does not ask again.
+func (r *Restart) Approve(ctx context.Context, c *cluster.Client, world cluster.World, cause ordinals.Cause) error {
+	r.operation.Client = c
+	err := r.operation.approveWork(ctx, world, Work{Cause: cause})
+	r.operation.yes = r.operation.yes || err == nil
+	return err
+}
+
+func (o *operation) approveWork(ctx context.Context, world cluster.World, work Work) error {
+	server, err := o.serverOf(ctx, world)
+	if server == nil {
+		return err
+	}
+	return o.approveStop(ctx, work.Cause, work.after(*server))
+}
+
 // Around stops a world for some work, and waits until it has started again. A world that an owner has
 // stopped, before or meanwhile, stays stopped.
 func (r *Restart) Around(ctx context.Context, c *cluster.Client, world cluster.World, work Work) error {
 	o := &r.operation
 	o.Client = c
-	server, err := o.serverOf(ctx, world)
-	if server != nil {
-		err = o.approveStop(ctx, work.Cause, work.after(*server))
-	}
+	err := o.approveWork(ctx, world, work)
 	if err != nil {
 		return err
 	}

@@ -11,7 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/duration"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/model"
 )
 
@@ -54,9 +53,6 @@ func Release(installed *v1alpha1.InstalledSoftware) string {
 }
 
 // Rollback returns the arguments of kubectl that bring back a world as it was before a change of its software.
-func Rollback(group *v1alpha1.ServerGroup, world string, changedAt time.Time) string {
-	if group.Spec.Backup.GuardsChanges() {
-		return "spawnery restore " + world + " --before " + model.FormatTime(changedAt)
-	}
-	return "spawnery files import " + world + " --undo " + serverspec.CopyDir + " --restart"
+func Rollback(world string, changedAt time.Time) string {
+	return "spawnery restore " + world + " --before " + model.FormatTime(changedAt) + " --restart"
 }

@@ -153,12 +153,13 @@ var actions = map[string]action{
 		command: backup.NewDrillCommand, words: "drill", needs: mayRestore,
 	},
 	"restore": {
-		Label: "Restore", Help: "A restore never overwrites a world. A restore has three steps, and this is the first.",
-		command: backup.NewRestoreCommand, words: "restore", needs: mayRestore,
+		Label: "Restore", Help: "Puts the world back as it was at the time of this backup. You can undo that.", Disrupts: true,
+		command: backup.NewRestoreCommand, words: "restore --restart",
+		needs: slices.Concat(mayRestore, mayAskPods, []permission{may("create", "pods"), may("delete", "servers")}),
 		Steps: []string{
-			"The snapshot is copied to a new claim, and its files are verified. The world keeps running.",
-			"You assign the new claim to the world, in the group's storage.existingClaims. After the first step, the world's page shows the exact change to make.",
-			"The world is drained, and restarts on the new claim. The old claim is kept, so you can roll back.",
+			"The snapshot is fetched and verified. The world keeps running.",
+			"The world is stopped, and its files are replaced. The bans, the whitelist and the operators stay as they are.",
+			"The world starts again. The replaced files are kept on its claim.",
 		},
 	},
 	"send": {

@@ -113,7 +113,7 @@ func (e *explainer) explainChange(group *v1alpha1.ServerGroup, server *v1alpha1.
 	if isSoonAfter(software.ChangedAt.Time, model.FromAPITime(software.UpdatedFor)) {
 		advice = "The update may be the cause. You can roll back " + server.Name + " with its software."
 	}
-	e.suggest(advice+" That loses what players have built since.", overview.Rollback(group, server.Name, software.ChangedAt.Time))
+	e.suggest(advice+" That loses what players have built since.", overview.Rollback(server.Name, software.ChangedAt.Time))
 }
 
 // suggestUndo says how to undo what may make a game crash during startup, unless explainChange has done so.

@@ -35,7 +35,7 @@ func TestTheInstalledSoftwareIsNamed(t *testing.T) {
 }
 
 func TestAChangeBeforeACrashIsNamed(t *testing.T) {
-	const changed, undo = "before it crashed or failed: new plugins/a.jar.", "files import hub-a --undo replaced-worlds/before-update --restart -n mc"
+	const changed, undo = "before it crashed or failed: new plugins/a.jar.", "restore hub-a --before 2026-10-09T17:00:00Z --restart -n mc"
 	crashed := func(at, spec, cause string) string {
 		return `spec: {type: Persistent` + spec + `}, status: {` + exitsAtStart + `, recentCrashes: [{server: hub-a, time: "` + at + `"` + cause + `}]}`
 	}
@@ -55,7 +55,7 @@ func TestAChangeBeforeACrashIsNamed(t *testing.T) {
 		},
 		"a group with backups": {
 			group: crashed(after, ", backup: {repository: {secretRef: {name: s3}}}", ""), server: world(before, "", ""),
-			want: []string{"spawnery restore hub-a --before " + before}, wantNot: []string{undo},
+			want: []string{undo},
 		},
 		"a missed deadline": {
 			group: "spec: {type: Persistent}", server: world(before, "", `, phase: Failed, failedAt: "`+after+`"`), want: []string{changed},

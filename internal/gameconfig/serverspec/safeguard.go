@@ -17,6 +17,8 @@ const (
 	MaxSaveTime = 15 * time.Minute
 	// CopyDir holds the worlds as they were before the last change that cannot be undone.
 	CopyDir = "replaced-worlds/before-update"
+	// StagePrefix begins the name of a folder with a snapshot that is about to replace the world.
+	StagePrefix = "replaced-worlds/snapshot-"
 	// CopyProgress is the message with which the prepare container logs the progress of that copy.
 	CopyProgress = "copying the world"
 	// SourcePrefix is the prefix with which the prepare container sees the game's variables that select
@@ -129,3 +131,6 @@ func (s Spec) GameMounts() []string {
 
 // IdleCommand is the agent's command that does nothing. It lets the kubelet create a container without running its program.
 const IdleCommand = "idle"
+
+// StageDir returns the folder in which a snapshot waits until it replaces the world.
+func StageDir(snapshotID string) string { return fmt.Sprintf("%s%.8s", StagePrefix, snapshotID) }

@@ -113,7 +113,7 @@ func (d *Driver) observeOthers(ctx context.Context, observed *Observation) error
 	}
 	for i := range restores {
 		restore := &restores[i]
-		observed.addOther(OfRestore(restore), naming.RestoredClaimName(restore), restore.Spec.Repository)
+		observed.addOther(OfRestore(restore), cmp.Or(naming.RestoredClaimName(restore), restore.Status.ClaimName), restore.Spec.Repository)
 	}
 	slices.SortFunc(observed.Others, compareEntries)
 	return nil

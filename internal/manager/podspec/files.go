@@ -72,16 +72,23 @@ func startAfter(pod, server *corev1.Pod) {
 	}
 }
 
-// shareWith lets the pod mount a claim that another pod has. The kubelet relabels a writable volume for the
-// first container that mounts it (kubernetes/kubernetes v1.34, makeMounts in pkg/kubelet/kubelet_pods.go).
-// So a container without the mount checks first that this would not lock the other pod out.
+// shareWith lets the pod mount a claim that another pod has.
 func (f Files) shareWith(pod, other *corev1.Pod) {
 	placeOnNodeOf(pod, other)
 	if other.Labels[naming.LabelManagedBy] == naming.ManagedBy && other.Spec.SecurityContext != nil {
 		pod.Spec.SecurityContext = other.Spec.SecurityContext
 	}
-	if f.Writes && !f.WithoutSELinux && !naming.IsFilesPod(other) && cmp.Or(pod.Spec.SecurityContext.SELinuxOptions, &corev1.SELinuxOptions{}).Level == "" {
-		pod.Spec.InitContainers = []corev1.Container{agentCommand("selinux", f.OperatorImage, files.CommandSELinux, pod.Spec.Containers[0].Resources)}
+	if f.Writes && !f.WithoutSELinux && !naming.IsFilesPod(other) {
+		f.checkSELinux(pod)
+	}
+}
+
+// checkSELinux is for a pod that writes beside another. The kubelet relabels a writable volume for the first container
+// that mounts it (kubernetes/kubernetes v1.34, makeMounts in pkg/kubelet/kubelet_pods.go). So a container without
+// the mount checks first that this would not lock the other pod out.
+func (r Run) checkSELinux(pod *corev1.Pod) {
+	if cmp.Or(pod.Spec.SecurityContext.SELinuxOptions, &corev1.SELinuxOptions{}).Level == "" {
+		pod.Spec.InitContainers = append(pod.Spec.InitContainers, agentCommand("selinux", r.OperatorImage, files.CommandSELinux, pod.Spec.Containers[0].Resources))
 	}
 }
 
@@ -119,7 +126,7 @@ func WritesFiles(pod *corev1.Pod) bool {
 	})
 }
 
-// settleImport lets the pod of a backup finish an interrupted import first. Only that container can write.
+// settleImport lets the pod of a run finish an interrupted import first. In a backup, only that container can write.
 func (r Run) settleImport(pod *corev1.Pod, in Inputs) {
 	container := agentCommand("settle-import", r.OperatorImage, files.CommandSettle, in.agentResources())
 	container.VolumeMounts = []corev1.VolumeMount{{Name: volumeWorld, MountPath: job.WorldDir, SubPath: r.SubPath}}

@@ -61,7 +61,7 @@ type Run struct {
 	Group   *v1alpha1.ServerGroup
 	// Server is the untrimmed pod of the server that runs on Claim, or nil.
 	Server *corev1.Pod
-	// SettlesImport lets the backup of a resting world finish an interrupted import, which needs a writable mount.
+	// SettlesImport lets the pod on a resting world finish an interrupted import, which needs a writable mount.
 	SettlesImport bool
 
 	Repository     v1alpha1.BackupRepository
@@ -113,12 +113,14 @@ func BuildRunPod(run Run, group string) (*corev1.Pod, error) {
 	in := run.Inputs()
 	run.Job.Name, run.Job.RepositoryOnClaim = run.Owner.GetName(), run.Repository.ClaimName != ""
 	if run.Server != nil {
-		run.SubPath, run.Job.Agent = dataMount(run.Server).SubPath, agentOf(run.Server)
+		run.SubPath = dataMount(run.Server).SubPath
 	}
 	if run.Kind == KindBackup {
 		run.Job.DataDir, run.Job.OtherVolumes = run.dataLayout(in)
 		if run.Server == nil {
 			run.Job.Level, run.Job.LevelUnset = in.levelName(), run.levelUnset(in)
+		} else {
+			run.Job.Agent = agentOf(run.Server)
 		}
 	}
 	document, err := json.Marshal(run.Job)
@@ -131,6 +133,9 @@ func BuildRunPod(run Run, group string) (*corev1.Pod, error) {
 	pod.Spec.Containers, pod.Spec.Volumes = []corev1.Container{run.container(string(document))}, run.volumes()
 	if run.Server != nil {
 		placeBeside(pod, run.Server.DeepCopy())
+		if run.Job.Stage {
+			run.checkSELinux(pod)
+		}
 	} else if run.SettlesImport && run.Group != nil {
 		run.settleImport(pod, in)
 	}
@@ -238,7 +243,7 @@ func (r Run) volumes() []corev1.Volume {
 	return volumes
 }
 
-// placeBeside gives a backup's pod the node and the user of a server's pod, which may have an older
+// placeBeside gives a run's pod the node and the user of a server's pod, which may have an older
 // spec than its group.
 func placeBeside(pod, server *corev1.Pod) {
 	pod.Annotations[AnnotationServerPod] = string(server.UID)

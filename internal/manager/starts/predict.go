@@ -5,6 +5,8 @@ package starts
 import (
 	"cmp"
 	"path"
+	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -15,6 +17,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/manager/podspec"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
+	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/world/preflight"
 )
 
@@ -90,4 +93,17 @@ func literal(version string) string {
 // folderOf returns the folder of the main world as far as a spec names it.
 func folderOf(spec serverspec.Spec) string {
 	return path.Join(spec.WorldDir, cmp.Or(spec.Level, spec.Properties["level-name"], gameconfig.LevelName(nil)))
+}
+
+// PredictReturn returns the verdict for the first start of a world that has gone back to an earlier state.
+func PredictReturn(group *v1alpha1.ServerGroup, ordinal int32, state preflight.State) preflight.Verdict {
+	server := &v1alpha1.Server{Name: naming.PersistentServerName(group.Name, ordinal), Spec: v1alpha1.ServerSpec{Ordinal: &ordinal}}
+	last, asked := state.Run, preflight.Asked(podspec.NextSpec(group, server))
+	if last.Origin = preflight.FromSnapshot; last.SpecMods == asked.SpecMods {
+		// The other mods are listed in a Secret or a ConfigMap, which only the pod can read.
+		last.Mods = nil
+	}
+	last.Mods = slices.DeleteFunc(slices.Clone(last.Mods), func(mod string) bool { return strings.HasPrefix(mod, serverspec.SourceMark) })
+	world := preflight.World{Exists: last.Game != "", Version: last.Game}
+	return preflight.Check(preflight.Facts{Last: last, Next: last.Then(asked, world), World: world})
 }

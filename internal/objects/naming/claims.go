@@ -51,9 +51,9 @@ func GroupOfClaim(claim *corev1.PersistentVolumeClaim) string {
 	return cmp.Or(claim.Labels[v1alpha1.LabelWorldOf], byName)
 }
 
-// RestoredClaimName returns the name of the claim that a Restore creates, or "" for a drill.
+// RestoredClaimName returns the name of the claim that a Restore creates, or "" if it creates none.
 func RestoredClaimName(restore *v1alpha1.Restore) string {
-	if restore.IsDrill() {
+	if restore.IsDrill() || restore.Stages() {
 		return ""
 	}
 	if target := restore.Spec.TargetOrdinal; target != nil {

@@ -44,6 +44,8 @@ type Document struct {
 	// Recovered says which rules of other histories this one has taken over.
 	Recovered Marks  `json:"recovered,omitempty"`
 	Rules     []Rule `json:"rules"`
+	// Heir is the UID of the Network that has begun to inherit the rules, or empty.
+	Heir types.UID `json:"heir,omitempty"`
 }
 
 // Rule is a JoinRule without what the API server adds.
@@ -56,6 +58,8 @@ type Rule struct {
 	Labels      map[string]string     `json:"labels,omitempty"`
 	Annotations map[string]string     `json:"annotations,omitempty"`
 	Spec        v1alpha1.JoinRuleSpec `json:"spec"`
+	// Restored is true if the Document's Heir has created the rule.
+	Restored bool `json:"restored,omitempty"`
 }
 
 // Next returns the copy of the rules that a Network has now. Queue rules do not restrict access, so they are not saved.
@@ -154,4 +158,28 @@ func Read(ctx context.Context, reader client.Reader, namespace string) (Document
 		return Document{}, client.IgnoreNotFound(err)
 	}
 	return Decode(stored.BinaryData[job.RulesFile])
+}
+
+// RestoredBy returns the names of the rules that a Network has already created.
+func (d Document) RestoredBy(network types.UID) map[string]bool {
+	names := map[string]bool{}
+	for _, rule := range d.Rules {
+		if rule.Restored && d.Heir == network {
+			names[rule.Name] = true
+		}
+	}
+	return names
+}
+
+// WithRestored returns the document after a Network has created more of its rules.
+func (d Document) WithRestored(network types.UID, created []*v1alpha1.JoinRule) Document {
+	names := d.RestoredBy(network)
+	for _, rule := range created {
+		names[rule.Name] = true
+	}
+	d.Heir, d.Rules = network, slices.Clone(d.Rules)
+	for i := range d.Rules {
+		d.Rules[i].Restored = names[d.Rules[i].Name]
+	}
+	return d
 }

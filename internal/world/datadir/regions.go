@@ -33,17 +33,6 @@ func (r Region) Files(dimension string) []string {
 	return []string{path.Join(dimension, regionDir, r.fileName()), path.Join(dimension, "entities", r.fileName()), path.Join(dimension, "poi", r.fileName())}
 }
 
-// IsPartOf reports whether a path is Within another, or is a chunk of that region file. The game stores a chunk
-// of more than 1 MiB beside its region file (RegionFile.getExternalChunkPath).
-func IsPartOf(name, whole string) bool {
-	if path.Ext(name) != ".mcc" || Within(name, whole) {
-		return Within(name, whole)
-	}
-	var x, z int
-	_, err := fmt.Sscanf(path.Base(name), "c.%d.%d.mcc", &x, &z)
-	return err == nil && path.Join(path.Dir(name), Region{x >> chunkShift, z >> chunkShift}.fileName()) == whole
-}
-
 // FindDimension returns the folder of a dimension. text is its ID, with or without "minecraft:", or the folder itself.
 // It refuses an ID whose terrain is in two folders, because an earlier game has then left one behind.
 func (w World) FindDimension(text string) (string, error) {

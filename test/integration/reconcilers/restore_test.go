@@ -49,6 +49,31 @@ var _ = Describe("A Restore", Label("backup"), func() {
 		Expect(r.hasPod()).To(BeFalse())
 	})
 
+	It("stages a snapshot beside a running game, and changes no claim", func() {
+		f.admission.enforcePodSecurity("restricted")
+		createStoppedWorld()
+		f.startServer("survival-0", 2)
+		stageFor := func(ordinal *int32, title string) func(*v1alpha1.Restore) {
+			return func(r *v1alpha1.Restore) {
+				r.Spec.Stage, r.Spec.TargetOrdinal, r.Spec.Source.Title = new(true), ordinal, title
+			}
+		}
+		Expect(createRestore("nowhere", stageFor(nil, "")).succeeded()).To(HavePrefix("False ClaimNotUsable: spec.stage needs spec.targetOrdinal"))
+		Expect(createRestore("missing", stageFor(new(int32(5)), "")).succeeded()).To(HavePrefix("False ClaimNotUsable: claim survival-5-data does not exist"))
+		Expect(createRestore("foreign", stageFor(new(int32(0)), "ada")).succeeded()).To(ContainSubstring("differs from source.title"))
+
+		before := f.get.claim()
+		r := createRestore("staged", stageFor(new(int32(0)), ""))
+		Expect(r.job()).To(And(HaveField("Stage", true), HaveField("Agent", BeNil())))
+		pod := get[corev1.Pod](get[v1alpha1.Restore]("staged").Status.PodName)
+		Expect(podspec.RunClaim(pod)).To(Equal(claimName))
+		Expect(pod.Annotations).To(HaveKeyWithValue(podspec.AnnotationServerPod, string(get[corev1.Pod]("survival-0").UID)))
+		Expect(pod.Spec.InitContainers).To(ContainElement(HaveField("Name", "selinux")))
+		r.exit(goodResult)
+		r.expect("True Completed: snapshot abababab (3 files, 2.0 KiB) is verified in replaced-worlds/snapshot-abababab on claim " + claimName)
+		Expect(f.get.claim()).To(Equal(before))
+	})
+
 	It("lets a server that names its claim start only after it has succeeded", func() {
 		createStoppedWorld()
 		f.assignClaims("survival", map[int32]string{0: "rescued"})

@@ -22,7 +22,6 @@ import (
 	agentv1alpha1 "github.com/spawnery/spawnery-operator/api/agent/v1alpha1"
 	"github.com/spawnery/spawnery-operator/internal/agent/fileserver"
 	"github.com/spawnery/spawnery-operator/internal/agent/prepare"
-	"github.com/spawnery/spawnery-operator/internal/agent/worldcopy"
 	"github.com/spawnery/spawnery-operator/internal/backup/runner"
 	"github.com/spawnery/spawnery-operator/internal/base/volume"
 	"github.com/spawnery/spawnery-operator/internal/channel"
@@ -32,6 +31,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/testing/agenttest"
 	"github.com/spawnery/spawnery-operator/internal/testing/kubelet"
+	"github.com/spawnery/spawnery-operator/internal/world/worldcopy"
 )
 
 const (
@@ -203,7 +203,7 @@ func (c *carelessOwner) exec(ctx context.Context, process podexec.Process) error
 		return err
 	}
 	if process.Container == naming.ContainerRestic {
-		return runner.Fetch(c.storage.path("scratch-"+string(pod.UID)), process.Stdin, process.Stdout)
+		return c.fetchFrom(ctx, &pod, process)
 	}
 	claim, err := c.node.mount(ctx, &pod)
 	if err != nil {
@@ -223,6 +223,20 @@ func (c *carelessOwner) exec(ctx context.Context, process podexec.Process) error
 		In: io.MultiReader(&rewritten, in), Out: process.Stdout, Err: process.Stderr, Clock: clock.RealClock{}, Measure: c.measure(&pod),
 	})
 	return nil
+}
+
+// fetchFrom ends with the pod of the drill, as a process in its container would.
+func (c *carelessOwner) fetchFrom(ctx context.Context, pod *corev1.Pod, process podexec.Process) error {
+	ended, scratch := make(chan error, 1), c.storage.path("scratch-"+string(pod.UID))
+	go func() { ended <- runner.Fetch(scratch, process.Stdin, process.Stdout) }()
+	for c.userClient.Get(ctx, client.ObjectKeyFromObject(pod), pod) == nil && !isFinished(pod) {
+		select {
+		case err := <-ended:
+			return err
+		case <-time.After(4 * pollPause):
+		}
+	}
+	return errors.New("the container has ended")
 }
 
 // createRunning hides a files pod from the manager until it runs. The manager's clock is ahead of the

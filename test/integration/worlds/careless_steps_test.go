@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -23,10 +24,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
-	"github.com/spawnery/spawnery-operator/internal/agent/worldcopy"
-	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
 	"github.com/spawnery/spawnery-operator/internal/world/datadir"
+	"github.com/spawnery/spawnery-operator/internal/world/worldcopy"
 )
 
 const (
@@ -54,7 +54,9 @@ func carelessSteps() []carelessStep {
 		{name: "fill-disk", do: (*carelessOwner).fillDisk},
 		{name: "grow-a-year", do: (*carelessOwner).growForAYear},
 		{name: "many-backups", do: (*carelessOwner).backUpOften, needsRepository: true},
-		{name: "restore", do: (*carelessOwner).goBack},
+		{name: "restore", do: (*carelessOwner).goBack, needsRepository: true},
+		{name: "undo-update", do: (*carelessOwner).undoUpdate},
+		{name: "undo-removal", do: (*carelessOwner).undoRemoval},
 		{name: "reapply", do: (*carelessOwner).reapply},
 		{name: "reinstall", do: (*carelessOwner).reinstall},
 		{name: "recover", do: (*carelessOwner).recoverCluster, needsRepository: true},
@@ -215,17 +217,31 @@ func (c *carelessOwner) backUpOften() {
 	}
 }
 
-// goBack restores the newest backup, or goes back to the copy on the claim, as the manual says.
+// goBack restores the newest backup, on the world's claim or to a new one.
 func (c *carelessOwner) goBack() {
-	if c.hasRepository() {
-		_, err := c.plugin("backup", groupName)
-		c.Expect(err).NotTo(HaveOccurred())
-		wanted := c.latest
-		c.checkWorld()
-		c.latest = wanted
+	c.mustRun("backup", groupName)
+	backedUp := c.latest
+	c.checkWorld()
+	played := c.latest
+	c.latest = backedUp
+	if c.sometimes() {
 		c.replaceGame(func() { c.Expect(c.restoreFor(nil, groupName)).To(Succeed()) })
 		return
 	}
+	var said string
+	c.replaceGame(func() { said = c.restore() })
+	kept := regexp.MustCompile(`--undo (\S+)`).FindStringSubmatch(said)[1]
+	if c.sometimes() {
+		c.checkWorld()
+		c.latest = played
+		c.replaceGame(func() { said = c.restore("--undo", kept) })
+		kept = regexp.MustCompile(`--undo (\S+)`).FindStringSubmatch(said)[1]
+	}
+	c.mustFiles("rm", "-r", worldName, kept)
+}
+
+// undoUpdate needs the same edit and the same command with and without a repository.
+func (c *carelessOwner) undoUpdate() {
 	if before := c.before.Load(); before == nil || before.Version == c.version {
 		c.raiseVersion()
 		c.checkWorld()
@@ -234,8 +250,22 @@ func (c *carelessOwner) goBack() {
 	c.latest, c.version = before.Save, before.Version
 	c.replaceGame(func() {
 		c.set("VERSION", c.version)
-		c.mustFiles("import", worldName, "--undo", serverspec.CopyDir, "--restart")
+		c.restore("--before", "update")
 	})
+}
+
+// undoRemoval brings back a mod that only the claim had, together with its blocks.
+func (c *carelessOwner) undoRemoval() {
+	if len(c.ownMods()) == 0 {
+		return
+	}
+	blocks, saved := c.game.Load().state().Blocks, c.latest
+	c.replaceGame(func() { c.mustFiles("rm", worldName, c.ownMods()[0], "--restart") })
+	c.checkWorld()
+	c.before.Store(nil)
+	c.latest = saved
+	c.replaceGame(func() { c.restore("--before", "update") })
+	c.Expect(c.awaitGame().state().Blocks).To(Equal(blocks))
 }
 
 // reapply deletes the group, and sometimes its Network. The owner reads a condition only if the world stays down.

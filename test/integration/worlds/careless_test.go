@@ -17,6 +17,7 @@ import (
 	"time"
 
 	. "github.com/onsi/gomega"
+	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -25,8 +26,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/spawnery/spawnery-operator/api/v1alpha1"
+	clibackup "github.com/spawnery/spawnery-operator/internal/cli/backup"
 	clicluster "github.com/spawnery/spawnery-operator/internal/cli/cluster"
 	clifiles "github.com/spawnery/spawnery-operator/internal/cli/files"
+	"github.com/spawnery/spawnery-operator/internal/cli/podexec"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/testing/downloads"
 	"github.com/spawnery/spawnery-operator/internal/testing/kubelet"
@@ -178,6 +181,22 @@ func (c *carelessOwner) noteIrreversible(state worldState) {
 
 // files runs kubectl spawnery files, and returns its standard output.
 func (c *carelessOwner) files(args ...string) (string, error) {
+	return c.withFilesPods(func(connected *clicluster.Client) *cobra.Command {
+		return clifiles.NewCommandThrough(connected, c.exec)
+	}, args)
+}
+
+// restore runs kubectl spawnery restore on the world's own claim, and returns its standard output.
+func (c *carelessOwner) restore(flags ...string) string {
+	output, err := c.withFilesPods(func(connected *clicluster.Client) *cobra.Command {
+		return clibackup.NewRestoreCommand(clicluster.Through(connected))
+	},
+		append(flags, groupName, "--restart", "--yes"))
+	c.Expect(err).NotTo(HaveOccurred())
+	return output
+}
+
+func (c *carelessOwner) withFilesPods(newCommand func(*clicluster.Client) *cobra.Command, args []string) (string, error) {
 	flags := genericclioptions.NewConfigFlags(false)
 	flags.KubeConfig, flags.Namespace = &c.tools.kubeconfig, &c.namespace
 	connected, err := clicluster.NewConnection(flags).Connect()
@@ -186,13 +205,13 @@ func (c *carelessOwner) files(args ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(c.ctx, *patience)
 	defer cancel()
 	var output, notes strings.Builder
-	command := clifiles.NewCommandThrough(connected, c.exec)
+	command := newCommand(connected)
 	command.SilenceErrors, command.SilenceUsage = true, true
 	command.SetArgs(args)
 	command.SetOut(&output)
 	command.SetErr(&notes)
-	err = command.ExecuteContext(ctx)
-	c.user.record(err, "kubectl spawnery files %s: %s%s", strings.Join(args, " "), &output, &notes)
+	err = command.ExecuteContext(podexec.WithRunner(ctx, c.exec))
+	c.user.record(err, "kubectl spawnery %s %s: %s%s", command.Name(), strings.Join(args, " "), &output, &notes)
 	return output.String(), err
 }
 

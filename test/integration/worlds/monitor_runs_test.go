@@ -14,10 +14,13 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/testing/claimuse"
 )
 
-func isBackup(pod *corev1.Pod) bool  { return pod.Labels[naming.LabelBackup] != "" }
-func isRestore(pod *corev1.Pod) bool { return pod.Labels[naming.LabelRestore] != "" }
+func isBackup(pod *corev1.Pod) bool { return pod.Labels[naming.LabelBackup] != "" }
+func isRestore(pod *corev1.Pod) bool {
+	return pod.Labels[naming.LabelRestore] != "" && !claimuse.Stages(pod)
+}
 
 // pausesAutosave reports whether the pod of a backup was given an agent.
 func pausesAutosave(pod *corev1.Pod) bool {
@@ -91,7 +94,7 @@ func (m *monitor) observeRunEnd(pod *corev1.Pod) {
 // countRun counts the new pod of a run, and reports whether it is one.
 func (m *monitor) countRun(pod *corev1.Pod) bool {
 	switch {
-	case naming.IsDrillPod(pod):
+	case naming.IsDrillPod(pod), claimuse.Stages(pod):
 	case isRestore(pod):
 		m.counters.increment(restoresStarted)
 		claim := mountedClaims(pod)[0]

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package worldcopy keeps a copy of a claim's worlds from before a change that cannot be undone.
+// Package worldcopy keeps copies of a claim's worlds on that claim, such as one from before a change that cannot be undone.
 package worldcopy
 
 import (
@@ -48,6 +48,10 @@ type Record struct {
 	Updated, ReadyAt time.Time `json:"-"`
 	// Paths are the worlds' folders, as files.Escape returns them.
 	Paths []string `json:"paths"`
+	// Whole is true if the folder is a whole data directory. It then has no Paths.
+	Whole bool `json:"whole,omitempty"`
+	// SavedAt is the time of a staged snapshot, in Unix seconds.
+	SavedAt int64 `json:"savedAt,omitempty"`
 	// Serial is the serverspec.Safeguard.Serial of the pod that made the copy.
 	Serial int64 `json:"serial,omitempty"`
 	// Late is true if a game of that pod had run before, so that its Server may have been Ready before the update.
@@ -168,6 +172,8 @@ func foldersOf(data fs.FS, world datadir.World) []string {
 // Job describes one copy. The caller holds the lock of the data directory.
 type Job struct {
 	Record Record
+	// Jars is the result of JarsFor.
+	Jars map[string]string
 	// Amend adds files to the complete copy, before it counts.
 	Amend func(copied *os.Root) error
 	// Progress receives the number of bytes that were just copied. Several goroutines call it.
@@ -200,6 +206,11 @@ func (j Job) fillDraft(ctx context.Context, dir *files.Dir) error {
 	}
 	record := j.Record
 	record.Paths = nil
+	for jar, source := range j.Jars {
+		if err := copyJar(ctx, fileCopy{from: dir.Root, to: draft, name: jar, source: source}, j.Progress); err != nil {
+			return err
+		}
+	}
 	for _, name := range j.Record.Paths {
 		record.Paths = append(record.Paths, files.Escape(name))
 	}

@@ -16,6 +16,8 @@ import (
 const (
 	// Lifetime is how long a copy is protected, from the time at which a game is first Ready after its update.
 	Lifetime = 7 * 24 * time.Hour
+	// stageLifetime is how long a staged snapshot is protected. It outlasts the pod that writes it.
+	stageLifetime = 24 * time.Hour
 
 	// ReadyFile is empty, so that it fits on a full disk. Its time is Record.ReadyAt.
 	ReadyFile = serverspec.InternalFileMarker + "ready"

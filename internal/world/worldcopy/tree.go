@@ -82,7 +82,7 @@ func copyTrees(ctx context.Context, from, to *os.Root, job Job) error {
 			target, err := from.Readlink(name)
 			return cmp.Or(err, to.Symlink(target, name))
 		case info.Mode().IsRegular() && info.Name() != datadir.SessionLock:
-			group.Go(func() error { return fileCopy{from, to, name, info}.run(ctx, job.Progress) })
+			group.Go(func() error { return fileCopy{from, to, name, name, info}.run(ctx, job.Progress) })
 		}
 		return ctx.Err()
 	}
@@ -97,13 +97,14 @@ func copyTrees(ctx context.Context, from, to *os.Root, job Job) error {
 
 type fileCopy struct {
 	from, to *os.Root
-	name     string
-	info     fs.FileInfo
+	// source is the path in from, and name the one in to.
+	source, name string
+	info         fs.FileInfo
 }
 
 // run lets the kernel copy the file, which shares its blocks on a file system that can.
 func (c fileCopy) run(ctx context.Context, progress func(int64)) error {
-	source, err := c.from.Open(c.name)
+	source, err := c.from.Open(c.source)
 	if err != nil {
 		return err
 	}

@@ -23,6 +23,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/files"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
 	"github.com/spawnery/spawnery-operator/internal/world/datadir"
+	"github.com/spawnery/spawnery-operator/internal/world/lastrun"
 	"github.com/spawnery/spawnery-operator/internal/world/preflight"
 )
 
@@ -97,8 +98,11 @@ func (d Disk) forecast() (bool, int64) {
 		return false, spare(space.Used())
 	}
 	// What cannot be read is left to the prepare container.
-	size, _ := Size(d.Dir.Root, Paths(d.Dir, datadir.MainWorld(d.Dir.FS()))...)
-	return size.Bytes > 0 && d.MissingForCopy(size, Expendable(List(d.Dir.FS()), d.Now)...) != "", spare(size)
+	data := d.Dir.FS()
+	last, _ := lastrun.Load(data).Last(data)
+	paths := Paths(d.Dir, datadir.MainWorld(data))
+	size, _ := Job{Record: Record{Paths: paths}, Jars: JarsFor(data, last, paths)}.Size(d.Dir.Root)
+	return len(paths) > 0 && size.Bytes > 0 && d.MissingForCopy(size, Expendable(List(data), d.Now)...) != "", spare(size)
 }
 
 func missing(space volume.Space, needed volume.Amount) string {
@@ -126,13 +130,39 @@ func (d Disk) Folders() []string {
 func (d Disk) Kept() []preflight.KeptCopy {
 	var kept []preflight.KeptCopy
 	for _, folder := range d.Folders() {
-		kept = append(kept, d.describe(folder))
+		kept = append(kept, d.Describe(folder))
 	}
 	slices.SortStableFunc(kept, func(a, b preflight.KeptCopy) int { return cmp.Compare(b.Bytes, a.Bytes) })
 	return kept[:min(len(kept), preflight.MaxCopies)]
 }
 
-func (d Disk) describe(folder string) preflight.KeptCopy {
+// DescribeKept returns a sentence for each entry of Kept. Each begins with ". ".
+func (d Disk) DescribeKept() string {
+	var list strings.Builder
+	for _, kept := range d.Kept() {
+		list.WriteString(". " + kept.Describe(d.Now) + " takes room")
+	}
+	return list.String()
+}
+
+// Staged returns those of the Folders that hold a snapshot, or a part of one.
+func (d Disk) Staged() []string {
+	return slices.DeleteFunc(d.Folders(), func(folder string) bool { return !strings.HasPrefix(folder, serverspec.StagePrefix) })
+}
+
+// expired returns what may be removed to make room: first the snapshots that an interrupted restore has left, and then the oldest copies.
+func (d Disk) expired() []Record {
+	var abandoned []Record
+	for _, folder := range d.Staged() {
+		if d.Now.Sub(modified(d.Dir.FS(), folder)) >= stageLifetime {
+			abandoned = append(abandoned, Record{Folder: folder})
+		}
+	}
+	return append(abandoned, slices.DeleteFunc(List(d.Dir.FS()), func(r Record) bool { return !r.IsExpired(d.Now) })...)
+}
+
+// Describe measures one of the Folders.
+func (d Disk) Describe(folder string) preflight.KeptCopy {
 	size, _ := Size(d.Dir.Root, folder)
 	madeAt := cmp.Or(modified(d.Dir.FS(), path.Join(folder, RecordFile)), modified(d.Dir.FS(), folder))
 	return preflight.KeptCopy{Folder: files.Escape(folder), Bytes: size.Bytes, MadeAt: madeAt.Unix()}
@@ -141,8 +171,7 @@ func (d Disk) describe(folder string) preflight.KeptCopy {
 // Reclaim removes expired copies, oldest first, while space is short. It lists them in the run directory.
 func (d Disk) Reclaim(runDir string) error {
 	isShort := func() bool { return d.Space().UsedPercent() >= ShortPercent }
-	isExpired := func(r Record) bool { return r.IsExpired(d.Now) }
-	if !isShort() || !d.Dir.Exists(trashDir) && !slices.ContainsFunc(List(d.Dir.FS()), isExpired) {
+	if !isShort() || !d.Dir.Exists(trashDir) && len(d.expired()) == 0 {
 		return nil
 	}
 	unlock, err := volume.Lock(d.Dir.Root, syscall.LOCK_EX)
@@ -155,8 +184,8 @@ func (d Disk) Reclaim(runDir string) error {
 		return volume.ErrBusy
 	}
 	err = d.Dir.Root.RemoveAll(trashDir)
-	for _, old := range List(d.Dir.FS()) {
-		if isExpired(old) && isShort() {
+	for _, old := range d.expired() {
+		if isShort() {
 			err = errors.Join(err, d.Discard(old, runDir))
 		}
 	}
@@ -168,7 +197,7 @@ func (d Disk) Discard(old Record, runDir string) error {
 	if runDir == "" || !old.IsExpired(d.Now) {
 		return Remove(d.Dir, old.Folder)
 	}
-	removed := append(Removed(runDir), d.describe(old.Folder))
+	removed := append(Removed(runDir), d.Describe(old.Folder))
 	if err := Remove(d.Dir, old.Folder); err != nil {
 		return err
 	}
