@@ -79,7 +79,8 @@ func (o *observation) nameWayBack(backups *worldbackups.State) {
 	pod := o.pods[types.UID(server.Status.PodUID)]
 	for _, hold := range []preflight.Hold{starts.Predict(o.holds.group.ServerGroup, server, pod).Hold, starts.Held(pod)} {
 		if hold.Cause == preflight.HoldDowngrade {
-			o.holds.versionHold += backups.DescribeWayBack(server, hold.To)
+			hold.Subject = backups.DescribeWayBack(server, hold.To)
+			o.holds.versionHold = starts.Describe(server, hold, o.now)
 			return
 		}
 	}

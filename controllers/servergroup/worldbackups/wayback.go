@@ -13,7 +13,7 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 )
 
-// DescribeWayBack names the newest Backup from before an update that a version can load. The sentence begins with ". ", or is empty.
+// DescribeWayBack names the newest Backup from before an update that a version can load. It returns "" if there is none.
 func (s *State) DescribeWayBack(server *v1alpha1.Server, version string) string {
 	var newest backups.Backup
 	var saved string
@@ -29,5 +29,5 @@ func (s *State) DescribeWayBack(server *v1alpha1.Server, version string) string 
 	if newest.Name == "" {
 		return ""
 	}
-	return fmt.Sprintf(". Backup %s of %s has the world in version %s", newest.Name, model.FormatTime(newest.SnapshotTime), saved)
+	return fmt.Sprintf("Backup %s of %s, version %s", newest.Name, model.FormatTime(newest.SnapshotTime), saved)
 }

@@ -107,7 +107,7 @@ func (s *server) readRecord(world datadir.World) (record, error) {
 	}
 	if err != nil || path.Dir(s.Replaced) != files.KeptDir {
 		return kept, fmt.Errorf("%s does not hold the files that a restore replaced, or they have already been brought back; "+
-			"set --undo to a folder that the files ls command shows in %s", s.Replaced, files.KeptDir)
+			"set --undo to a folder that the files ls command shows in %s or %s", s.Replaced, datadir.ReplacedDir, files.KeptDir)
 	}
 	own := s.filesOf(kept.Player, world)
 	for _, name := range kept.Paths {

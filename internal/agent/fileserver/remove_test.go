@@ -51,3 +51,12 @@ func TestRemoveKeepsFoldersWithTerrain(t *testing.T) {
 		})
 	}
 }
+
+func TestRemovedDimensionDoesNotReplaceTheMainWorld(t *testing.T) {
+	dir := openTree(t, filetree.Tree{"world/level.dat": "level", "world/DIM-1/region/r.0.0.mca": "nether"})
+	request(t, dir, files.Request{Operation: files.Remove, Paths: []string{"world/DIM-1"}, Folder: true})
+	undo := files.Request{Operation: files.Import, Replaced: datadir.ReplacedDir + newClock().Now().UTC().Format("/2006-01-02-150405")}
+	if said := request(t, dir, undo); !strings.Contains(said, "only a part of world") || !dir.Exists("world/level.dat") {
+		t.Errorf("the undo without --into prints %q, want a refusal", said)
+	}
+}

@@ -140,7 +140,12 @@ func (s *server) findReplaced(world string) (string, error) {
 			s.Replaced, datadir.ReplacedDir)
 	}
 	for _, from := range []string{path.Join(s.Replaced, world), path.Join(s.Replaced, path.Base(world))} {
-		if slices.ContainsFunc(datadir.WorldFolders(from), s.dir.IsFolder) {
+		switch {
+		case !slices.ContainsFunc(datadir.WorldFolders(from), s.dir.IsFolder):
+		case len(s.Paths) == 0 && !s.dir.Inspect(from).HasLevel:
+			return "", fmt.Errorf("%s has no %s, so it may hold only a part of %s; use files import --undo, and set --into to the folder that it replaces",
+				from, datadir.LevelFile, world)
+		default:
 			return from, nil
 		}
 	}

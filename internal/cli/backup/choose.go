@@ -11,6 +11,7 @@ import (
 
 	"github.com/spawnery/spawnery-operator/internal/channel/job"
 	"github.com/spawnery/spawnery-operator/internal/gameconfig/serverspec"
+	"github.com/spawnery/spawnery-operator/internal/manager/model"
 	"github.com/spawnery/spawnery-operator/internal/minecraft/protocol"
 	"github.com/spawnery/spawnery-operator/internal/world/preflight"
 )
@@ -37,8 +38,8 @@ type choice struct {
 	// listing has only the snapshots of the world. It is zero without a repository.
 	listing job.Listing
 	copies  []preflight.State
-	// version is the spec's version of Minecraft, and running the one that has last opened the world. Both may be empty.
-	version, running string
+	// version is the spec's version of Minecraft, and installed that of the world's last start. Both may be empty.
+	version, installed string
 	// fits reports whether the group would run a state without converting it.
 	fits func(preflight.State) bool
 }
@@ -61,8 +62,8 @@ func (c choice) choose(w wish) (preflight.State, error) {
 	if c.listing.Problem != "" {
 		return preflight.State{}, errors.New(strings.TrimSuffix(c.listing.Problem, "."))
 	}
-	return preflight.State{}, errors.New("no snapshot and no copy on the claim has that state. Without spec.backup.repository, a world is " +
-		"copied only before an update")
+	return preflight.State{}, errors.New("no snapshot and no copy from before an update has that state. Without spec.backup.repository, " +
+		"only those copies are made. To bring back what a restore or an import has replaced, use --undo")
 }
 
 func isFromUpdate(state preflight.State) bool { return state.BeforeUpdate }
@@ -82,13 +83,12 @@ func (c choice) keptAs(name string) (preflight.State, error) {
 // undone the update before it, because that state has the world which the owner wants to leave.
 func (c choice) beforeLastUpdate() (preflight.State, error) {
 	updates := slices.DeleteFunc(newestFirst(c.listing.States, c.copies), func(s preflight.State) bool { return !s.BeforeUpdate })
-	if len(updates) > 0 && updates[0].Folder != "" && updates[0].Folder != serverspec.CopyDir {
-		return preflight.State{}, fmt.Errorf("the state from before the last update has been brought back, or is gone. "+
-			"To go further back, use --undo %s instead of --before", updates[0].Folder)
+	if len(updates) > 0 && c.isOutdated(updates[0]) {
+		return preflight.State{}, fmt.Errorf("the world has already gone back since its last update, or the state from before that update is gone. "+
+			"To take the newest one that is left, use --before %s", model.FormatTime(updates[0].Time))
 	}
-	isTooNew := func(s preflight.State) bool { return protocol.IsNewer(s.Run.Game, c.version) }
-	if updates = slices.DeleteFunc(updates, isTooNew); len(updates) == 0 {
-		return c.ofEarlierVersion(isTooNew)
+	if updates = slices.DeleteFunc(updates, c.isTooNew); len(updates) == 0 {
+		return c.beforeUpgrade()
 	}
 	last := updates[0]
 	at := slices.IndexFunc(updates, func(s preflight.State) bool { return !s.Run.AsksTheSame(last.Run) || s.IsInstalled != last.IsInstalled })
@@ -98,12 +98,25 @@ func (c choice) beforeLastUpdate() (preflight.State, error) {
 	return last, nil
 }
 
-// ofEarlierVersion serves a world whose update had no backup of its own.
-func (c choice) ofEarlierVersion(isTooNew func(preflight.State) bool) (preflight.State, error) {
-	for _, state := range c.listing.States {
-		if protocol.IsNewer(c.running, state.Run.Game) && !isTooNew(state) {
-			return state, nil
-		}
+// isOutdated keeps a repeated command from going back by one more update. A downgrade has yet to go back.
+func (c choice) isOutdated(update preflight.State) bool {
+	if protocol.IsNewer(c.installed, c.version) {
+		return false
+	}
+	return update.Folder != "" && update.Folder != serverspec.CopyDir || slices.ContainsFunc(c.copies, func(s preflight.State) bool {
+		return s.Run.IsKnown() && !s.BeforeUpdate && !strings.HasPrefix(s.Folder, serverspec.StagePrefix) && s.Time.After(update.Time)
+	})
+}
+
+func (c choice) isTooNew(state preflight.State) bool {
+	return protocol.IsNewer(state.Run.Game, c.version)
+}
+
+// beforeUpgrade serves an owner who has set the version back, if the update has left no state of its own.
+func (c choice) beforeUpgrade() (preflight.State, error) {
+	snapshots := c.listing.States
+	if at := slices.IndexFunc(snapshots, func(s preflight.State) bool { return !c.isTooNew(s) }); at > 0 {
+		return snapshots[at], nil
 	}
 	return preflight.State{}, errors.New("no snapshot and no copy on the claim is from before an update, in a version that the group can load")
 }

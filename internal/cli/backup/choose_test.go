@@ -75,13 +75,15 @@ func TestChoice(t *testing.T) {
 		},
 		"not the upload that has undone a mod's update": {update, now, states{stateOf(last, 2, now), installed}, first},
 		"the last of two updates of a build":            {update, now, states{stateOf("update2", 2, now), stateOf("update1", 1, now)}, "update2"},
-		"no older copy if the command is repeated":      {update, now, states{stateOf(first, 1, now)}, "--undo " + first},
+		"no older copy if the command is repeated":      {update, now, states{stateOf(first, 1, now)}, "--before 2026-03-01"},
+		"no older backup if the command is repeated":    {update, now, states{stateOf("replaced-worlds/2026", 3, now), stateOf("update", 1, mid)}, "already gone back"},
+		"an update after a restore":                     {update, now, states{stateOf("update", 3, mid), stateOf("replaced-worlds/2026", 1, now)}, "update"},
 		"an older version without a backup of its own":  {update, mid, states{stateOf("c", 3, now), stateOf("b", 2, mid), stateOf("a", 1, mid)}, "b"},
-		"no update": {update, now, states{stateOf("a", 1, now)}, "from before an update"},
+		"no update": {update, now, states{stateOf("b", 2, now), stateOf("a", 1, old)}, "from before an update"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := restoreOf(test.spec)
-			c := choice{version: podspec.VersionOf(r.world.Group), running: "1.21.10", fits: func(s preflight.State) bool { return r.neededEdit(s) == "" }}
+			c := choice{version: podspec.VersionOf(r.world.Group), fits: func(s preflight.State) bool { return r.neededEdit(s) == "" }}
 			for _, state := range test.states {
 				if state.Folder != "" {
 					c.copies = append(c.copies, state)
@@ -116,5 +118,13 @@ func TestNeededEdit(t *testing.T) {
 		if got := restoreOf(test.spec).neededEdit(stateOf("a", 1, test.state)); !strings.Contains(got, test.want) || test.want == "" && got != "" {
 			t.Errorf("%s needs the edit %q, want %q", name, got, test.want)
 		}
+	}
+}
+
+func TestHeldDowngradeGoesBackAfterAnotherRestore(t *testing.T) {
+	copies := []preflight.State{stateOf("replaced-worlds/2026", 2, "VERSION=1.21.8"), stateOf(serverspec.CopyDir, 1, "VERSION=1.21.4")}
+	c := choice{copies: copies, version: "1.21.4", installed: "1.21.8", fits: func(preflight.State) bool { return true }}
+	if got, err := c.choose(wish{beforeUpdate: true}); got.Folder != serverspec.CopyDir {
+		t.Errorf("got %q and the error %v, want the copy", got.Folder, err)
 	}
 }

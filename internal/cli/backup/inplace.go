@@ -78,8 +78,8 @@ func (o *restoreOptions) undoWhole(ctx context.Context, name string) error {
 func (r inPlace) findStates(ctx context.Context, wanted wish) (choice, error) {
 	group := r.world.Group
 	states := choice{
-		version: protocol.FindVersion(podspec.SoftwareOfGroup(group).Version), running: group.Status.Game.Version,
-		fits: func(state preflight.State) bool { return r.neededEdit(state) == "" },
+		version: protocol.FindVersion(podspec.SoftwareOfGroup(group).Version), installed: group.Status.Software.Version,
+		fits:    func(state preflight.State) bool { return r.neededEdit(state) == "" },
 	}
 	var err error
 	if r.hasRepository {
@@ -87,7 +87,7 @@ func (r inPlace) findStates(ctx context.Context, wanted wish) (choice, error) {
 			return states, fmt.Errorf("%w\nA copy on the claim needs no repository. To list those for --undo: %s", err, cluster.Hint(r.Cmd, "backups", r.world.Name()))
 		}
 	}
-	if wanted.allowsCopy() && (wanted != wish{} || states.listing.Chosen.Snapshot == "") {
+	if isOwn := r.sourceGroup+r.sourceNamespace == ""; isOwn && wanted.allowsCopy() && (wanted != wish{} || states.listing.Chosen.Snapshot == "") {
 		states.copies, err = r.putBack.Copies(ctx)
 	}
 	return states, err
@@ -130,7 +130,8 @@ func (r inPlace) stage(ctx context.Context, state preflight.State) error {
 	run := restoreRun(restore)
 	switch err := r.follow(ctx, run); {
 	case err != nil && run.shown != "":
-		return errors.New("the restore was interrupted or timed out, and the world is unchanged")
+		return fmt.Errorf("the restore was interrupted or timed out, and the world is unchanged. If %s remains, the next restore removes it",
+			serverspec.StageDir(state.Snapshot))
 	case err != nil, run.failure() == nil:
 		return err
 	case reasonOf(restore) == v1alpha1.ReasonClaimTooSmall:

@@ -105,7 +105,11 @@ type row struct {
 }
 
 func rowOf(backup *v1alpha1.Backup) row {
-	return row{summarizeBackup(backup), backup.Namespace, withTitle(worldOf(&backup.Spec), backup.Annotations[v1alpha1.AnnotationWorldTitle]), backup.Status.Software.Version}
+	summary, world := summarizeBackup(backup), withTitle(worldOf(&backup.Spec), backup.Annotations[v1alpha1.AnnotationWorldTitle])
+	if summary.Cause == "" && backup.Labels[v1alpha1.LabelBackupTrigger] == string(v1alpha1.TriggerImageChange) {
+		summary.Cause = fromUpdate
+	}
+	return row{summary, backup.Namespace, world, backup.Status.Software.Version}
 }
 
 func (o *listOptions) table(listed []row, now time.Time) string {

@@ -20,6 +20,8 @@ import (
 	"github.com/spawnery/spawnery-operator/internal/world/preflight"
 )
 
+const fromUpdate = "From before an update."
+
 // storedTimeout limits the look at a repository or a claim. A listing waits for a running backup.
 const storedTimeout = 45 * time.Second
 
@@ -144,9 +146,11 @@ func rowOfState(state preflight.State, world string) row {
 	}
 	if state.Snapshot != "" {
 		summary.Phase = string(v1alpha1.RunSucceeded)
+	} else {
+		summary.Cause = "Restore it with --undo."
 	}
 	if state.BeforeUpdate {
-		summary.Cause = "From before an update."
+		summary.Cause = fromUpdate
 	}
 	return row{Summary: summary, world: world, version: state.Run.Game}
 }

@@ -24,6 +24,7 @@ import (
 	filescli "github.com/spawnery/spawnery-operator/internal/cli/files"
 	"github.com/spawnery/spawnery-operator/internal/cli/terminal"
 	"github.com/spawnery/spawnery-operator/internal/objects/naming"
+	"github.com/spawnery/spawnery-operator/internal/world/datadir"
 )
 
 // restoreOptions holds the flags of the restore command.
@@ -93,11 +94,18 @@ func (o *restoreOptions) run(cmd *cobra.Command, connection *cluster.Connection,
 	if err := cmp.Or(o.putBack.Parse(), o.connect(connection)); err != nil {
 		return err
 	}
+	if datadir.Within(name, datadir.ReplacedDir) {
+		return fmt.Errorf("%s is a copy on a claim; specify its world, and add --undo %[1]s --restart", name)
+	}
 	// kubectl get -o name puts the kind in front.
 	name = name[strings.LastIndex(name, "/")+1:]
 	if o.putBack.IsUndo() {
 		return o.undo(ctx, name)
 	}
+	return o.restore(ctx, name)
+}
+
+func (o *restoreOptions) restore(ctx context.Context, name string) error {
 	name, err := o.findWorld(ctx, name)
 	if err != nil {
 		return err
@@ -113,7 +121,9 @@ func (o *restoreOptions) run(cmd *cobra.Command, connection *cluster.Connection,
 	if err == nil && o.wishFor(spec.Source).needsListing() {
 		spec.Source, err = o.findSnapshot(ctx, spec)
 	}
-	if err != nil {
+	if errors.Is(err, errNoRepository) {
+		return fmt.Errorf("%w\nTo go back to the copy from before an update, use --before update --restart", err)
+	} else if err != nil {
 		return err
 	}
 	return o.restoreFrom(ctx, spec)

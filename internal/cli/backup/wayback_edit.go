@@ -24,7 +24,7 @@ func (w *wayBack) edit(entries []v1alpha1.ExistingClaim, command func(string) st
 		return text + "In the same edit, set the values that the snapshot does not record: " + strings.Join(w.unknown, ", ") + ".\n\n"
 	}
 	return text + "If no GitOps tool, such as Flux, manages the group, you can use the command below. Edit the manifest too,\n" +
-		"because applying the old manifest would upgrade the world to the newer software again.\n\n" +
+		"because applying the old manifest would bring back the other software.\n\n" +
 		command(fmt.Sprintf("patch servergroup %s --type json -p %s", w.group.Name, quoteJSON(w.patch(entries)))) + "\n\n"
 }
 

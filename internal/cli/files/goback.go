@@ -62,12 +62,18 @@ func (p *PutBack) Approve(ctx context.Context) error {
 func (p *PutBack) GoBack(ctx context.Context, state preflight.State, origin string) error {
 	world := p.target.World
 	request := files.Request{Operation: files.Import, Force: state.Run.IsKnown() || state.Run.Game != "", Version: podspec.SoftwareOfGroup(world.Group).Version}
-	return p.goBack(ctx, request, state.Folder, func(_ files.Request, _, replaced string) {
+	var isRestored bool
+	err := p.goBack(ctx, request, state.Folder, func(_ files.Request, _, replaced string) {
+		isRestored = true
 		p.say("Restored %s from %s.", world.Name(), origin)
 		if replaced != "" {
 			p.sayKept(replaced, "--restart")
 		}
 	})
+	if err != nil && !isRestored && ctx.Err() != nil {
+		return fmt.Errorf("%w\nThe restore has not been confirmed. The world is either as it was, or completely restored; repeat the command to make sure", err)
+	}
+	return err
 }
 
 // goBack carries out an Import that swaps the world with a folder. report gets the world's path, and the folder with what was replaced.

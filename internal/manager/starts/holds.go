@@ -87,9 +87,14 @@ func Describe(server *v1alpha1.Server, hold preflight.Hold, now time.Time) strin
 	}
 	switch hold.Cause {
 	case preflight.HoldDowngrade:
+		wayBack := "the world from before the update"
+		if hold.Subject != "" {
+			wayBack += " (" + hold.Subject + ")"
+		}
 		return fmt.Sprintf("the downgrade of %s to %s is held, because version %s has already saved the world, and an older version can corrupt the world. Set "+
-			"VERSION to %[3]s, or go back to the world from before the update: kubectl spawnery restore %[1]s --before update --restart -n %[4]s. "+
-			"To downgrade anyway, run: %[5]s", server.Name, hold.To, hold.From, server.Namespace, annotate(v1alpha1.AnnotationConfirmDowngrade, hold.Confirmation))
+			"VERSION to %[3]s, or go back to %[6]s: kubectl spawnery restore %[1]s --before update --restart -n %[4]s. "+
+			"To downgrade anyway, run: %[5]s",
+			server.Name, hold.To, hold.From, server.Namespace, annotate(v1alpha1.AnnotationConfirmDowngrade, hold.Confirmation), wayBack)
 	case preflight.HoldUnadmitted:
 		return fmt.Sprintf("the upgrade of %s from %s to %s is held, because no proxy supports version %[3]s and the game would convert the world "+
 			"permanently. Set VERSION to %[2]s, or upgrade Spawnery and restart the proxies, or use kubectl spawnery add-version. "+

@@ -43,7 +43,7 @@ type Hold struct {
 	VersionChange
 
 	Cause HoldCause `json:"cause"`
-	// Subject is the Verdict.Change, or the mount.
+	// Subject is the Verdict.Change, the mount, or the Backup that a downgrade can go back to.
 	Subject string `json:"subject,omitempty"`
 	// Missing is the space that must be freed. It may be empty.
 	Missing string `json:"missing,omitempty"`
