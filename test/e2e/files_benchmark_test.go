@@ -45,7 +45,7 @@ func measureCopy(ctx context.Context, line ...string) copyCost {
 			return cost
 		case <-time.After(250 * time.Millisecond):
 			usage, _ := procstat.Read(command.Process.Pid)
-			cost.local, cost.remote = max(cost.local, usage.PeakResident), max(cost.remote, peakMemory("/agent\x00files\x00"))
+			cost.local, cost.remote = max(cost.local, usage.PeakResident), max(cost.remote, fileServerMemory())
 		}
 	}
 }

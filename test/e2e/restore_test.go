@@ -42,7 +42,7 @@ var _ = Describe(backupSpecs+" in place", Label("backup"), orderBackups, func() 
 	})
 })
 
-// plainRestore writes the newest snapshot over a claim. restic then skips the content that has not changed.
+// plainRestore writes the newest snapshot over a claim, and does not verify it.
 const plainRestore = `
 apiVersion: v1
 kind: Pod
@@ -71,7 +71,8 @@ var _ = Describe("The downtime of a restore", Label("backup", slowLabel, ownTarg
 		// Each region has 8 MiB that cannot be compressed, and players change one in sixteen.
 		write := `i=0; while [ $i -lt %d ]; do head -c 8388608 /dev/urandom >world/region/r.$i.9.mca; i=$((i+%d)); done`
 		play := func() { inWorld(ctx, framework.Namespace, server, fmt.Sprintf(write, 128*gibibytes, 16)) }
-		inWorld(ctx, framework.Namespace, server, fmt.Sprintf(write, 128*gibibytes, 1))
+		// restic 0.14 does not overwrite a link.
+		inWorld(ctx, framework.Namespace, server, "rm latest; "+fmt.Sprintf(write, 128*gibibytes, 1))
 		mustRun := func(args ...string) string {
 			out, err := spawnery(ctx, args...)
 			Expect(err).NotTo(HaveOccurred())
@@ -83,7 +84,8 @@ var _ = Describe("The downtime of a restore", Label("backup", slowLabel, ownTarg
 		theirs := measureOutage(ctx, server, func() {
 			mustRun("stop", server)
 			apply(ctx, fmt.Sprintf(plainRestore, framework.Namespace, resticImage, repository.ClaimName, server))
-			kubectl(ctx, "wait", "pod/plain-restore", inNetwork, "--for=jsonpath={.status.phase}=Succeeded", "--timeout=10m")
+			kubectl(ctx, "wait", "pod/plain-restore", inNetwork, "--for=jsonpath={.status.containerStatuses[0].state.terminated}", "--timeout=10m")
+			Expect(kubectl(ctx, "get", "pod/plain-restore", inNetwork, "-o=jsonpath={.status.containerStatuses[0].state.terminated.exitCode}")).To(Equal("0"))
 			kubectl(ctx, "delete", "pod", "plain-restore", inNetwork, "--wait=false")
 			mustRun("start", server)
 		})
@@ -120,8 +122,8 @@ func measureOutage(ctx context.Context, name string, action func()) outage {
 			return cost
 		case <-time.After(100 * time.Millisecond):
 		}
-		server, err := network.Server(ctx, name)
-		cost.agent, cost.restic = max(cost.agent, peakMemory("agent\x00files\x00"), peakMemory("agent\x00restore\x00")), max(cost.restic, peakMemory("restic\x00"))
+		server, err := cluster.Server(ctx, name)
+		cost.agent, cost.restic = max(cost.agent, fileServerMemory(), peakMemory("agent\x00restore\x00")), max(cost.restic, peakMemory("restic\x00"))
 		if err != nil || server == nil || server.Status.Phase != v1alpha1.ServerReady || server.DeletionTimestamp != nil {
 			cost.down += time.Since(last)
 		}
@@ -141,3 +143,5 @@ func peakMemory(text string) uint64 {
 	}
 	return most
 }
+
+func fileServerMemory() uint64 { return peakMemory("/agent\x00files\x00") }
