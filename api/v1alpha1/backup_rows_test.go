@@ -42,6 +42,10 @@ func backupRows() map[string]admissionRow {
 			base: "backup", accept: "spec: {ordinal: null, claimName: old}", reject: "spec: {claimName: old}",
 			want: "spec: Invalid value: set either ordinal or claimName",
 		},
+		"the name of a kept backup": {
+			base: "backup", accept: "spec: {keepAs: Season_1.0}", reject: `spec: {keepAs: "a,b"}`,
+			want: `spec.keepAs: Invalid value: "a,b": spec.keepAs in body should match '^[a-zA-Z0-9][a-zA-Z0-9._-]*$'`,
+		},
 		"backup ordinal is not negative": {
 			base: "backup", accept: "spec: {ordinal: 0}", reject: "spec: {ordinal: -1}",
 			want: "spec.ordinal: Invalid value: -1: spec.ordinal in body should be greater than or equal to 0",

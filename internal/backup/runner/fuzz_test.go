@@ -35,7 +35,7 @@ func FuzzExcludes(f *testing.F) {
 		if list.Match(name) && strings.HasPrefix(pattern, "!") {
 			t.Errorf("%q excludes %q", pattern, name)
 		}
-		for _, flag := range list.flags("/data") {
+		for _, flag := range list.Flags("/data") {
 			if !strings.HasPrefix(strings.TrimPrefix(strings.TrimPrefix(flag, "--exclude="), "!"), "/data") {
 				t.Errorf("%q gives %s, which leaves the world's directory", pattern, flag)
 			}

@@ -170,7 +170,7 @@ func (o *restoreOptions) findWorld(ctx context.Context, name string) (string, er
 		return o.findServer(ctx, name)
 	case ptr.Deref(group.Spec.Replicas, 0) == 1:
 		o.ordinal.value = new(int32(0))
-	case !snapshotID.MatchString(o.snapshot):
+	case o.snapshot == "":
 		return "", fmt.Errorf("ServerGroup %s has %d worlds; specify a server, such as %[1]s-0, or name a group with --ordinal or --snapshot",
 			name, ptr.Deref(group.Spec.Replicas, 0))
 	}

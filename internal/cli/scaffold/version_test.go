@@ -25,7 +25,6 @@ type pin struct{ file, version string }
 var otherVersions = map[pin]string{
 	{"examples/minestom/pom.xml", "26.1.2"}: "npm's client joins these Minestom servers, and minecraft-protocol 1.68.0 ends at 26.1",
 	{"hack/e2e-games.sh", "26.1.2"}:         "npm's client joins this Paper image, and minecraft-protocol 1.68.0 ends at 26.1",
-	{"docs/guides/everyday.md", "26.2"}:     "a rollback returns to an older version",
 	{"docs/guides/modpacks.md", "1.20.1"}:   "a modpack has its own version",
 	{"docs/reference/cli.md", "1.20.1"}:     "the example shows how to select another version",
 	{"docs/reference/cli.md", "1.21.11"}:    "the example shows how to select another version",
