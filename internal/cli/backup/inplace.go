@@ -79,7 +79,7 @@ func (r inPlace) findStates(ctx context.Context, wanted wish) (choice, error) {
 	group := r.world.Group
 	states := choice{
 		version: protocol.FindVersion(podspec.SoftwareOfGroup(group).Version), installed: group.Status.Software.Version,
-		fits:    func(state preflight.State) bool { return r.neededEdit(state) == "" },
+		fits: func(state preflight.State) bool { return r.neededEdit(state) == "" },
 	}
 	var err error
 	if r.hasRepository {

@@ -81,16 +81,9 @@ type selection struct {
 
 // addSnapshots expects that rows begins with the backups. It marks those whose snapshots the repository lacks.
 func (o *listOptions) addSnapshots(ctx context.Context, rows []row, backups []v1alpha1.Backup, of selection) []row {
-	stored := o.readRepository(ctx, of.group)
-	unlisted := map[string]preflight.State{}
-	for _, state := range stored.states {
-		unlisted[state.Snapshot] = state
-	}
+	stored, listed := o.readRepository(ctx, of.group), map[string]bool{}
 	for i := range backups {
-		status := &backups[i].Status
-		_, isStored := unlisted[status.SnapshotID]
-		if delete(unlisted, status.SnapshotID); !isStored && rows[i].Snapshot != "" && backups[i].Spec.GroupRef.Name == of.group.Name &&
-			stored.id != "" && status.RepositoryID == stored.id {
+		if listed[backups[i].Status.SnapshotID] = true; rows[i].Snapshot != "" && stored.lacks(&backups[i].Status) {
 			rows[i].Phase, rows[i].Size, rows[i].Snapshot, rows[i].Cause = "Lost", "", "", "The repository no longer has its snapshot."
 		}
 	}
@@ -99,7 +92,7 @@ func (o *listOptions) addSnapshots(ctx context.Context, rows []row, backups []v1
 		if state.Ordinal != nil {
 			world = naming.PersistentServerName(state.Group, *state.Ordinal)
 		}
-		if _, found := unlisted[state.Snapshot]; found && state.Group == of.group.Name && slices.Contains([]string{"", state.Group, world}, of.name) {
+		if !listed[state.Snapshot] && state.Group == of.group.Name && slices.Contains([]string{"", state.Group, world}, of.name) {
 			rows = append(rows, rowOfState(state, withTitle(world, state.Title)))
 		}
 	}
@@ -110,6 +103,12 @@ func (o *listOptions) addSnapshots(ctx context.Context, rows []row, backups []v1
 type storedSnapshots struct {
 	id     string
 	states []preflight.State
+}
+
+// lacks is false for a backup to another repository.
+func (s storedSnapshots) lacks(backup *v1alpha1.BackupStatus) bool {
+	return s.id != "" && backup.RepositoryID == s.id &&
+		!slices.ContainsFunc(s.states, func(state preflight.State) bool { return state.Snapshot == backup.SnapshotID })
 }
 
 // readRepository reads each repository once.

@@ -50,7 +50,7 @@ func (s serverExplainer) explainSoftware() {
 	}
 	s.explainUpdateProblem(s.group.Name, s.Name, &s.object.Status.Software)
 	if s.failsAfterChange(s.group, s.object) {
-		s.explainChange(s.group, s.object)
+		s.explainChange(s.object)
 	}
 }
 
@@ -64,7 +64,7 @@ func (g groupExplainer) explainSoftware() {
 		g.explainUpdateProblem(g.object.Name, world.Name, &world.Status.Software)
 	}
 	for _, world := range g.worldsFailingAfterChange() {
-		g.explainChange(g.object, world)
+		g.explainChange(world)
 	}
 }
 
@@ -105,7 +105,7 @@ func isSoonAfter(event, earlier time.Time) bool {
 }
 
 // explainChange names the change that has preceded a crash. An edit or a file may have made it without a copy.
-func (e *explainer) explainChange(group *v1alpha1.ServerGroup, server *v1alpha1.Server) {
+func (e *explainer) explainChange(server *v1alpha1.Server) {
 	software := &server.Status.Software
 	e.reason("The software of %s changed at %s, before it crashed or failed: %s", server.Name, e.at(software.ChangedAt.Time), sentence(software.Change))
 	advice := "The change of software may be the cause. Revert the edit or the file that made it. " +
