@@ -32,7 +32,8 @@ func TestBanThatIsLiftedDuringTheRestorationStaysLifted(t *testing.T) {
 	var bans []v1alpha1.JoinRule
 	for i := range 250 {
 		name := fmt.Sprint("griefer", i)
-		bans = append(bans, v1alpha1.JoinRule{Name: name, Labels: joinrules.Labels("net", name), Spec: joinrules.NewSpec("net", v1alpha1.JoinRuleBan, []string{name})})
+		bans = append(bans, v1alpha1.JoinRule{Name: name, Labels: joinrules.Labels("net", name), Spec: joinrules.NewSpec("net", v1alpha1.JoinRuleBan,
+			[]string{name})})
 	}
 	check((&Reconciler{Client: api, Live: api}).saveRules(t.Context(), network, observation{now: now, rules: bans}))
 

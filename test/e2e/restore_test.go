@@ -91,7 +91,8 @@ var _ = Describe("The downtime of a restore", Label("backup", slowLabel, ownTarg
 		})
 		play()
 		ours := measureOutage(ctx, server, func() { mustRun("restore", server, "--restart") })
-		AddReportEntry(fmt.Sprintf("%d GiB", gibibytes), fmt.Sprintf("restic: %v; restore --restart: %v; ratio %.2f", theirs, ours, ours.down.Seconds()/theirs.down.Seconds()))
+		AddReportEntry(fmt.Sprintf("%d GiB", gibibytes), fmt.Sprintf("restic: %v; restore --restart: %v; ratio %.2f", theirs, ours,
+			ours.down.Seconds()/theirs.down.Seconds()))
 	}, Entry("for 1 GiB", 1, SpecTimeout(10*time.Minute)), Entry("for 10 GiB", 10, SpecTimeout(30*time.Minute)))
 })
 
@@ -102,7 +103,8 @@ type outage struct {
 }
 
 func (o outage) String() string {
-	return fmt.Sprintf("down %.1f s of %.1f s, agent %.0f MiB, restic %.0f MiB", o.down.Seconds(), o.total.Seconds(), procstat.MiB(o.agent), procstat.MiB(o.restic))
+	return fmt.Sprintf("down %.1f s of %.1f s, agent %.0f MiB, restic %.0f MiB", o.down.Seconds(), o.total.Seconds(), procstat.MiB(o.agent),
+		procstat.MiB(o.restic))
 }
 
 // measureOutage returns the time during an action in which a world has no Server that is Ready.

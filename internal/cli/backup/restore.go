@@ -74,7 +74,8 @@ func NewRestoreCommand(connection *cluster.Connection) *cobra.Command {
 	flags.Var(&o.ordinal, "ordinal", "restore the newest snapshot of this ordinal of GROUP; with --snapshot, this flag selects the ordinal that will use the restored world")
 	flags.StringVar(&o.title, "title", "", "restore the private world of GROUP that has this title; the default is the title that is currently assigned to the selected ordinal")
 	flags.StringVar(&o.snapshot, "snapshot", "", "restore the snapshot with this ID, or with this name from backup --keep")
-	flags.StringVar(&o.before, "before", "", `go back to before a local time such as "2026-10-09 17:00", a duration such as 3h or 2d, or "update", the last update`)
+	flags.StringVar(&o.before, "before", "",
+		`go back to before a local time such as "2026-10-09 17:00", a duration such as 3h or 2d, or "update", the last update`)
 	flags.StringVar(&o.sourceNamespace, "source-namespace", "", "the namespace in which the snapshot was made; the default is the current one")
 	flags.StringVar(&o.sourceGroup, "source-group", "", "the group in which the snapshot was made; the default is GROUP")
 	flags.StringVar(&o.claim, "new-claim", "", "the name of the new claim; the default is the name of the Restore")

@@ -54,12 +54,16 @@ func TestOnlyPositiveEvidenceHoldsAnEdit(t *testing.T) {
 		"a broken overlay":                     {prepare(exited(1, "key a.yml of ConfigMap files is missing")), "a.yml"},
 		"a version that does not exist":        {game(exited(1, badVersion)), "Requested version 9.9 is not available"},
 		"a service that is down":               {game(exited(1, outage)), "cannot install the software"},
-		"an address with a token":              {game(exited(1, refused+"'mcopy' command: no https://ada:hunter2@files.test/hunter2?hunter2 found")), "no files.test found"},
+		"an address with a token": {
+			game(exited(1, refused+"'mcopy' command: no https://ada:hunter2@files.test/hunter2?hunter2 found")),
+			"no files.test found",
+		},
 		"the next attempt after a failure": {func(pod *corev1.Pod) {
 			pod.Status.ContainerStatuses[0].LastTerminationState = exited(1, badVersion)
 		}, "9.9"},
-		"a file that is on the claim":      {game(exited(2, refused+"'mcopy' command: Source file 'extra/a.jar' does not exist")), passes},
-		"a pack that is on the claim":      {game(exited(1, refused+"'install-modrinth-modpack' command: Local modpack file does not exist: a.mrpack\n[init] [ERROR] Failed to install Modrinth modpack")), passes},
+		"a file that is on the claim": {game(exited(2, refused+"'mcopy' command: Source file 'extra/a.jar' does not exist")), passes},
+		"a pack that is on the claim": {game(exited(1, refused+"'install-modrinth-modpack' command: Local modpack file does not exist: "+
+			"a.mrpack\n[init] [ERROR] Failed to install Modrinth modpack")), passes},
 		"an unknown error":                 {game(exited(1, "line 7: hunter2: command not found")), passes},
 		"a value that the runtime rejects": {game(waiting("CreateContainerError", "string field contains invalid UTF-8")), passes},
 		"a node without room for a save":   {prepare(exited(4, `{"cause":"DiskFull"}`)), passes},

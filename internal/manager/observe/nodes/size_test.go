@@ -26,10 +26,24 @@ func TestCordonMovesOnlyAWorldThatFitsAnotherNode(t *testing.T) {
 		allocatable corev1.ResourceList
 		want        model.NodeState
 	}{
-		"a small world":          {v1alpha1.ServerGroupSpec{Resources: &corev1.ResourceRequirements{Requests: memory("2Gi"), Limits: memory("8Gi")}}, memory("4Gi"), model.NodeDeparting},
-		"a large request":        {v1alpha1.ServerGroupSpec{Resources: &corev1.ResourceRequirements{Requests: memory("8Gi")}}, memory("4Gi"), model.NodeDepartingVolumeBound},
-		"a large limit alone":    {v1alpha1.ServerGroupSpec{Resources: &corev1.ResourceRequirements{Limits: memory("8Gi")}}, memory("4Gi"), model.NodeDepartingVolumeBound},
-		"a large sidecar":        {v1alpha1.ServerGroupSpec{Resources: &corev1.ResourceRequirements{Limits: memory("2Gi")}, Sidecars: sidecar}, memory("4Gi"), model.NodeDepartingVolumeBound},
+		"a small world": {
+			v1alpha1.ServerGroupSpec{Resources: &corev1.ResourceRequirements{Requests: memory("2Gi"), Limits: memory("8Gi")}},
+			memory("4Gi"), model.NodeDeparting,
+		},
+		"a large request": {
+			v1alpha1.ServerGroupSpec{Resources: &corev1.ResourceRequirements{Requests: memory("8Gi")}},
+			memory("4Gi"),
+			model.NodeDepartingVolumeBound,
+		},
+		"a large limit alone": {
+			v1alpha1.ServerGroupSpec{Resources: &corev1.ResourceRequirements{Limits: memory("8Gi")}},
+			memory("4Gi"),
+			model.NodeDepartingVolumeBound,
+		},
+		"a large sidecar": {
+			v1alpha1.ServerGroupSpec{Resources: &corev1.ResourceRequirements{Limits: memory("2Gi")}, Sidecars: sidecar},
+			memory("4Gi"), model.NodeDepartingVolumeBound,
+		},
 		"a node of unknown size": {v1alpha1.ServerGroupSpec{Resources: &corev1.ResourceRequirements{Limits: memory("8Gi")}}, nil, model.NodeDeparting},
 	} {
 		view := nodes.NewView([]corev1.Node{

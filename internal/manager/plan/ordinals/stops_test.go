@@ -98,7 +98,10 @@ var stopObstacles = []struct {
 }{
 	{". . . . . . . . . . . .  . . . . .  . . . . . .", "nothing", func(*ordinals.Input) {}, ""},
 	{"W . . w W W W W W W W W  W W W W W  W W W W W W", "its claim is being deleted", onServer(0, claimTerminating), "its world will be lost"},
-	{"W . . w W W W W W W W W  W W . W W  W W W W W W", "its game does not use its claim", onServer(0, func(s *model.Server) { s.Disk.OffClaim = true }), "WorldNotOnClaim"},
+	{
+		"W . . w W W W W W W W W  W W . W W  W W W W W W", "its game does not use its claim", onServer(0, func(s *model.Server) { s.Disk.OffClaim = true }),
+		"WorldNotOnClaim",
+	},
 	{". . . . W . W W W W W W  W W . . .  . . W W W W", "the trial has failed", tried(ordinals.Trial{Failure: "no such image"}), "no such image"},
 	{". . . . W . . W W W W W  . . . . .  . . W W W W", "the trial runs", tried(ordinals.Trial{Wait: "being tried"}), "being tried"},
 	{". . . . W W W W W W W W  W W . . .  . . W W W W", "its next claim is unusable", claimMistyped, "claim typo does not exist"},

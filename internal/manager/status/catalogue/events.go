@@ -38,7 +38,10 @@ func Events() []Event {
 		{servers, v1alpha1.EventWorldWaking, v1alpha1.EventActionCreate, "Sleeping or stopped worlds are being started. The event message names up to ten of them and gives the reason."},
 		{servers, v1alpha1.EventWorldAsleep, v1alpha1.EventActionDelete, "Worlds have fallen asleep. They have no Server and no pod, and keep their claims."},
 		{servers, v1alpha1.EventWorldStopped, v1alpha1.EventActionDelete, "Worlds in `stoppedOrdinals` have stopped. They keep their claims."},
-		{servers, v1alpha1.EventWorldAssigned, v1alpha1.EventActionCreate, "A WorldAssignment was created for a plugin or a `/cloud` command, or restored after an uninstallation."},
+		{
+			servers, v1alpha1.EventWorldAssigned, v1alpha1.EventActionCreate,
+			"A WorldAssignment was created for a plugin or a `/cloud` command, or restored after an uninstallation.",
+		},
 		{servers, v1alpha1.EventCopyRemoved, v1alpha1.EventActionDelete, "An expired copy from before an update was removed. The message gives its age and size."},
 		{servers, v1alpha1.EventTrialCreated, v1alpha1.EventActionCreate, "A pod was created to try an edit before a running world is stopped for it."},
 		{servers, v1alpha1.EventBackupCreated, v1alpha1.EventActionCreate, "A Backup was created, because `backup.schedule` was due or `backup.beforeImageChange` required one."},

@@ -38,7 +38,8 @@ func backupConditions() []Entry {
 
 func restoreConditions() []Entry {
 	return entries("Restore", v1alpha1.ConditionSucceeded, slices.Concat([]Entry{
-		isTrue(v1alpha1.ReasonCompleted, None, "The new claim holds the verified files. The message gives the entry to add to `storage.existingClaims`. With `spec.stage`, it names the folder."),
+		isTrue(v1alpha1.ReasonCompleted, None,
+			"The new claim holds the verified files. The message gives the entry to add to `storage.existingClaims`. With `spec.stage`, it names the folder."),
 		isTrue(v1alpha1.ReasonDrillPassed, None, "The Restore is a drill (a test), and has passed. It has verified the whole snapshot, listed the "+
 			"worlds, or checked the repository. It has not restored any files."),
 		isUnknown(v1alpha1.ReasonGroupNotFound, "The group does not exist, and the Restore lacks `repository` or `size`."),
@@ -48,7 +49,8 @@ func restoreConditions() []Entry {
 		isFalse(v1alpha1.ReasonClaimExists, Error, "The Restore cannot create its claim, because a claim with that name already exists. The existing claim was not changed."),
 		isFalse(v1alpha1.ReasonSnapshotNotFound, Error, "The repository has no snapshot that matches `source`."),
 		isFalse(v1alpha1.ReasonClaimNotUsable, Error, "With `spec.stage`: the claim is missing, holds another world, or cannot be mounted a second time."),
-		isFalse(v1alpha1.ReasonClaimTooSmall, Error, "The snapshot does not fit on the claim. For a drill, the snapshot would not fit on the claim that a real restore would create."),
+		isFalse(v1alpha1.ReasonClaimTooSmall, Error,
+			"The snapshot does not fit on the claim. For a drill, the snapshot would not fit on the claim that a real restore would create."),
 		isFalse(v1alpha1.ReasonClaimNotEmpty, Error, "The volume of the new claim already holds files. They were not changed."),
 		isFalse(v1alpha1.ReasonVerificationFailed, Error, "The restored files differ from the snapshot. For a drill, the newest snapshot is missing, or is smaller than the size that was recorded at backup time."),
 	}, runFailures())...)
