@@ -17,7 +17,7 @@ const (
 	// maxColumns is the line-length of lll in .golangci.yml.
 	maxColumns = 160
 	// longLines may only be lowered.
-	longLines = 239
+	longLines = 238
 )
 
 var (
