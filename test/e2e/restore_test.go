@@ -24,7 +24,7 @@ import (
 var _ = Describe(backupSpecs+" in place", Label("backup"), orderBackups, func() {
 	JustAfterEach(printRunsOnFailure)
 
-	It("come back with one command, which unbans nobody and can be undone", func(ctx SpecContext) {
+	It("are restored with one command that keeps the current bans and can be undone", func(ctx SpecContext) {
 		const group, server, show = "in-place", "in-place-0", "cat world/notes.txt banned-ips.json"
 		createBackedUpGroup(ctx, persistentGroup{name: group, replicas: 1}, createRepositoryClaim(ctx, "in-place-repository"))
 		inWorld(ctx, framework.Namespace, server, "echo castle >world/notes.txt && echo [] >banned-ips.json")
